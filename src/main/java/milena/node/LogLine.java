@@ -1,16 +1,20 @@
 package milena.node;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.CoreConstants;
 import ch.qos.logback.core.LayoutBase;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.TimeZone;
+import milena.common.ClientText;
 
 /**
  * Formats an event like Logback's pattern {@code %d{yyyy-MM-dd'T'HH:mm:ss.SSS} %-5level %logger{0}
  * - %msg%n%ex}. The pattern would slow a start: its date searches every jar for time zones.
+ *
+ * <p>Messages may quote clients, so their control characters are escaped.
  */
 final class LogLine extends LayoutBase<ILoggingEvent> {
   private static final int LENGTH = 160;
@@ -24,11 +28,23 @@ final class LogLine extends LayoutBase<ILoggingEvent> {
     line.append(' ').append(level).append(LEVEL_SPACE, Math.min(level.length(), 5), 5);
     String logger = event.getLoggerName();
     line.append(' ').append(logger, logger.lastIndexOf('.') + 1, logger.length());
-    line.append(" - ").append(event.getFormattedMessage()).append(CoreConstants.LINE_SEPARATOR);
+    line.append(" - ").append(ClientText.escaped(event.getFormattedMessage()));
+    line.append(CoreConstants.LINE_SEPARATOR);
     if (event.getThrowableProxy() != null) {
-      line.append(ThrowableProxyUtil.asString(event.getThrowableProxy()));
+      line.append(trace(event.getThrowableProxy()));
     }
     return line.toString();
+  }
+
+  private static String trace(IThrowableProxy thrown) {
+    String trace = ThrowableProxyUtil.asString(thrown);
+    for (IThrowableProxy each = thrown; each != null; each = each.getCause()) {
+      if (each.getMessage() != null) {
+        trace =
+            trace.replace(": " + each.getMessage(), ": " + ClientText.escaped(each.getMessage()));
+      }
+    }
+    return trace;
   }
 
   private static void appendTime(StringBuilder line, long timestampMs) {

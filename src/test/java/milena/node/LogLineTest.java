@@ -1,11 +1,13 @@
 package milena.node;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import java.util.List;
 import java.util.Random;
 import java.util.TimeZone;
 import milena.testing.SeedRule;
@@ -24,6 +26,22 @@ public class LogLineTest extends JUnitSuite {
   @After
   public void resetZone() {
     TimeZone.setDefault(before);
+  }
+
+  @Test
+  public void aNameWithLineBreaksForgesNoLine() {
+    String name = "orders\n2026-01-01 INFO forged";
+    Throwable thrown = new IllegalStateException("no " + name, new IllegalStateException(name));
+    thrown.setStackTrace(new StackTraceElement[0]);
+    thrown.getCause().setStackTrace(new StackTraceElement[0]);
+    LoggingEvent event =
+        new LoggingEvent(
+            "", loggers.getLogger("audit"), Level.INFO, "Denied {}", thrown, new Object[] {name});
+
+    List<String> lines = new LogLine().doLayout(event).lines().toList();
+
+    assertEquals(lines.toString(), 3, lines.size());
+    lines.forEach(line -> assertTrue(line, line.endsWith("orders\\n2026-01-01 INFO forged")));
   }
 
   @Test

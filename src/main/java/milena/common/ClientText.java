@@ -1,0 +1,33 @@
+package milena.common;
+
+/** Shows text that a client chose in a log or a terminal, where it must stay text on one line. */
+public final class ClientText {
+  private ClientText() {}
+
+  /**
+   * The text with control characters, line separators and marks of the writing direction spelled
+   * out as Java spells them. Everything else stays, backslashes too, so escaping twice does no
+   * harm.
+   *
+   * @param text null gives "null"
+   */
+  public static String escaped(String text) {
+    if (text == null || text.chars().noneMatch(ClientText::isControl)) {
+      return String.valueOf(text);
+    }
+    StringBuilder shown = new StringBuilder();
+    for (char each : text.toCharArray()) {
+      switch (each) {
+        case '\n' -> shown.append("\\n");
+        case '\r' -> shown.append("\\r");
+        case '\t' -> shown.append("\\t");
+        default -> shown.append(isControl(each) ? "\\u%04x".formatted((int) each) : each);
+      }
+    }
+    return shown.toString();
+  }
+
+  private static boolean isControl(int c) {
+    return Character.isISOControl(c) || c >= 0x2028 && c <= 0x202e || c >= 0x2066 && c <= 0x2069;
+  }
+}
