@@ -842,7 +842,7 @@
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/test/resources/milena/upgrade/552ff29/api.jar</path>
+                  <path>${project.basedir}/src/test/resources/milena/upgrade/dd49d62/api.jar</path>
                 </file>
               </oldVersion>
               <newVersion>

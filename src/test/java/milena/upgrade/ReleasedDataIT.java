@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import milena.it.Await;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -26,29 +26,46 @@ import org.scalatestplus.junit.JUnitSuite;
  * to the middle of a batch; it must take part again.
  */
 public class ReleasedDataIT extends JUnitSuite {
-  private static final long LIMIT_NANOS = 180_000_000_000L;
-  private static final long PAUSE_NANOS = 20_000_000L;
-
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   @Test
-  public void oneNodeThatWasStopped() throws Exception {
+  public void oneNodeOf552ff29ThatWasStopped() throws Exception {
     opensWhole("552ff29/1-stop.zip", 1);
   }
 
   @Test
-  public void oneNodeThatWasKilled() throws Exception {
+  public void oneNodeOf552ff29ThatWasKilled() throws Exception {
     opensWhole("552ff29/1-kill.zip", 1);
   }
 
   @Test
-  public void threeNodesThatWereStopped() throws Exception {
+  public void threeNodesOf552ff29ThatWereStopped() throws Exception {
     opensWhole("552ff29/3-stop.zip", 3);
   }
 
   @Test
-  public void threeNodesThatWereKilled() throws Exception {
+  public void threeNodesOf552ff29ThatWereKilled() throws Exception {
     opensWhole("552ff29/3-kill.zip", 3);
+  }
+
+  @Test
+  public void oneNodeOfDd49d62ThatWasStopped() throws Exception {
+    opensWhole("dd49d62/1-stop.zip", 1);
+  }
+
+  @Test
+  public void oneNodeOfDd49d62ThatWasKilled() throws Exception {
+    opensWhole("dd49d62/1-kill.zip", 1);
+  }
+
+  @Test
+  public void threeNodesOfDd49d62ThatWereStopped() throws Exception {
+    opensWhole("dd49d62/3-stop.zip", 3);
+  }
+
+  @Test
+  public void threeNodesOfDd49d62ThatWereKilled() throws Exception {
+    opensWhole("dd49d62/3-kill.zip", 3);
   }
 
   private void opensWhole(String archive, int nodes) throws Exception {
@@ -61,7 +78,18 @@ public class ReleasedDataIT extends JUnitSuite {
       awaitAllInSync(servers);
       StoredCluster.produce(servers, "none", "shortened", 10, 20);
       assertTrue(StoredCluster.facts(servers).contains("shortened-0 from 17 to 70"));
+      if (Files.exists(directory.resolve(StoredFeatures.FACTS))) {
+        goesOn(servers, Files.readAllLines(directory.resolve(StoredFeatures.FACTS)));
+      }
     }
+  }
+
+  private static void goesOn(String servers, List<String> features) throws Exception {
+    assertEquals(features, StoredFeatures.facts(servers));
+    StoredFeatures.commitOneMore(servers, "new");
+    List<String> committed = List.of("committed", "committed again", "new");
+    Await.until(
+        "the marker of the commit", () -> StoredFeatures.committed(servers).equals(committed));
   }
 
   private static void unpack(String archive, Path directory) throws IOException {
@@ -79,15 +107,13 @@ public class ReleasedDataIT extends JUnitSuite {
   }
 
   private static void awaitAllInSync(String servers) throws Exception {
-    long deadline = System.nanoTime() + LIMIT_NANOS;
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
       List<String> names = List.copyOf(admin.listTopics().names().get());
-      Map<String, TopicDescription> topics = admin.describeTopics(names).allTopicNames().get();
-      while (!topics.values().stream().allMatch(ReleasedDataIT::isInSync)) {
-        assertTrue("not all replicas are in sync: " + topics, System.nanoTime() < deadline);
-        LockSupport.parkNanos(PAUSE_NANOS);
-        topics = admin.describeTopics(names).allTopicNames().get();
-      }
+      Await.until(
+          "all replicas are in sync",
+          () ->
+              admin.describeTopics(names).allTopicNames().get().values().stream()
+                  .allMatch(ReleasedDataIT::isInSync));
     }
   }
 

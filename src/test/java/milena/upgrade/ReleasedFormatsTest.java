@@ -32,7 +32,11 @@ import org.scalatestplus.junit.JUnitSuite;
  * sent and stored: one message a line, behind the name of its class, and one commit a line.
  */
 public class ReleasedFormatsTest extends JUnitSuite {
-  private static final List<String> RELEASES = List.of("552ff29", "7e11dc0");
+  private static final List<String> RELEASES = List.of("552ff29", "7e11dc0", "dd49d62");
+
+  /** The releases that brought new events. */
+  private static final List<String> WITH_EVENTS = List.of("552ff29", "7e11dc0");
+
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final CBORMapper CBOR = new CBORMapper();
 
@@ -46,7 +50,7 @@ public class ReleasedFormatsTest extends JUnitSuite {
   /** So earlier releases can read the metadata log. */
   @Test
   public void eventsAreStoredAsBefore() throws IOException {
-    for (String release : RELEASES) {
+    for (String release : WITH_EVENTS) {
       for (String commit : lines(release, "events")) {
         byte[] bytes = Base64.getDecoder().decode(commit);
         List<MetadataEvent> events = EventCodec.decode(ByteBuffer.wrap(bytes));

@@ -56,7 +56,10 @@ final class StoredCluster {
     int nodes = Integer.parseInt(args[1]);
     MilenaCluster cluster = plan(directory, nodes).start();
     fill(cluster, nodes);
+    StoredFeatures.fill(cluster.bootstrapServers(), (short) nodes);
     Files.write(directory.resolve(FACTS), facts(cluster.bootstrapServers()));
+    Files.write(
+        directory.resolve(StoredFeatures.FACTS), StoredFeatures.facts(cluster.bootstrapServers()));
     if (args[2].equals("stop")) {
       cluster.nodeIds().parallelStream().forEach(cluster::stopNode);
       cluster.close();
@@ -66,8 +69,9 @@ final class StoredCluster {
 
   /** Nodes that forget nothing because it is old. */
   static MilenaCluster.Builder plan(Path directory, int nodes) {
-    return MilenaCluster.builder()
-        .nodes(nodes)
+    MilenaCluster.Builder plan = MilenaCluster.builder();
+    StoredFeatures.SETTINGS.forEach(plan::config);
+    return plan.nodes(nodes)
         .directory(directory)
         .config("offsets.topic.num.partitions", "2")
         .config("offsets.retention.minutes", Integer.toString(Integer.MAX_VALUE))
@@ -165,6 +169,7 @@ final class StoredCluster {
       facts.add("cluster " + admin.describeCluster().clusterId().get());
       facts.add("brokers " + changed(admin, new ConfigResource(ConfigResource.Type.BROKER, "")));
       Collection<String> names = new TreeSet<>(admin.listTopics().names().get());
+      names.remove(StoredFeatures.TOPIC);
       Map<String, TopicDescription> topics =
           new TreeMap<>(admin.describeTopics(names).allTopicNames().get());
       for (TopicDescription topic : topics.values()) {
