@@ -941,10 +941,19 @@
       </build>
     </profile>
     <profile>
-      <!-- The integration tests at their full length: a minute of fuzzing, all crash rounds. -->
+      <!-- The tests at their full length, with new seeds: more fuzzing, all crash rounds. -->
       <id>long</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <long>true</long>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
