@@ -244,6 +244,7 @@ final class Apis {
         parts.directories(),
         LogbackLevels.ofThisProcess(),
         certificates,
+        parts.problems(),
         parts.blocking());
   }
 

@@ -237,7 +237,8 @@ final class BrokerActors {
         core.refusing(),
         lifecycle,
         reconciler,
-        core.metrics());
+        core.metrics(),
+        core.problems());
   }
 
   private void onDirectoryFailed(ReplicaDirectory directory) {

@@ -98,7 +98,8 @@ final class MetadataActors {
         spawn(gateway(log, initialUsers), ControllerGateway.NAME),
         blocking,
         ConcurrentHashMap.newKeySet(),
-        metrics(log));
+        metrics(log),
+        config.problems());
   }
 
   private Metrics metrics(MetadataLog log) {

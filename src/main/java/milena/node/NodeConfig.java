@@ -9,6 +9,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.QuorumConfig.Address;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param remoting the addresses of Akka's remoting
  * @param stopTimeout the timeout of a clean stop
  * @param remarks logs warnings about the settings
+ * @param problems the board of the run with these settings
  */
 record NodeConfig(
     BrokerConfig broker,
@@ -33,7 +35,8 @@ record NodeConfig(
     List<ScramKeysSet> initialUsers,
     Remoting remoting,
     Duration stopTimeout,
-    SettingsRemarks remarks) {
+    SettingsRemarks remarks,
+    Problems problems) {
   private static final String REMOTE_PORT = "milena.remote.port";
   private static final Logger LOG = LoggerFactory.getLogger(NodeConfig.class);
 
@@ -97,7 +100,8 @@ record NodeConfig(
           InitialUsers.parse(own.getString(InitialUsers.SETTING)),
           Remoting.of(broker, remotePort),
           own.getDuration("milena.stop-timeout"),
-          new SettingsRemarks());
+          new SettingsRemarks(),
+          new Problems(broker.nodeId()));
     } catch (ConfigException e) {
       throw new CannotStart(e.getMessage(), e);
     }

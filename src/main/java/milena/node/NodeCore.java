@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import milena.broker.controller.Controller;
 import milena.broker.raft.MetadataLog;
+import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
@@ -28,4 +29,5 @@ record NodeCore(
     ActorRef<Controller.Command> controller,
     Executor blocking,
     Set<Integer> refusing,
-    Metrics metrics) {}
+    Metrics metrics,
+    Problems problems) {}

@@ -189,6 +189,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     core = metadata.begin(begin.log(), begin.initialUsers());
     begin.endpoints().ifPresent(endpoints -> broker.orElseThrow().begin(core, endpoints));
     metadata.replicate(core, this::refused);
+    spawn(ProblemExchange.create(core), ProblemExchange.NAME);
     member = spawn(clusterMember(), "member");
     Adapter.actorOf(
         getContext(),

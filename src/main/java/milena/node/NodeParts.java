@@ -12,6 +12,7 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaReconciler;
 import milena.broker.partition.ReplicationThrottle;
+import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.group.GroupConfig;
 import milena.metadata.EffectiveSettings;
@@ -42,4 +43,5 @@ record NodeParts(
     Set<Integer> refusing,
     ActorRef<BrokerLifecycle.Command> lifecycle,
     ActorRef<ReplicaReconciler.Command> reconciler,
-    Metrics metrics) {}
+    Metrics metrics,
+    Problems problems) {}

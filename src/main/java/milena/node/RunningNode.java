@@ -148,6 +148,7 @@ final class RunningNode {
     if (!state.started()) {
       throw removedException(); // after it had joined
     }
+    ProblemWatch.start(core, state);
     SharedSettings.compare(
         settings, new ControllerClient(core.controller(), core.system().scheduler()));
     LOG.info(

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
+import milena.common.Problems;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
@@ -26,6 +27,7 @@ public record AdminApis(
     List<ReplicaDirectory> directories,
     LogLevels logLevels,
     Certificates certificates,
+    Problems problems,
     Executor blocking) {
 
   /** CreateTopics, also for topics that other APIs create in a client's name. */
@@ -68,7 +70,7 @@ public record AdminApis(
         new DescribeConfigsHandler(nodeId, images, settings, logLevels),
         new AlterConfigsHandler(alterations),
         new IncrementalAlterConfigsHandler(alterations),
-        new DescribeLogDirsHandler(registry, directories),
+        new ProblemsQuestion(new DescribeLogDirsHandler(registry, directories), problems),
         new ListConfigResourcesHandler(images));
   }
 }

@@ -21,6 +21,7 @@ import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.TestReplica;
 import milena.broker.raft.QuorumState;
 import milena.common.Outcome;
+import milena.common.Problems;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.common.config.SettingsException;
@@ -103,6 +104,7 @@ final class AdminFixture {
             directory == null ? List.of() : List.of(directory),
             loggers(),
             certificates(),
+            new Problems(1),
             Runnable::run);
     apis = new ApiRegistry(admin.handlers());
   }

@@ -1,0 +1,104 @@
+package milena.broker.membership;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import milena.broker.raft.QuorumState;
+import milena.common.Problem;
+import milena.common.Problem.Kind;
+import milena.common.Problems;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
+
+/**
+ * Reports nodes that are down, and controllers that have no majority. While there is a controller,
+ * its word counts. Without one the metadata stand still, so this node goes by what it sees itself.
+ * One thread at a time.
+ */
+public final class Absences {
+  /** Looks in a row without a leader: more than an election takes. */
+  static final int LOOKS_WITHOUT_LEADER = 4;
+
+  /** Looks in a row without a node: one that is just joining is not down. */
+  static final int LOOKS_WITHOUT_NODE = 2;
+
+  private static final String MAJORITY = "majority";
+
+  private final Problems problems;
+  private final List<Integer> voters;
+  private final Map<Integer, Integer> looksWithout = new HashMap<>();
+  private int looksWithoutLeader;
+
+  /**
+   * @param voters the ids of the controllers in the settings
+   */
+  public Absences(Problems problems, List<Integer> voters) {
+    this.problems = problems;
+    this.voters = voters;
+  }
+
+  /**
+   * Called every second.
+   *
+   * @param silent the nodes that don't answer the actor cluster's heartbeats
+   * @param refusing the brokers whose port refuses connections
+   */
+  public void look(
+      ClusterImage image, QuorumState quorum, Set<Integer> silent, Set<Integer> refusing) {
+    boolean hasLeader = quorum.leader() >= 0 && !silent.contains(quorum.leader());
+    looksWithoutLeader = hasLeader ? 0 : Math.min(looksWithoutLeader + 1, LOOKS_WITHOUT_LEADER);
+    Set<Integer> down = new TreeSet<>(image.brokers().keySet());
+    quorum.progress().forEach(voter -> down.add(voter.nodeId()));
+    if (!hasLeader) {
+      down.addAll(voters);
+    }
+    down.removeAll(image.membership().nodes().keySet());
+    for (int node : silent) {
+      BrokerImage broker = image.brokers().get(node);
+      if (!hasLeader || broker == null || broker.fenced()) {
+        down.add(node);
+      }
+    }
+    if (!hasLeader) {
+      down.addAll(refusing);
+    }
+    down.remove(problems.nodeId());
+    reportMajority();
+    reportNodes(image, down);
+  }
+
+  private void reportMajority() {
+    if (looksWithoutLeader == 0) {
+      problems.end(MAJORITY, "The controllers have a majority again.");
+    } else if (looksWithoutLeader == LOOKS_WITHOUT_LEADER) {
+      String ids = voters.stream().map(String::valueOf).collect(Collectors.joining(", "));
+      String text =
+          "The controllers have no majority, so no leader can be replaced and nothing can be"
+              + " changed. Start those that are down, or mend the network between them"
+              + (ids.isEmpty()
+                  ? "."
+                  : ": %d of %s must run.".formatted(voters.size() / 2 + 1, ids));
+      problems.report(MAJORITY, new Problem(Kind.NO_MAJORITY, Problem.CLUSTER, text));
+    }
+  }
+
+  private void reportNodes(ClusterImage image, Set<Integer> down) {
+    for (int node : Set.copyOf(looksWithout.keySet())) {
+      if (!down.contains(node)) {
+        looksWithout.remove(node);
+        boolean isBack = image.membership().nodes().containsKey(node);
+        problems.end("node " + node, isBack ? "Node " + node + " is back." : null);
+      }
+    }
+    for (int node : down) {
+      int looks = Math.min(looksWithout.getOrDefault(node, 0) + 1, LOOKS_WITHOUT_NODE);
+      looksWithout.put(node, looks);
+      if (looks == LOOKS_WITHOUT_NODE) {
+        problems.report("node " + node, Problem.down(node, image.brokers().containsKey(node)));
+      }
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package milena.common;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Something that an operator should mend.
+ *
+ * @param node the id of the node that has it; {@link #CLUSTER} if it is no single node's
+ * @param text says what is wrong and what to do, in one line that reads the same on any node
+ */
+public record Problem(Kind kind, int node, String text) {
+  public static final int CLUSTER = -1;
+
+  private static final int TEXT_CHARS_MAX = 800;
+
+  /** The gravest first. Nodes and the command line exchange these names. */
+  public enum Kind {
+    NO_MAJORITY("no controller"),
+    DISK_FAILED("disk failed"),
+    NO_LINK("no connection"),
+    NODE_DOWN("node down"),
+    STARTING("starting"),
+    /** Also stands for the kinds of later releases. */
+    OTHER("fault"),
+    DISK_LOW("disk nearly full"),
+    CLIENT("failing client");
+
+    private final String title;
+
+    Kind(String title) {
+      this.title = title;
+    }
+
+    /** A few words for a table. */
+    public String title() {
+      return title;
+    }
+
+    /** False for a warning: the cluster still does all that it should. */
+    public boolean isError() {
+      return this != DISK_LOW && this != CLIENT;
+    }
+  }
+
+  /** Escapes the text, of which clients may have chosen parts, and cuts it if it is too long. */
+  public Problem {
+    text = ClientText.escaped(text);
+    if (text.length() > TEXT_CHARS_MAX) {
+      text = text.substring(0, TEXT_CHARS_MAX - 3) + "...";
+    }
+  }
+
+  /** A node that doesn't run, or that others can't reach. */
+  public static Problem down(int node, boolean isBroker) {
+    return new Problem(
+        Kind.NODE_DOWN,
+        node,
+        "%s %d is down or unreachable. See its log and start it, or remove it if it is gone for good."
+            .formatted(isBroker ? "Broker" : "Controller", node));
+  }
+
+  /** A line for each problem: kind, node and text, with spaces between them. */
+  public static String encode(List<Problem> problems) {
+    return problems.stream()
+        .map(each -> each.kind + " " + each.node + " " + each.text)
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Reads what {@link #encode} wrote, and skips other lines. */
+  public static List<Problem> decode(String lines) {
+    List<Problem> problems = new ArrayList<>();
+    for (String line : lines.split("\n")) {
+      String[] parts = line.split(" ", 3);
+      if (parts.length == 3 && parts[1].matches("-?\\d{1,10}")) {
+        problems.add(new Problem(kind(parts[0]), (int) Long.parseLong(parts[1]), parts[2]));
+      }
+    }
+    return problems;
+  }
+
+  private static Kind kind(String name) {
+    return Arrays.stream(Kind.values())
+        .filter(kind -> kind.name().equals(name))
+        .findFirst()
+        .orElse(Kind.OTHER);
+  }
+}

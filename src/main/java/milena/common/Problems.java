@@ -1,0 +1,137 @@
+package milena.common;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's board of present problems: its own, and those that other nodes have told it. It logs
+ * when one begins and when it ends, so callers may report the same again and again. Thread-safe;
+ * reading takes no lock.
+ */
+public final class Problems {
+  /** Further problems of a node are dropped until some have ended. */
+  static final int MAX = 100;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
+
+  private final int nodeId;
+  private final Map<String, Problem> own = new LinkedHashMap<>();
+  private final Map<Integer, List<Problem>> heard = new HashMap<>();
+  private volatile List<Problem> all = List.of();
+  private Consumer<List<Problem>> listener = problems -> {};
+
+  public Problems(int nodeId) {
+    this.nodeId = nodeId;
+  }
+
+  public int nodeId() {
+    return nodeId;
+  }
+
+  /**
+   * Puts a problem on the board, and logs it unless it stands there already in the same words.
+   *
+   * @param key names it for {@link #end}, such as {@code "disk /data"}
+   */
+  public synchronized void report(String key, Problem problem) {
+    if (put(key, problem)) {
+      LOG.warn("{}", problem.text());
+      listener.accept(own());
+    }
+  }
+
+  /** Like {@link #report}, but logs only the beginning: for words with a number that changes. */
+  public synchronized void update(String key, Problem problem) {
+    if (own.containsKey(key)) {
+      put(key, problem);
+    } else {
+      report(key, problem);
+    }
+  }
+
+  private boolean put(String key, Problem problem) {
+    boolean hasRoom = own.size() < MAX || own.containsKey(key);
+    if (!hasRoom || problem.equals(own.put(key, problem))) {
+      return false;
+    }
+    publish();
+    return true;
+  }
+
+  /**
+   * Takes a problem off the board, if it is there.
+   *
+   * @param line for the log; null for none
+   */
+  public synchronized void end(String key, String line) {
+    if (own.remove(key) != null) {
+      publish();
+      if (line != null) {
+        LOG.info("{}", line);
+      }
+      listener.accept(own());
+    }
+  }
+
+  /**
+   * Replaces what another node has told. A broken connection to this node is logged here, too: only
+   * others can see that its certificate or its address is wrong.
+   */
+  public synchronized void hear(int node, List<Problem> problems) {
+    List<Problem> kept = problems.stream().limit(MAX).toList();
+    for (Problem each : kept) {
+      if (each.kind() == Problem.Kind.NO_LINK && each.node() == nodeId && !all.contains(each)) {
+        LOG.warn("{}", each.text());
+      }
+    }
+    heard.put(node, kept);
+    publish();
+  }
+
+  /** Keeps only the failed disks of a node that has fallen silent: they may be the reason. */
+  public synchronized void silent(int node) {
+    List<Problem> last = heard.getOrDefault(node, List.of());
+    hear(node, last.stream().filter(each -> each.kind() == Problem.Kind.DISK_FAILED).toList());
+  }
+
+  private void publish() {
+    List<Problem> gathered = new ArrayList<>(own.values());
+    heard.values().forEach(gathered::addAll);
+    all =
+        gathered.stream()
+            .distinct()
+            .sorted(Comparator.comparing(Problem::kind).thenComparing(Problem::node))
+            .toList();
+  }
+
+  /** Gets this node's problems whenever one begins or ends. It must not block. */
+  public synchronized void onChange(Consumer<List<Problem>> ownProblems) {
+    listener = ownProblems;
+  }
+
+  /** What this node has found itself, the oldest first. */
+  public synchronized List<Problem> own() {
+    return List.copyOf(own.values());
+  }
+
+  /**
+   * The problems of all nodes, the gravest first. They name users, addresses and paths, so only who
+   * may describe the cluster may see them.
+   */
+  public List<Problem> all() {
+    return all;
+  }
+
+  /** Whether this node is down. The metadata can't tell while the controllers have no majority. */
+  public boolean isDown(int node) {
+    return all.stream()
+        .anyMatch(each -> each.kind() == Problem.Kind.NODE_DOWN && each.node() == node);
+  }
+}
