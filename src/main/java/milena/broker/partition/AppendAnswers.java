@@ -29,6 +29,15 @@ final class AppendAnswers {
     }
   }
 
+  /** Returns the buffer to the sender, and tells it where its records are. */
+  static void written(Append append, long baseOffset) {
+    try {
+      append.listener().written(baseOffset);
+    } catch (RuntimeException e) {
+      LOG.error("A listener failed when it got its buffer back.", e);
+    }
+  }
+
   static void completed(Append append, AppendResult result) {
     try {
       append.listener().completed(result);

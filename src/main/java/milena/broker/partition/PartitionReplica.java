@@ -103,6 +103,14 @@ public final class PartitionReplica {
     /** The records were written or refused, so the sender may reuse the buffer. Called once. */
     default void released() {}
 
+    /**
+     * The records are in the leader's log from this offset on, though not yet committed. A listener
+     * that overrides this doesn't get {@link #released} for them.
+     */
+    default void written(long baseOffset) {
+      released();
+    }
+
     void completed(AppendResult result);
   }
 

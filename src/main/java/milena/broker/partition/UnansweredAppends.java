@@ -52,7 +52,7 @@ final class UnansweredAppends {
     written = staged;
     staged = before;
     for (Unanswered each : written) {
-      AppendAnswers.released(each.append());
+      AppendAnswers.written(each.append(), each.baseOffset());
     }
   }
 
