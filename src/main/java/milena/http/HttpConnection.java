@@ -24,6 +24,7 @@ import io.netty.handler.stream.ChunkedInput;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -40,14 +41,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   private static final int EVENT_COMMENT_S = 15;
 
+  /** A client that takes longer for an answer is cut off, so that the answer's memory is freed. */
+  private static final int ANSWER_S = 20;
+
   private final Routes routes;
+  private final HostNames names;
+  private final Proxies proxies;
   private final OpenConnections connections;
   private boolean sendsEvents;
 
   /** Clients of HTTP/1.0 read until the connection ends. */
   private boolean takesChunks;
 
-  HttpConnection(Routes routes, OpenConnections connections) {
+  HttpConnection(Routes routes, HostNames names, Proxies proxies, OpenConnections connections) {
+    this.names = names;
+    this.proxies = proxies;
     this.routes = routes;
     this.connections = connections;
   }
@@ -93,8 +101,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       return refuse(400, "This is not an HTTP request.");
     }
     InetSocketAddress own = (InetSocketAddress) ctx.channel().localAddress();
-    if (!LoopbackNames.allow(own.getAddress(), request.headers().get(HOST))) {
-      return refuse(421, "On a loopback address, the host must be localhost or that address.");
+    InetSocketAddress peer = (InetSocketAddress) ctx.channel().remoteAddress();
+    Optional<String> foreignHost = names.foreign(request.headers().get(HOST));
+    // Elsewhere, Prometheus and load balancers come by any name, and only the console refuses.
+    if (own.getAddress().isLoopbackAddress() && foreignHost.isPresent()) {
+      return CompletableFuture.completedFuture(HostNames.refusal());
     }
     HttpRequest whole;
     try {
@@ -105,7 +116,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
               request.uri(),
               request.headers(),
               ByteBufUtil.getBytes(request.content()),
-              (InetSocketAddress) ctx.channel().remoteAddress());
+              proxies.client(peer.getAddress(), request.headers().getAll(Proxies.HEADER)),
+              foreignHost);
     } catch (IllegalArgumentException e) {
       return refuse(400, "The path or the query is wrong: " + e.getMessage());
     }
@@ -165,7 +177,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   /** Reads the next request when the answer is sent. */
   private static void readOn(ChannelHandlerContext ctx, ChannelFuture answer) {
+    var deadline = ctx.executor().schedule(() -> ctx.close(), ANSWER_S, TimeUnit.SECONDS);
     answer
+        .addListener(sent -> deadline.cancel(false))
         .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
         .addListener(sent -> ctx.channel().config().setAutoRead(true));
   }

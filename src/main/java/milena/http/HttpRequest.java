@@ -2,7 +2,7 @@ package milena.http;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param query each parameter's values
  * @param headers by names in any case
  * @param body at most {@link HttpServer#MAX_BODY_BYTES}
- * @param client where the request comes from
+ * @param client where the request comes from, also behind {@link Proxies}
+ * @param foreignHost the name by which the client calls this node, unless {@link HostNames} has it
  */
 public record HttpRequest(
     String method,
@@ -23,15 +24,22 @@ public record HttpRequest(
     Map<String, List<String>> query,
     HttpHeaders headers,
     byte[] body,
-    InetSocketAddress client) {
+    InetAddress client,
+    Optional<String> foreignHost) {
 
   /**
    * @throws IllegalArgumentException when the path or the query can't be decoded
    */
   static HttpRequest of(
-      String method, String uri, HttpHeaders headers, byte[] body, InetSocketAddress client) {
+      String method,
+      String uri,
+      HttpHeaders headers,
+      byte[] body,
+      InetAddress client,
+      Optional<String> foreignHost) {
     QueryStringDecoder decoder = new QueryStringDecoder(uri);
-    return new HttpRequest(method, decoder.path(), decoder.parameters(), headers, body, client);
+    return new HttpRequest(
+        method, decoder.path(), decoder.parameters(), headers, body, client, foreignHost);
   }
 
   /** The first value of a query parameter. */

@@ -15,6 +15,7 @@ import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import milena.common.PortErrors;
 import milena.kafka.server.EventLoops;
@@ -37,8 +38,9 @@ public final class HttpServer implements AutoCloseable {
   private final OpenConnections connections = new OpenConnections();
   private final Channel socket;
 
-  private HttpServer(InetSocketAddress address) throws IOException {
-    ChannelFuture bound = bootstrap().bind(address).awaitUninterruptibly();
+  private HttpServer(InetSocketAddress address, HostNames names, Proxies proxies)
+      throws IOException {
+    ChannelFuture bound = bootstrap(names, proxies).bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
       group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       throw new IOException(
@@ -58,8 +60,14 @@ public final class HttpServer implements AutoCloseable {
    * @param address port 0 takes any free port
    * @throws IOException when it can't be bound
    */
+  public static HttpServer bind(InetSocketAddress address, HostNames names, Proxies proxies)
+      throws IOException {
+    return new HttpServer(address, names, proxies);
+  }
+
+  /** Binds a port that has no names and no proxies. */
   public static HttpServer bind(InetSocketAddress address) throws IOException {
-    return new HttpServer(address);
+    return bind(address, new HostNames(List.of()), new Proxies(List.of()));
   }
 
   /**
@@ -86,7 +94,7 @@ public final class HttpServer implements AutoCloseable {
     group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
   }
 
-  private ServerBootstrap bootstrap() {
+  private ServerBootstrap bootstrap(HostNames names, Proxies proxies) {
     return new ServerBootstrap()
         .group(group)
         .channel(EventLoops.serverChannel())
@@ -106,7 +114,7 @@ public final class HttpServer implements AutoCloseable {
                     .addLast(new HttpObjectAggregator(MAX_BODY_BYTES))
                     .addLast(new FlowControlHandler()) // keeps what has arrived meanwhile
                     .addLast(new ChunkedWriteHandler())
-                    .addLast(new HttpConnection(routes, connections));
+                    .addLast(new HttpConnection(routes, names, proxies, connections));
               }
             });
   }

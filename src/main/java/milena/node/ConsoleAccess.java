@@ -37,13 +37,20 @@ final class ConsoleAccess implements ClusterAccess {
   private final BrokerLink link;
   private final Optional<Authorizer> authorizer;
   private final Connection connection;
+  private final String listener;
 
   /**
    * @param authorizer empty if the user may do everything
    * @param connection stands for the user's, which has none
+   * @param listener the one whose clients the console lets in
    */
   ConsoleAccess(
-      NodeParts parts, BrokerLink link, Optional<Authorizer> authorizer, Connection connection) {
+      NodeParts parts,
+      BrokerLink link,
+      Optional<Authorizer> authorizer,
+      Connection connection,
+      String listener) {
+    this.listener = listener;
     this.parts = parts;
     this.link = link;
     this.authorizer = authorizer;
@@ -66,6 +73,11 @@ final class ConsoleAccess implements ClusterAccess {
         .map(each -> new Access(each, context(ApiKeys.METADATA, (short) 0)))
         .map(access -> access.visible(operation, type, names))
         .orElseGet(() -> new LinkedHashSet<>(names));
+  }
+
+  @Override
+  public String listener() {
+    return listener;
   }
 
   @Override

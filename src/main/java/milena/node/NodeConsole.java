@@ -3,6 +3,7 @@ package milena.node;
 import java.util.List;
 import java.util.Optional;
 import milena.common.config.ListenerSecurity;
+import milena.common.config.ListenersConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.http.HttpHandler;
 import milena.http.console.Console;
@@ -35,12 +36,25 @@ final class NodeConsole {
           "The console lets nobody in: clients of this cluster log in, but none with a password."
               + " Offer SCRAM-SHA-512 on a listener.");
     }
+    String listener =
+        withPasswords
+            .map(ListenerSecurity::listener)
+            .orElseGet(() -> forClients(parts.config().listeners()));
     return new Console(
         parts.config().nodeId(),
         mayWrite,
-        access(parts, network, link, Optional.empty(), null),
-        user -> access(parts, network, link, authorizer, user),
+        access(parts, network, link, Optional.empty(), null, listener),
+        user -> access(parts, network, link, authorizer, user, listener),
         withPasswords.map(each -> new PasswordLogin(network.security(each.listener()))));
+  }
+
+  /** The first listener that isn't there for the brokers, if there is one. */
+  private static String forClients(ListenersConfig listeners) {
+    return listeners.forClients().stream()
+        .map(Listener::name)
+        .filter(name -> !name.equals(listeners.interBroker()))
+        .findFirst()
+        .orElse(listeners.interBroker());
   }
 
   private static boolean asksWho(ListenerSecurity listener) {
@@ -55,12 +69,14 @@ final class NodeConsole {
       BrokerNetwork network,
       BrokerLink link,
       Optional<Authorizer> authorizer,
-      Requester user) {
+      Requester user,
+      String listener) {
     return new ConsoleAccess(
         parts,
         link,
         authorizer,
         new InProcessConnection(
-            "console", parts.config().listeners().interBroker(), user, network.eventLoop()));
+            "console", parts.config().listeners().interBroker(), user, network.eventLoop()),
+        listener);
   }
 }

@@ -5,13 +5,18 @@ import com.typesafe.config.ConfigException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpServer;
+import milena.http.Proxies;
 import milena.http.metrics.MetricsPage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +67,9 @@ final class NodeHttp implements AutoCloseable {
     }
     try {
       NodeHttp http =
-          new NodeHttp(HttpServer.bind(address.get()), own.getBoolean(NodeConsole.WRITE));
+          new NodeHttp(
+              HttpServer.bind(address.get(), names(own, address.get()), proxies(own)),
+              own.getBoolean(NodeConsole.WRITE));
       LOG.info(
           "Health checks, metrics and the console are on http://{}:{}.",
           address.get().getHostString(),
@@ -76,7 +83,7 @@ final class NodeHttp implements AutoCloseable {
   /**
    * The address in the settings; empty if there is none.
    *
-   * @throws CannotStart when it is none
+   * @throws CannotStart when it is none, or the proxies are wrong
    */
   static Optional<InetSocketAddress> address(Config own) {
     try {
@@ -84,6 +91,7 @@ final class NodeHttp implements AutoCloseable {
       if (listener.isEmpty()) {
         return Optional.empty();
       }
+      proxies(own);
       URI parsed = URI.create("http://" + listener);
       if (parsed.getHost() == null || parsed.getPort() < 0 || !parsed.getPath().isEmpty()) {
         throw new IllegalArgumentException();
@@ -93,6 +101,30 @@ final class NodeHttp implements AutoCloseable {
       throw new CannotStart(e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw new CannotStart(LISTENER + ": write host:port, such as 127.0.0.1:9404.", e);
+    }
+  }
+
+  private static HostNames names(Config own, InetSocketAddress listener) {
+    List<String> names = new ArrayList<>(list(own, HostNames.SETTING));
+    names.add(listener.getHostString());
+    return new HostNames(names);
+  }
+
+  private static Proxies proxies(Config own) {
+    try {
+      return new Proxies(list(own, Proxies.SETTING));
+    } catch (IllegalArgumentException e) {
+      throw new CannotStart(Proxies.SETTING + ": " + e.getMessage() + ".", e);
+    }
+  }
+
+  private static List<String> list(Config own, String setting) {
+    try {
+      return Stream.of(own.getString(setting).split("[,\\s]+"))
+          .filter(each -> !each.isEmpty())
+          .toList();
+    } catch (ConfigException e) {
+      throw new CannotStart(e.getMessage(), e);
     }
   }
 

@@ -143,14 +143,17 @@ let isLost = false;
 
 /** Says so when the node is silent for longer than a reconnection takes. */
 function lost(now) {
-  clearTimeout(lostTimer);
   if (now) {
-    lostTimer = setTimeout(() => {
+    // Each failed attempt comes here again, and must not put the notice off.
+    lostTimer ??= setTimeout(() => {
       isLost = true;
       draw();
-    }, 4000);
+    }, 2000);
+  } else {
+    clearTimeout(lostTimer);
+    lostTimer = null;
+    isLost = false;
   }
-  isLost = isLost && now;
 }
 
 function draw() {

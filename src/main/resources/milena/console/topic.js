@@ -36,7 +36,7 @@ export const topic = {
           data.size !== null && bytes(data.size),
           count(data.partitions, 'partition'),
           count(data.replicas, 'replica'),
-          `kept ${kept(data)}`,
+          data.cleanup && `kept ${kept(data)}`,
         ),
       isTopic &&
         data.unwritable.length > 0 &&

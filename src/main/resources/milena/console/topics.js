@@ -97,9 +97,11 @@ export const topics = {
 };
 
 export const kept = ({ cleanup, retentionMs }) =>
-  cleanup === 'compact'
-    ? 'newest of each key'
-    : retention(retentionMs) + (cleanup === 'delete' ? '' : ', newest of each key');
+  cleanup === null
+    ? '–'
+    : cleanup === 'compact'
+      ? 'newest of each key'
+      : retention(retentionMs) + (cleanup === 'delete' ? '' : ', newest of each key');
 
 function state({ health, affected, partitions }) {
   const [kind, text] = HEALTH[health] || ['quiet', 'in sync'];

@@ -34,7 +34,11 @@ public class HttpServerTest extends JUnitSuite {
 
   @Before
   public void bind() throws IOException {
-    server = HttpServer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    server =
+        HttpServer.bind(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            new HostNames(List.of("Console.example")),
+            new Proxies(List.of("127.0.0.1")));
   }
 
   @After
@@ -76,13 +80,17 @@ public class HttpServerTest extends JUnitSuite {
         });
     byte[] body = "ä".repeat(100_000).getBytes(StandardCharsets.UTF_8);
     client.send(
-        to("/a%20b?q=%C3%A4&q=2").POST(BodyPublishers.ofByteArray(body)).build(),
+        to("/a%20b?q=%C3%A4&q=2")
+            .header("X-Forwarded-For", "192.0.2.7")
+            .POST(BodyPublishers.ofByteArray(body))
+            .build(),
         BodyHandlers.discarding());
     HttpRequest request = seen.get();
     assertEquals("POST", request.method());
     assertEquals("/a b", request.path());
     assertEquals("ä", request.parameter("q").orElseThrow());
     assertArrayEquals(body, request.body());
+    assertEquals("192.0.2.7", request.client().getHostAddress());
   }
 
   @Test
@@ -102,8 +110,12 @@ public class HttpServerTest extends JUnitSuite {
   @Test
   public void otherNamesOfALoopbackPortAreRefused() throws Exception {
     server.serve("/", HttpHandler.text(200, "yours"));
-    assertTrue(raw("GET / HTTP/1.1\r\nHost: localhost:80\r\n\r\n", 20).startsWith("HTTP/1.1 200 "));
-    assertTrue(raw("GET / HTTP/1.1\r\nHost: a.example\r\n\r\n", 20).startsWith("HTTP/1.1 421 "));
+    for (String own : List.of("localhost:80", "10.0.0.1", "[::1]:80", "console.EXAMPLE:443")) {
+      assertEquals(own, "HTTP/1.1 200", raw("GET / HTTP/1.1\r\nHost: " + own + "\r\n\r\n", 12));
+    }
+    for (String other : List.of("a.example", "127.0.0.1.example", "localhost.example:80")) {
+      assertEquals(other, "HTTP/1.1 421", raw("GET / HTTP/1.1\r\nHost: " + other + "\r\n\r\n", 12));
+    }
   }
 
   @Test

@@ -11,6 +11,13 @@ import milena.node.MilenaNode;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
@@ -90,6 +97,8 @@ public class ConsoleIT extends JUnitSuite {
     browser.open(address(""));
     logIn("admin", "wrong");
     browser.awaitText("The user or the password is wrong.");
+    logIn("ann", "long".repeat(1000));
+    browser.awaitText("The user or the password is too long");
     logIn("admin", "secret");
     browser.awaitText("There is no topic yet.");
 
@@ -133,6 +142,14 @@ public class ConsoleIT extends JUnitSuite {
       browser.click("a[href*=long]");
       browser.awaitText("Nobody reads: the group has no members, and 1 record waits.");
       assertTrue(browser.value("document.getElementById('image')").isNull());
+
+      AclBinding rule =
+          new AclBinding(
+              new ResourcePattern(ResourceType.TOPIC, "invoices", PatternType.LITERAL),
+              new AccessControlEntry("User:bob", "*", AclOperation.READ, AclPermissionType.ALLOW));
+      admin.createAcls(List.of(rule)).all().get();
+      browser.open(address("#access"));
+      browser.awaitText("topic invoices");
     }
 
     String happened =
@@ -178,6 +195,9 @@ public class ConsoleIT extends JUnitSuite {
     browser.awaitText("There is no topic yet.");
     browser.open(address("#topic?name=orders"));
     browser.awaitText("The topic orders doesn't exist, or you may not see it.");
+
+    node.stop();
+    browser.awaitText("This node doesn’t answer.");
     assertEquals(List.of(), browser.complaints());
   }
 

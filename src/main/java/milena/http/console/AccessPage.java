@@ -64,10 +64,14 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
     }
   }
 
+  /** The filters begin as empty names, which match no rule. */
   private static DescribeAclsRequestData allRules() {
     return new DescribeAclsRequestData()
         .setResourceTypeFilter(ResourceType.ANY.code())
         .setPatternTypeFilter(PatternType.ANY.code())
+        .setResourceNameFilter(null)
+        .setPrincipalFilter(null)
+        .setHostFilter(null)
         .setOperation(AclOperation.ANY.code())
         .setPermissionType(AclPermissionType.ANY.code());
   }

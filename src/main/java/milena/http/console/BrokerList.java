@@ -5,10 +5,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -16,9 +18,11 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The brokers and their disks.
+ * The brokers and their disks. Counts only topics that the user may see.
  *
  * @param controller the id of the active controller; null if the user may not see it
  * @param voters the nodes that keep the metadata
@@ -54,7 +58,9 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
   static BrokerList of(ClusterAccess cluster) {
     ClusterImage image = cluster.image();
     Map<Integer, int[]> counts = new HashMap<>();
-    image.topics().values().forEach(topic -> topic.partitions().forEach(p -> count(p, counts)));
+    for (String topic : TopicList.visible(cluster, image.topics().values())) {
+      image.topic(topic).partitions().forEach(partition -> count(partition, counts));
+    }
     Map<Integer, DescribeLogDirsResponseData> answers =
         TopicList.seesDisks(cluster)
             ? Asking.each(
@@ -73,7 +79,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
       rows.add(
           new Row(
               broker.id(),
-              address(broker),
+              address(cluster, broker),
               broker.rack().orElse(null),
               broker.fenced() ? "down" : broker.stopping() ? "stopping" : "up",
               its[0],
@@ -93,13 +99,17 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
     }
   }
 
-  private static String address(BrokerImage broker) {
-    return new TreeMap<>(broker.listeners())
-        .values().stream()
-            .map(endpoint -> endpoint.host() + ":" + endpoint.port())
-            .distinct()
-            .reduce((one, other) -> one + ", " + other)
-            .orElse("");
+  /** Kafka tells a client of its own listener only; the others are among the broker's settings. */
+  private static String address(ClusterAccess cluster, BrokerImage broker) {
+    Map<String, BrokerImage.Endpoint> shown = new TreeMap<>(broker.listeners());
+    if (!cluster.may(AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+      shown.keySet().retainAll(Set.of(cluster.listener()));
+    }
+    return shown.values().stream()
+        .map(endpoint -> endpoint.host() + ":" + endpoint.port())
+        .distinct()
+        .reduce((one, other) -> one + ", " + other)
+        .orElse("");
   }
 
   private static List<Disk> disks(DescribeLogDirsResponseData answer) {

@@ -2,6 +2,7 @@ package milena.http.console;
 
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.common.TopicIdPartition;
@@ -21,6 +22,14 @@ public interface ClusterAccess {
 
   /** Those of the named resources to which the user may do this. */
   Set<String> allowed(AclOperation operation, ResourceType type, Collection<String> names);
+
+  /** Whether the user may do this to one resource. */
+  default boolean may(AclOperation operation, ResourceType type, String name) {
+    return !allowed(operation, type, List.of(name)).isEmpty();
+  }
+
+  /** The name of the listener that the user would connect to. */
+  String listener();
 
   /**
    * Sends Kafka's own request to a broker. What the user may not do is refused as by Kafka.

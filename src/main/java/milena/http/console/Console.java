@@ -9,16 +9,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpRequest;
-import milena.security.LoginFailures;
 import milena.security.Requester;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,16 +32,21 @@ public final class Console implements HttpHandler {
   private static final String API = "/api/";
   private static final String LOGIN = API + "login";
   private static final String LIVE = "live/";
+  private static final int THREADS = 8;
+
+  /** SCRAM hashes the whole password in each of its thousands of rounds. */
+  private static final int LOGIN_BYTES_MAX = 2048;
 
   /** Browsers share cookies among the ports of a host, which may have several nodes. */
   private final String cookieName;
 
+  private final ClusterAccess everything;
   private final ConsoleApi api;
   private final Function<Requester, ClusterAccess> access;
   private final Optional<PasswordLogin> login;
   private final Sessions sessions;
-  private final LoginFailures failures = new LoginFailures();
-  private final ThreadPoolExecutor threads = ConsoleThreads.create();
+  private final LoginQueue logins = new LoginQueue();
+  private final ThreadPoolExecutor threads = ConsoleThreads.create("milena-console", THREADS);
 
   /**
    * @param self this broker's id
@@ -61,41 +66,36 @@ public final class Console implements HttpHandler {
         new ConsoleApi(
             self, everything, mayWrite, threads, System::currentTimeMillis, System::nanoTime);
     this.sessions = new Sessions(System::nanoTime, name -> login.orElseThrow().passwords(name));
+    this.everything = everything;
     this.access = access;
     this.login = login;
   }
 
   @Override
   public CompletionStage<HttpAnswer> answer(HttpRequest request) {
-    if (request.path().startsWith(API + LIVE)) {
+    String path = request.path();
+    // With a login, a foreign page gains nothing: the browser doesn't give it the cookie.
+    if (login.isEmpty() && !request.foreignHost().map(this::isAdvertised).orElse(true)) {
+      return CompletableFuture.completedFuture(HostNames.refusal());
+    }
+    if (path.startsWith(API + LIVE)) {
       return CompletableFuture.completedFuture(live(request));
     }
-    long delayMs =
-        request.path().equals(LOGIN) ? failures.delayMs(request.client().getAddress(), nowMs()) : 0;
     try {
-      return CompletableFuture.supplyAsync(
-              () ->
-                  request.path().startsWith(API)
-                      ? answerApi(request)
-                      : ConsoleFiles.answer(request),
-              threads)
-          .thenCompose(answer -> later(answer, delayMs));
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.completedFuture(
-          refused(new Refusal(503, "The console has too much to do. Try again soon.")));
+      return path.equals(LOGIN)
+          ? login(request).exceptionally(failure -> failed(path, failure))
+          : CompletableFuture.supplyAsync(
+              () -> path.startsWith(API) ? answerApi(request) : ConsoleFiles.answer(request),
+              threads);
+    } catch (Refusal | RejectedExecutionException e) {
+      return CompletableFuture.completedFuture(failed(path, e));
     }
   }
 
-  private static long nowMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-  }
-
-  /** Holds an answer back, so that guessing passwords takes long. */
-  private static CompletionStage<HttpAnswer> later(HttpAnswer answer, long delayMs) {
-    return delayMs == 0
-        ? CompletableFuture.completedFuture(answer)
-        : CompletableFuture.supplyAsync(
-            () -> answer, CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS));
+  private boolean isAdvertised(String host) {
+    return everything.image().brokers().values().stream()
+        .flatMap(broker -> broker.listeners().values().stream())
+        .anyMatch(endpoint -> endpoint.host().equalsIgnoreCase(host));
   }
 
   private HttpAnswer answerApi(HttpRequest request) {
@@ -109,7 +109,6 @@ public final class Console implements HttpHandler {
       }
       return switch (question) {
         case "session" -> json(session(request));
-        case "login" -> login(request);
         case "logout" -> logout(request);
         default -> {
           ClusterAccess cluster = access.apply(user(request));
@@ -120,12 +119,20 @@ public final class Console implements HttpHandler {
                   : api.read(cluster, question, query));
         }
       };
-    } catch (Refusal refusal) {
-      return refused(refusal);
     } catch (RuntimeException e) {
-      LOG.warn("The console can't answer {} {}", request.method(), request.path(), e);
-      return refused(new Refusal(500, "The console has failed. The node's log says why."));
+      return failed(request.path(), e);
     }
+  }
+
+  private static HttpAnswer failed(String path, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof Refusal refusal) {
+      return refused(refusal);
+    } else if (cause instanceof RejectedExecutionException) {
+      return refused(new Refusal(503, "The console has too much to do. Try again soon."));
+    }
+    LOG.warn("The console can't answer {}", path, cause);
+    return refused(new Refusal(500, "The console has failed. The node's log says why."));
   }
 
   /**
@@ -164,20 +171,26 @@ public final class Console implements HttpHandler {
     return user == null ? null : user.principal().getName();
   }
 
-  private HttpAnswer login(HttpRequest request) {
+  /** Runs on the event loop, and refuses there whatever needs no hashing. */
+  private CompletionStage<HttpAnswer> login(HttpRequest request) {
     if (login.isEmpty() || !request.method().equals("POST")) {
       throw Refusal.notFound("This login");
     }
-    var from = request.client().getAddress();
+    requireOwnPage(request);
+    if (request.body().length > LOGIN_BYTES_MAX) {
+      throw new Refusal(403, "The user or the password is too long: the console takes 2 KiB.");
+    }
+    var from = request.client();
     var asked = ConsoleApi.json(request.body());
     String user = asked.path("user").asText();
     String password = asked.path("password").asText();
-    String token = sessions.begin(user, () -> login.get().check(user, password, from));
-    if (token == null) {
-      failures.add(from, nowMs());
-      throw new Refusal(403, "The user or the password is wrong.");
-    }
-    return json(Map.of("user", user)).with("Set-Cookie", cookie(token, ""));
+    return logins
+        .submit(from, () -> sessions.begin(user, () -> login.get().check(user, password, from)))
+        .thenApply(
+            token ->
+                token == null
+                    ? refused(new Refusal(403, "The user or the password is wrong."))
+                    : json(Map.of("user", user)).with("Set-Cookie", cookie(token, "")));
   }
 
   private HttpAnswer logout(HttpRequest request) {
@@ -205,13 +218,14 @@ public final class Console implements HttpHandler {
 
   private Requester user(HttpRequest request) {
     if (login.isEmpty()) {
-      return Requester.anonymous(request.client().getAddress());
+      return Requester.anonymous(request.client());
     }
     Requester user = sessions.find(token(request));
     if (user == null) {
       throw new Refusal(401, "Log in first.");
     }
-    return user;
+    // Rules may name hosts, and a browser takes its cookie along to other networks.
+    return new Requester(user.principal(), request.client(), user.protocol());
   }
 
   private HttpAnswer live(HttpRequest request) {

@@ -7,22 +7,20 @@ import java.util.concurrent.TimeUnit;
 
 /** The console's own threads, which may wait for brokers. They end when nobody looks. */
 final class ConsoleThreads {
-  private static final int THREADS = 8;
-
   /** Beyond, questions are refused. */
   private static final int WAITING_MAX = 500;
 
   private ConsoleThreads() {}
 
-  static ThreadPoolExecutor create() {
+  static ThreadPoolExecutor create(String name, int count) {
     ThreadPoolExecutor threads =
         new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
+            count,
+            count,
             10,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(WAITING_MAX),
-            new DefaultThreadFactory("milena-console", true, Thread.MIN_PRIORITY));
+            new DefaultThreadFactory(name, true, Thread.MIN_PRIORITY));
     threads.allowCoreThreadTimeOut(true);
     return threads;
   }

@@ -43,6 +43,13 @@ final class TopicChanges {
     String like = body.path("like").asText("");
     if (!like.isEmpty()) {
       TopicImage model = TopicList.find(cluster, like);
+      if (!TopicList.seesSettings(cluster, like)) {
+        throw new Refusal(
+            403,
+            "No rule lets you see the settings of "
+                + like
+                + ". Ask for the operation DESCRIBE_CONFIGS.");
+      }
       ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, model.name());
       cluster
           .image()

@@ -21,6 +21,7 @@ final class TopicList {
    * @param size bytes of one copy; null if unknown
    * @param health of the worst partition
    * @param affected partitions with that health
+   * @param cleanup null if the user may not see settings
    */
   record Row(
       String name,
@@ -66,7 +67,11 @@ final class TopicList {
     Rows<Row> page = Rows.of(rows, query, COLUMNS, "name");
     return page.with(
         page.rows().stream()
-            .map(row -> withSettings(row, cluster.settingsOf(row.name())))
+            .map(
+                row ->
+                    seesSettings(cluster, row.name())
+                        ? withSettings(row, cluster.settingsOf(row.name()))
+                        : row)
             .toList());
   }
 
@@ -76,9 +81,11 @@ final class TopicList {
   }
 
   static boolean seesDisks(ClusterAccess cluster) {
-    return !cluster
-        .allowed(AclOperation.DESCRIBE, ResourceType.CLUSTER, List.of(Resource.CLUSTER_NAME))
-        .isEmpty();
+    return cluster.may(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+  }
+
+  static boolean seesSettings(ClusterAccess cluster, String topic) {
+    return cluster.may(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
   }
 
   private static Row row(ClusterAccess cluster, TopicImage topic, Long size) {
@@ -126,8 +133,7 @@ final class TopicList {
   /** Fails if the user may not see the topic, as if it didn't exist. */
   static TopicImage find(ClusterAccess cluster, String name) {
     TopicImage topic = cluster.image().topic(name);
-    if (topic == null
-        || cluster.allowed(AclOperation.DESCRIBE, ResourceType.TOPIC, List.of(name)).isEmpty()) {
+    if (topic == null || !cluster.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
       throw Refusal.notFound("The topic " + name);
     }
     return topic;

@@ -19,6 +19,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * One topic: its partitions with their replicas, and why it can't be written.
  *
+ * @param cleanup null, like the next two, if the user may not see settings
  * @param records on all partitions whose leaders answer; compacted ones are counted, too
  * @param size bytes of one copy; null if the user may not see disks
  * @param unwritable the reasons; empty if every partition can be written
@@ -30,8 +31,8 @@ record TopicPage(
     int partitions,
     int replicas,
     String cleanup,
-    long retentionMs,
-    int minInSync,
+    Long retentionMs,
+    Integer minInSync,
     long records,
     Long size,
     List<String> unwritable,
@@ -62,6 +63,7 @@ record TopicPage(
     ClusterOffsets offsets = Asking.offsets(cluster);
     Map<TopicPartition, Long> starts = Asking.one(offsets.starts(all));
     Map<TopicPartition, Long> ends = Asking.one(offsets.ends(all));
+    boolean seesSettings = TopicList.seesSettings(cluster, name);
     boolean seesDisks = TopicList.seesDisks(cluster);
     Map<Integer, Map<Integer, Long>> sizes = seesDisks ? Replicas.sizes(cluster, topic) : Map.of();
     Rows<Integer> page = shown(cluster, topic, query);
@@ -88,15 +90,15 @@ record TopicPage(
         Topic.isInternal(name),
         count,
         topic.partitions().get(0).replicasWanted().size(),
-        TopicList.cleanup(settings),
-        settings.delete() ? settings.retentionMs() : -1,
-        settings.minInSyncReplicas(),
+        seesSettings ? TopicList.cleanup(settings) : null,
+        seesSettings ? Long.valueOf(settings.delete() ? settings.retentionMs() : -1) : null,
+        seesSettings ? settings.minInSyncReplicas() : null,
         ends.entrySet().stream()
             .mapToLong(end -> end.getValue() - starts.getOrDefault(end.getKey(), end.getValue()))
             .sum(),
         seesDisks ? sizes.values().stream().mapToLong(TopicPage::largest).sum() : null,
         unwritable(cluster, topic, settings),
-        !cluster.allowed(AclOperation.READ, ResourceType.TOPIC, List.of(name)).isEmpty(),
+        cluster.may(AclOperation.READ, ResourceType.TOPIC, name),
         page.with(rows));
   }
 
@@ -125,7 +127,7 @@ record TopicPage(
     if (Topic.isInternal(topic.name())) {
       return List.of();
     }
-    if (cluster.allowed(AclOperation.WRITE, ResourceType.TOPIC, List.of(topic.name())).isEmpty()) {
+    if (!cluster.may(AclOperation.WRITE, ResourceType.TOPIC, topic.name())) {
       reasons.add("No rule lets you write to this topic. Ask for the operation WRITE.");
     }
     Map<PartitionHealth, List<Integer>> ill = new HashMap<>();
@@ -152,10 +154,12 @@ record TopicPage(
             .forEach(missing::add);
       }
       reasons.add(
-          "%s too few replicas in sync: min.insync.replicas is %d, so acks=all is refused. %s missing."
+          "%s too few replicas in sync: min.insync.replicas is %s, so acks=all is refused. %s missing."
               .formatted(
                   partitions(few, "has", "have"),
-                  settings.minInSyncReplicas(),
+                  TopicList.seesSettings(cluster, topic.name())
+                      ? settings.minInSyncReplicas()
+                      : "higher",
                   capital(brokers(missing, " and ")) + (missing.size() == 1 ? " is" : " are")));
     }
     return reasons;

@@ -1,14 +1,16 @@
 package milena.http.metrics;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -22,12 +24,17 @@ import milena.metrics.Metrics;
  * {@code partitions=true} for all, with {@code topic=a,b} for those of some topics.
  */
 public final class MetricsPage implements HttpHandler {
-  /** Pages that are being collected or sent. Further clients are refused until one has its page. */
+  /** Pages that are being sent. The oldest makes room, so slow readers keep nobody out. */
   private static final int PAGES_MAX = 4;
+
+  /** Clients that wait for their page to be collected. Further ones are refused. */
+  private static final int WAITING_MAX = 16;
 
   private final Metrics metrics;
   private final Metrics.Source process = new ProcessGauges();
-  private final Semaphore pages = new Semaphore(PAGES_MAX);
+
+  /** The oldest first. Only {@link #thread} uses it. */
+  private final Deque<PageWriter> sending = new ArrayDeque<>();
 
   /** Collects one page at a time, and ends when nobody asks. */
   private final ThreadPoolExecutor thread =
@@ -36,7 +43,7 @@ public final class MetricsPage implements HttpHandler {
           1,
           10,
           TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(PAGES_MAX),
+          new LinkedBlockingQueue<>(WAITING_MAX),
           new DefaultThreadFactory("milena-metrics", true));
 
   public MetricsPage(Metrics metrics) {
@@ -49,17 +56,12 @@ public final class MetricsPage implements HttpHandler {
     if (!request.method().equals("GET")) {
       return refuse(405, "Metrics can only be read.");
     }
-    if (!pages.tryAcquire()) {
-      return refuse(503, PAGES_MAX + " others are reading the metrics. Try again soon.");
-    }
     Predicate<String> partitionsOf = partitionsOf(request);
-    return CompletableFuture.supplyAsync(() -> page(partitionsOf), thread)
-        .whenComplete(
-            (page, failure) -> {
-              if (failure != null) {
-                pages.release();
-              }
-            });
+    try {
+      return CompletableFuture.supplyAsync(() -> page(partitionsOf), thread);
+    } catch (RejectedExecutionException e) {
+      return refuse(503, WAITING_MAX + " others are waiting for the metrics. Try again soon.");
+    }
   }
 
   private static CompletionStage<HttpAnswer> refuse(int status, String reason) {
@@ -76,9 +78,14 @@ public final class MetricsPage implements HttpHandler {
   }
 
   private HttpAnswer page(Predicate<String> partitionsOf) {
+    sending.removeIf(PageWriter::isClosed);
+    if (sending.size() == PAGES_MAX) {
+      sending.removeFirst().close();
+    }
     CollectedMetrics collected = new CollectedMetrics(System.currentTimeMillis(), partitionsOf);
     metrics.read(collected);
     process.read(collected);
-    return HttpAnswer.pieces(PageWriter.CONTENT_TYPE, new PageWriter(collected, pages::release));
+    sending.add(new PageWriter(collected));
+    return HttpAnswer.pieces(PageWriter.CONTENT_TYPE, sending.getLast());
   }
 }

@@ -20,8 +20,8 @@ final class PageWriter implements ChunkedInput<ByteBuf> {
 
   private static final int LINE_BYTES = 1 << 10;
 
-  private final Iterator<Series> families;
-  private final Runnable whenClosed;
+  /** Null when the page is closed. */
+  private Iterator<Series> families;
 
   /** What is being written; null before the first family. */
   private Series series;
@@ -33,23 +33,22 @@ final class PageWriter implements ChunkedInput<ByteBuf> {
 
   private int next;
   private long written;
-  private boolean isClosed;
 
-  /**
-   * @param whenClosed runs once when the page is sent, or the client has left
-   */
-  PageWriter(CollectedMetrics metrics, Runnable whenClosed) {
+  PageWriter(CollectedMetrics metrics) {
     this.families = metrics.families().iterator();
-    this.whenClosed = whenClosed;
   }
 
   @Override
-  public boolean isEndOfInput() {
-    return (series == null || next == series.count()) && !families.hasNext();
+  public synchronized boolean isEndOfInput() {
+    return families != null && (series == null || next == series.count()) && !families.hasNext();
   }
 
   @Override
-  public ByteBuf readChunk(ByteBufAllocator allocator) {
+  public synchronized ByteBuf readChunk(ByteBufAllocator allocator) {
+    if (families == null) {
+      // Closes the connection, so that the client doesn't take half a page for a whole one.
+      throw new IllegalStateException("The page was dropped");
+    }
     ByteBuf piece = allocator.buffer(PIECE_BYTES + LINE_BYTES);
     while (piece.readableBytes() < PIECE_BYTES && !isEndOfInput()) {
       if (series == null || next == series.count()) {
@@ -79,13 +78,15 @@ final class PageWriter implements ChunkedInput<ByteBuf> {
     return written;
   }
 
-  /** Netty calls this twice when the client has left before it had the whole page. */
+  /** Frees the page. Netty calls this twice when the client has left before it had all. */
   @Override
-  public void close() {
-    if (!isClosed) {
-      isClosed = true;
-      whenClosed.run();
-    }
+  public synchronized void close() {
+    families = null;
+    series = null;
+  }
+
+  synchronized boolean isClosed() {
+    return families == null;
   }
 
   private void begin(Series begun) {

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -135,6 +136,51 @@ public class ConsoleTest extends JUnitSuite {
       request.header("Origin", origin);
     }
     return client.send(request.build(), BodyHandlers.discarding()).statusCode();
+  }
+
+  /** On a port that isn't loopback, the server passes every name on. */
+  @Test
+  public void withoutALoginForeignNamesAreRefused() {
+    Console console = new Console(1, true, cluster, user -> cluster, Optional.empty());
+    for (String path : List.of("/", "/api/topics", "/api/live/topics")) {
+      assertEquals(path, 421, status(console, path, "foreign.example"));
+      assertEquals(path, 200, status(console, path, "broker-2.example"));
+    }
+  }
+
+  private static int status(Console console, String path, String host) {
+    var request =
+        new milena.http.HttpRequest(
+            "GET",
+            path,
+            Map.of(),
+            EmptyHttpHeaders.INSTANCE,
+            new byte[0],
+            InetAddress.getLoopbackAddress(),
+            Optional.of(host));
+    return console.answer(request).toCompletableFuture().join().status();
+  }
+
+  @Test
+  public void settingsNeedTheirOwnPermission() throws Exception {
+    serve(true);
+    cluster.create("orders", 1);
+    assertTrue(get("/api/topics").body().contains("604800000"));
+    assertTrue(get("/api/brokers").body().contains("10.0.0.1:9094"));
+    cluster.forbidden.addAll(List.of("DESCRIBE_CONFIGS orders", "DESCRIBE_CONFIGS kafka-cluster"));
+    JsonNode row = JSON.readTree(get("/api/topics").body()).path("rows").get(0);
+    JsonNode page = JSON.readTree(get("/api/topic?name=orders").body());
+    for (String setting : List.of("cleanup", "retentionMs", "minInSync")) {
+      assertTrue(setting, !row.hasNonNull(setting) && !page.hasNonNull(setting));
+    }
+    HttpRequest copy =
+        to("/api/topics")
+            .header("Origin", origin())
+            .POST(BodyPublishers.ofString("{\"name\":\"mine\",\"like\":\"orders\"}"))
+            .build();
+    assertEquals(403, client.send(copy, BodyHandlers.discarding()).statusCode());
+    JsonNode broker = JSON.readTree(get("/api/brokers").body()).path("brokers").get(0);
+    assertEquals("broker-1.example:9092", broker.path("address").asText());
   }
 
   @Test

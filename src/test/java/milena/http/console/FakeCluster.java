@@ -60,7 +60,11 @@ final class FakeCluster implements ClusterAccess {
                       id,
                       1,
                       new Uuid(1, id),
-                      Map.of(),
+                      Map.of(
+                          "CLIENTS",
+                          new BrokerImage.Endpoint("broker-" + id + ".example", 9092, "PLAINTEXT"),
+                          "INSIDE",
+                          new BrokerImage.Endpoint("10.0.0." + id, 9094, "PLAINTEXT")),
                       Optional.empty(),
                       List.of(),
                       false,
@@ -109,6 +113,11 @@ final class FakeCluster implements ClusterAccess {
   @Override
   public ClusterImage image() {
     return image;
+  }
+
+  @Override
+  public String listener() {
+    return "CLIENTS";
   }
 
   @Override

@@ -3,7 +3,6 @@ package milena.http.metrics;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import milena.metrics.Distribution;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
@@ -66,17 +65,6 @@ public class PageWriterTest extends JUnitSuite {
     assertEquals(10_002, page.text().lines().count());
     assertTrue(page.text().endsWith("sizes{partition=\"9999\"} 9999\n"));
     assertTrue("" + page.pieces().size(), page.pieces().size() > 3);
-  }
-
-  /** Otherwise each client that leaves early would let one more read at the same time. */
-  @Test
-  public void aPageThatIsClosedTwiceMakesRoomForOne() {
-    AtomicInteger room = new AtomicInteger();
-    PageWriter page =
-        new PageWriter(new CollectedMetrics(0, topic -> false), room::incrementAndGet);
-    page.close();
-    page.close();
-    assertEquals(1, room.get());
   }
 
   @Test

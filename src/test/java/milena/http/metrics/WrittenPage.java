@@ -13,7 +13,7 @@ public record WrittenPage(List<String> pieces) {
   public static WrittenPage of(Metrics.Source source, long nowMs) {
     CollectedMetrics collected = new CollectedMetrics(nowMs, topic -> true);
     source.read(collected);
-    PageWriter writer = new PageWriter(collected, () -> {});
+    PageWriter writer = new PageWriter(collected);
     List<String> pieces = new ArrayList<>();
     while (!writer.isEndOfInput()) {
       ByteBuf piece = writer.readChunk(ByteBufAllocator.DEFAULT);

@@ -1,0 +1,48 @@
+package milena.http.console;
+
+import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import milena.security.LoginFailures;
+
+/**
+ * Checks one password at a time, on a thread of its own: hashing is costly, and strangers can ask
+ * for it. After wrong passwords, an address waits before its next check. Thread-safe.
+ */
+final class LoginQueue {
+  /** Logins that wait for their delay or their turn. Beyond, they are refused. */
+  static final int WAITING_MAX = 256;
+
+  private final LoginFailures failures = new LoginFailures();
+  private final Semaphore places = new Semaphore(WAITING_MAX);
+  private final Executor thread = ConsoleThreads.create("milena-console-login", 1);
+
+  /**
+   * Returns the check's result, or fails with a {@link Refusal} when too many wait.
+   *
+   * @param check returns null if the password is wrong
+   */
+  <T> CompletableFuture<T> submit(InetAddress from, Supplier<T> check) {
+    if (!places.tryAcquire()) {
+      return CompletableFuture.failedFuture(
+          new Refusal(503, "Too many are logging in. Try again soon."));
+    }
+    long delayMs = failures.delayMs(from, nowMs());
+    return CompletableFuture.supplyAsync(
+            check, CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, thread))
+        .whenComplete(
+            (result, failure) -> {
+              if (result == null) {
+                failures.add(from, nowMs());
+              }
+              places.release();
+            });
+  }
+
+  private static long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+}
