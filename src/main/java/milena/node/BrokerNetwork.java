@@ -170,8 +170,8 @@ final class BrokerNetwork {
     return server.join().security(listenerName);
   }
 
-  String bootstrapServers() {
-    return KafkaListeners.bootstrapServers(advertised);
+  Map<String, Endpoint> advertised() {
+    return advertised;
   }
 
   /** The listeners and their addresses for the log. */

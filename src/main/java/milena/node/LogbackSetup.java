@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
  * finds this class as a service. Reading the same from XML would take a tenth of a start.
  *
  * <p>A file in {@code -Dlogback.configurationFile} takes precedence, as does the {@code
- * logback.xml} of an embedding program.
+ * logback.xml} of an embedding program. A program without one sees its own lines from INFO on.
  */
 @ConfiguratorRank(ConfiguratorRank.FALLBACK)
 public final class LogbackSetup extends ContextAwareBase implements Configurator {
@@ -48,6 +49,9 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
           Map.entry("akka.cluster.sharding.ShardRegion", Level.ERROR),
           Map.entry("akka.stream.Materializer", Level.ERROR));
 
+  /** In a program, only these are kept quiet: the other loggers are the program's. */
+  private static final List<String> LIBRARIES = List.of("akka", "io.netty", "org.apache.kafka");
+
   /** For Logback. */
   public LogbackSetup() {}
 
@@ -56,8 +60,14 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
     if (System.getProperty(FILE_PROPERTY) != null || hasOtherSetup()) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
-    apply(loggers);
+    applyInProgram(loggers);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  static void applyInProgram(LoggerContext loggers) {
+    apply(loggers);
+    loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
+    LIBRARIES.forEach(name -> loggers.getLogger(name).setLevel(Level.WARN));
   }
 
   static void apply(LoggerContext loggers) {

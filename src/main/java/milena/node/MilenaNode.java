@@ -3,8 +3,10 @@ package milena.node;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import milena.metadata.BrokerImage.Endpoint;
 import milena.streams.Brokers;
 import milena.streams.link.CurrentLink;
 
@@ -27,16 +29,36 @@ public final class MilenaNode implements AutoCloseable {
 
   private MilenaNode(NodeRuns runs) {
     this.runs = runs;
-    this.brokers = new Brokers(new CurrentLink(() -> runs.current().streams()));
+    this.brokers = new Brokers(new CurrentLink(() -> runs.current().streams(), runs::hasEnded));
   }
 
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The addresses for Kafka clients: {@code host:port} of each listener, separated by commas. */
+  /**
+   * The addresses for Kafka clients: {@code host:port} of each listener, separated by commas. If
+   * the listeners differ in their security, give a client that of {@link
+   * #bootstrapServers(String)}.
+   */
   public String bootstrapServers() {
-    return runs.current().bootstrapServers();
+    return KafkaListeners.bootstrapServers(runs.current().advertised());
+  }
+
+  /**
+   * The address of one listener for Kafka clients: {@code host:port}.
+   *
+   * @param listener its name in {@code listeners}, in any case
+   * @throws IllegalArgumentException when the node has no such listener for clients
+   */
+  public String bootstrapServers(String listener) {
+    Map<String, Endpoint> all = runs.current().advertised();
+    Endpoint endpoint = all.get(listener.toUpperCase(Locale.ROOT));
+    if (endpoint == null) {
+      throw new IllegalArgumentException(
+          "The node has no listener " + listener + " for clients, only " + all.keySet());
+    }
+    return KafkaListeners.bootstrapServers(Map.of(listener, endpoint));
   }
 
   /** The node's HTTP port; empty unless {@code milena.http.listener} is set. */
@@ -115,12 +137,19 @@ public final class MilenaNode implements AutoCloseable {
       return this;
     }
 
-    /** Stores all data in this directory, which is created if missing. */
+    /**
+     * Stores all data in this directory, which is created if missing. Without one, the node uses
+     * Kafka's default, {@code /tmp/kafka-logs}: it finds there what any program left, and only one
+     * node of the machine can run at a time.
+     */
     public Builder dataDir(Path directory) {
       return config("log.dirs", directory.toString());
     }
 
-    /** The port for clients on 127.0.0.1, unless listeners are set; 0 (default) for any. */
+    /**
+     * The port for clients on 127.0.0.1, unless listeners are set. With 0, the default, each start
+     * takes another free one.
+     */
     public Builder port(int port) {
       this.port = port;
       return this;

@@ -49,6 +49,11 @@ final class NodeRuns {
     return http.map(NodeHttp::address);
   }
 
+  /** Whether the node was stopped or has ended on its own: no run follows. */
+  boolean hasEnded() {
+    return ended;
+  }
+
   synchronized RunningNode current() {
     return current;
   }
@@ -114,6 +119,7 @@ final class NodeRuns {
   }
 
   private void ended() {
+    ended = true;
     closeHttp();
     onEnd.run();
   }
@@ -129,7 +135,6 @@ final class NodeRuns {
     } catch (CannotStart e) {
       if (!ended) {
         LOG.error("The node can't restart: {}", e.getMessage(), e.getCause());
-        ended = true;
         ended();
       }
     }

@@ -8,6 +8,7 @@ import akka.cluster.typed.Cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,6 +19,7 @@ import milena.common.config.BrokerConfig;
 import milena.http.HttpHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ControllerClient;
+import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.Policies;
 import milena.metadata.SecurityEvent.ScramKeysSet;
@@ -229,8 +231,9 @@ final class RunningNode {
     return broker.orElseThrow();
   }
 
-  String bootstrapServers() {
-    return network.map(BrokerNetwork::bootstrapServers).orElse("");
+  /** What clients are told to dial, by the listeners' names. */
+  Map<String, Endpoint> advertised() {
+    return network.map(BrokerNetwork::advertised).orElse(Map.of());
   }
 
   /** Stops cleanly. Concurrent calls wait for the same end. */

@@ -53,7 +53,7 @@ public final class MilenaClient implements AutoCloseable {
   /** Null for plain connections. */
   private final SSLEngineProviderSetup tls;
 
-  private final Brokers brokers = new Brokers(new CurrentLink(this::link));
+  private final Brokers brokers = new Brokers(new CurrentLink(this::link, this::isClosed));
   private ActorSystem<ClientGuardian.Command> system;
   private CompletableFuture<BrokerLink> link;
   private boolean isClosed;
@@ -83,6 +83,10 @@ public final class MilenaClient implements AutoCloseable {
   /** The brokers of the cluster. */
   public Brokers brokers() {
     return brokers;
+  }
+
+  private synchronized boolean isClosed() {
+    return isClosed;
   }
 
   private synchronized Optional<BrokerLink> link() {

@@ -34,6 +34,7 @@ public final class MilenaCluster implements AutoCloseable {
   private final Path directory;
   private final Map<Integer, MilenaNode> running = new TreeMap<>();
   private final Map<Integer, Standstill> disturbed = new HashMap<>();
+  private boolean isClosed;
 
   private MilenaCluster(Builder plan, Path directory) {
     this.plan = plan;
@@ -88,8 +89,19 @@ public final class MilenaCluster implements AutoCloseable {
    *
    * @throws RuntimeException when it can't start within a minute; it needs a majority of
    *     controllers
+   * @throws IllegalArgumentException when the cluster has no such node
+   * @throws IllegalStateException when the node is running, or the cluster is closed
    */
   public void startNode(int id) {
+    if (!nodeIds().contains(id)) {
+      throw new IllegalArgumentException("There is no node " + id + ", only " + nodeIds());
+    }
+    synchronized (this) {
+      if (isClosed || running.containsKey(id)) {
+        throw new IllegalStateException(
+            isClosed ? "The cluster is closed" : "Node " + id + " is running already");
+      }
+    }
     startNodes(List.of(id));
   }
 
@@ -170,11 +182,15 @@ public final class MilenaCluster implements AutoCloseable {
     return builder;
   }
 
-  /** Stops all nodes, and deletes their data unless the cluster was given a directory. */
+  /**
+   * Stops all nodes, and deletes their data unless the cluster was given a directory. A second call
+   * does nothing.
+   */
   @Override
   public void close() {
     List<MilenaNode> rest;
     synchronized (this) {
+      isClosed = true;
       List.copyOf(disturbed.keySet()).forEach(this::healNode);
       rest = List.copyOf(running.values());
       running.clear();
@@ -187,6 +203,9 @@ public final class MilenaCluster implements AutoCloseable {
   }
 
   static void delete(Path directory) {
+    if (Files.notExists(directory)) {
+      return;
+    }
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(path);

@@ -1,6 +1,7 @@
 package milena.streams.engine;
 
 import akka.Done;
+import akka.actor.NoSerializationVerificationNeeded;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -33,7 +34,8 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
   private static final Duration TOPIC_CHECK_INTERVAL = Duration.ofSeconds(5);
 
-  sealed interface Command {}
+  /** These never leave the JVM, and a host that checks all messages must know that. */
+  sealed interface Command extends NoSerializationVerificationNeeded {}
 
   /** Commits these offsets, if they belong to the present assignment. */
   record Commit(Collection<Position> positions, CompletableFuture<Done> done) implements Command {}

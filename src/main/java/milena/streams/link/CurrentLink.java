@@ -4,20 +4,34 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Delegates to the present link, which changes when the actor system is restarted. */
+/**
+ * Delegates to the present link, which changes when the actor system is restarted. Between two
+ * links, calls fail with an error that streams retry. After the last, they fail for good.
+ */
 public final class CurrentLink implements BrokerLink {
   private final Supplier<Optional<BrokerLink>> present;
+  private final BooleanSupplier hasEnded;
 
-  public CurrentLink(Supplier<Optional<BrokerLink>> present) {
+  /**
+   * @param hasEnded whether there will never be a link again
+   */
+  public CurrentLink(Supplier<Optional<BrokerLink>> present, BooleanSupplier hasEnded) {
     this.present = present;
+    this.hasEnded = hasEnded;
   }
 
   private <T> CompletionStage<T> with(Function<BrokerLink, CompletionStage<T>> ask) {
+    if (hasEnded.getAsBoolean()) {
+      return CompletableFuture.failedFuture(
+          new BrokerNotAvailableException("The node or client that this stream uses has ended"));
+    }
     return present
         .get()
         .map(ask)

@@ -21,8 +21,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * For frameworks that need the address before a method runs, put a {@link MilenaExtension} into a
- * static field instead.
+ * It also counts on an annotation of your own. A nested class uses the annotation of the class
+ * around it, unless it has one itself.
+ *
+ * <p>For frameworks that need the address before a method runs, put a {@link MilenaExtension} into
+ * a static field instead.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

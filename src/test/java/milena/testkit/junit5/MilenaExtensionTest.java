@@ -1,42 +1,24 @@
 package milena.testkit.junit5;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertSame;
 import static org.junit.Assert.assertTrue;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import milena.node.MilenaNode;
+import milena.testing.JupiterRun;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.platform.launcher.LauncherDiscoveryRequest;
-import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
-import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import org.scalatestplus.junit.JUnitSuite;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.kafka.annotation.EnableKafka;
-import org.springframework.kafka.annotation.KafkaListener;
-import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
-import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
-import org.springframework.kafka.core.DefaultKafkaProducerFactory;
-import org.springframework.kafka.core.KafkaTemplate;
-import org.springframework.test.context.ContextConfiguration;
-import org.springframework.test.context.DynamicPropertyRegistry;
-import org.springframework.test.context.DynamicPropertySource;
-import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /** Runs Jupiter tests with the extension. */
 public class MilenaExtensionTest extends JUnitSuite {
@@ -45,27 +27,39 @@ public class MilenaExtensionTest extends JUnitSuite {
   @Test
   public void aClassSharesItsBroker() {
     SEEN.clear();
-    run(PerClass.class, 2);
+    JupiterRun.passes(2, PerClass.class);
     assertEquals(SEEN.toString(), 1, SEEN.stream().distinct().count());
   }
 
   @Test
   public void eachMethodCanHaveItsOwnBroker() {
     SEEN.clear();
-    run(PerMethod.class, 2);
+    JupiterRun.passes(2, PerMethod.class);
     assertEquals(SEEN.toString(), 2, SEEN.stream().distinct().count());
   }
 
   @Test
   public void mistakesInTheAnnotationAreExplained() {
-    TestExecutionSummary summary = execute(Mistaken.class);
+    TestExecutionSummary summary = JupiterRun.of(Mistaken.class);
     String told = summary.getFailures().get(0).getException().getMessage();
     assertTrue(told, told.contains("NAME:PARTITIONS"));
   }
 
   @Test
-  public void springKafkaListensAndSends() {
-    run(SpringTest.class, 1);
+  public void theAnnotationCountsOnAnAnnotationOfOnesOwn() {
+    JupiterRun.passes(1, Composed.class);
+  }
+
+  @Test
+  public void nestedClassesFollowTheNearestAnnotation() {
+    SEEN.clear();
+    JupiterRun.passes(3, Nesting.class);
+    assertEquals(SEEN.toString(), 2, SEEN.stream().distinct().count());
+  }
+
+  @Test
+  public void theOnlyInstanceGetsTheBrokerInItsConstructor() {
+    JupiterRun.passes(1, OneInstance.class);
   }
 
   @MilenaTest(topics = "orders:3", config = "auto.create.topics.enable=false")
@@ -102,87 +96,52 @@ public class MilenaExtensionTest extends JUnitSuite {
     void never() {}
   }
 
-  /** An example test with Spring Kafka. */
-  @ExtendWith(SpringExtension.class)
-  @ContextConfiguration(classes = SpringTest.Config.class)
-  static class SpringTest {
-    @RegisterExtension
-    static final MilenaExtension BROKER = new MilenaExtension().topic("greetings", 1);
+  @Retention(RetentionPolicy.RUNTIME)
+  @MilenaTest(topics = "orders")
+  @interface ShopTest {}
 
-    @DynamicPropertySource
-    static void kafka(DynamicPropertyRegistry properties) {
-      properties.add("bootstrap", BROKER::bootstrapServers);
+  @ShopTest
+  static class Composed {
+    @org.junit.jupiter.api.Test
+    void hasItsTopic(MilenaNode broker) throws Exception {
+      assertEquals(Set.of("orders"), topics(broker));
+    }
+  }
+
+  @MilenaTest(topics = "outer", per = MilenaTest.Per.METHOD)
+  static class Nesting {
+    @Nested
+    class Plain {
+      @RepeatedTest(2)
+      void hasABrokerOfItsOwn(MilenaNode broker) throws Exception {
+        SEEN.add(broker.bootstrapServers());
+        assertEquals(Set.of("outer"), topics(broker));
+      }
     }
 
-    @Autowired private KafkaTemplate<String, String> template;
-    @Autowired private Listener listener;
+    @Nested
+    @MilenaTest(topics = "inner")
+    class Annotated {
+      @org.junit.jupiter.api.Test
+      void hasItsOwnTopic(MilenaNode broker) throws Exception {
+        assertEquals(Set.of("inner"), topics(broker));
+      }
+    }
+  }
+
+  @MilenaTest
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  static class OneInstance {
+    private final MilenaNode given;
+
+    OneInstance(MilenaNode given) {
+      this.given = given;
+    }
 
     @org.junit.jupiter.api.Test
-    void whatIsSentIsHeard() throws Exception {
-      template.send(new ProducerRecord<>("greetings", "hello")).get(30, TimeUnit.SECONDS);
-      assertEquals("hello", listener.heard.poll(30, TimeUnit.SECONDS));
+    void hasTheSame(MilenaNode broker) {
+      assertSame(given, broker);
     }
-
-    static class Listener {
-      final java.util.concurrent.BlockingQueue<String> heard =
-          new java.util.concurrent.LinkedBlockingQueue<>();
-
-      @KafkaListener(topics = "greetings", groupId = "listeners")
-      void hear(String greeting) {
-        heard.add(greeting);
-      }
-    }
-
-    @Configuration
-    @EnableKafka
-    static class Config {
-      @Bean
-      KafkaTemplate<String, String> template(@Value("${bootstrap}") String bootstrap) {
-        return new KafkaTemplate<>(
-            new DefaultKafkaProducerFactory<>(
-                Map.of("bootstrap.servers", bootstrap),
-                new StringSerializer(),
-                new StringSerializer()));
-      }
-
-      @Bean
-      ConcurrentKafkaListenerContainerFactory<String, String> kafkaListenerContainerFactory(
-          @Value("${bootstrap}") String bootstrap) {
-        ConcurrentKafkaListenerContainerFactory<String, String> factory =
-            new ConcurrentKafkaListenerContainerFactory<>();
-        factory.setConsumerFactory(
-            new DefaultKafkaConsumerFactory<>(
-                Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "earliest"),
-                new StringDeserializer(),
-                new StringDeserializer()));
-        return factory;
-      }
-
-      @Bean
-      Listener listener() {
-        return new Listener();
-      }
-    }
-  }
-
-  private static void run(Class<?> tests, int expected) {
-    TestExecutionSummary summary = execute(tests);
-    summary
-        .getFailures()
-        .forEach(
-            failure -> {
-              throw new AssertionError(
-                  failure.getTestIdentifier().getDisplayName(), failure.getException());
-            });
-    assertEquals(expected, summary.getTestsSucceededCount());
-  }
-
-  private static TestExecutionSummary execute(Class<?> tests) {
-    LauncherDiscoveryRequest request =
-        LauncherDiscoveryRequestBuilder.request().selectors(selectClass(tests)).build();
-    SummaryGeneratingListener listener = new SummaryGeneratingListener();
-    LauncherFactory.create().execute(request, listener);
-    return listener.getSummary();
   }
 
   private static Set<String> topics(MilenaNode broker) throws Exception {

@@ -1,0 +1,84 @@
+package milena.testkit.recipes;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import milena.testing.JupiterRun;
+import milena.testkit.DisposableBroker;
+import milena.testkit.MilenaCluster;
+import milena.testkit.junit4.MilenaRule;
+import org.junit.ClassRule;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Runs the recipes of docs/testing.md, each of which stands word for word in this folder. */
+public class RecipesIT extends JUnitSuite {
+  private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+
+  @ClassRule
+  public static final MilenaRule BROKER =
+      new MilenaRule().config("message.max.bytes", "2000000").topic("orders", 3);
+
+  @Test
+  public void ordersArrive() throws Exception {
+    Shop.order(BROKER.bootstrapServers());
+  }
+
+  @Test
+  public void theAnnotation() {
+    JupiterRun.passes(1, WithAnnotation.class);
+  }
+
+  @Test
+  public void twoClassesWithOneSpringContext() {
+    JupiterRun.passes(2, WithSpring.First.class, WithSpring.Second.class);
+  }
+
+  @Test
+  public void withoutAFramework() throws Exception {
+    try (DisposableBroker broker = DisposableBroker.with().topic("orders", 3).start()) {
+      Shop.order(broker.bootstrapServers());
+    }
+  }
+
+  @Test
+  public void severalNodes() throws Exception {
+    try (MilenaCluster cluster =
+        MilenaCluster.builder().nodes(3).config("min.insync.replicas", "2").start()) {
+      cluster.killNode(2); // as kill -9
+      cluster.startNode(2); // its old ports and data
+      cluster.pauseNode(1); // as SIGSTOP
+      cluster.healNode(1);
+      cluster.cutNode(3); // as a network that drops every packet
+      cluster.healNode(3);
+      Shop.order(cluster.bootstrapServers());
+    }
+  }
+
+  @Test
+  public void thePageShowsOnlyWhatRunsHere() throws Exception {
+    StringBuilder sources = new StringBuilder();
+    try (Stream<Path> files = Files.list(Path.of("src/test/java/milena/testkit/recipes"))) {
+      for (Path file : files.toList()) {
+        sources.append(withoutSpace(Files.readString(file)));
+      }
+    }
+    List<String> recipes =
+        JAVA_BLOCK
+            .matcher(Files.readString(Path.of("docs/testing.md")))
+            .results()
+            .map(block -> block.group(1))
+            .toList();
+    assertEquals(5, recipes.size());
+    recipes.forEach(recipe -> assertTrue(recipe, sources.indexOf(withoutSpace(recipe)) >= 0));
+  }
+
+  private static String withoutSpace(String text) {
+    return text.replaceAll("\\s", "");
+  }
+}
