@@ -1,7 +1,15 @@
 package milena.common;
 
-/** Shows text that a client chose in a log or a terminal, where it must stay text on one line. */
+/**
+ * Text that a client chose: how long a name may be, and how it stays text in logs and terminals.
+ */
 public final class ClientText {
+  /**
+   * The longest name that a client can give to anything. Frameworks make names of a thousand
+   * characters. Earlier releases and Apache Kafka may have stored longer ones.
+   */
+  public static final int NAME_CHARS_MAX = 4096;
+
   private ClientText() {}
 
   /**

@@ -1,5 +1,7 @@
 package milena.security;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -8,14 +10,32 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The cluster's access rules, indexed so that a decision doesn't depend on their number.
+ * The cluster's access rules, indexed so that a decision depends neither on their number nor on the
+ * length of a name.
  *
  * @param byPattern the rules on each resource pattern, by the principal that they are about
  * @param byPrincipal the patterns that a principal's rules name, by {@code User:name}
+ * @param prefixLengths the lengths of the rules' prefixes, the longest first
  */
 public record AclRules(
     Map<ResourcePattern, ? extends Map<String, ? extends Set<AccessControlEntry>>> byPattern,
-    Map<String, ? extends Set<ResourcePattern>> byPrincipal) {
+    Map<String, ? extends Set<ResourcePattern>> byPrincipal,
+    List<Integer> prefixLengths) {
+
+  /** Takes time for each pattern, so keep the result while the rules stay. */
+  public AclRules(
+      Map<ResourcePattern, ? extends Map<String, ? extends Set<AccessControlEntry>>> byPattern,
+      Map<String, ? extends Set<ResourcePattern>> byPrincipal) {
+    this(
+        byPattern,
+        byPrincipal,
+        byPattern.keySet().stream()
+            .filter(pattern -> pattern.patternType() == PatternType.PREFIXED)
+            .map(pattern -> pattern.name().length())
+            .distinct()
+            .sorted(Comparator.reverseOrder())
+            .toList());
+  }
 
   /** Handles the rules on one pattern. */
   interface Visitor {
@@ -36,10 +56,13 @@ public record AclRules(
   void visitWider(ResourcePattern pattern, Visitor visitor) {
     ResourcePattern all = allNames(pattern.resourceType());
     boolean goesOn = !pattern.equals(all) && visit(all, visitor);
-    for (int length = pattern.name().length(); goesOn && length > 0; length--) {
-      String prefix = pattern.name().substring(0, length);
-      goesOn =
-          visit(new ResourcePattern(pattern.resourceType(), prefix, PatternType.PREFIXED), visitor);
+    for (int length : prefixLengths) {
+      if (goesOn && length <= pattern.name().length()) {
+        String prefix = pattern.name().substring(0, length);
+        goesOn =
+            visit(
+                new ResourcePattern(pattern.resourceType(), prefix, PatternType.PREFIXED), visitor);
+      }
     }
   }
 

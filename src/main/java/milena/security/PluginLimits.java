@@ -22,6 +22,9 @@ final class PluginLimits implements ClientLimits {
               QuotaType.REQUEST_TIME, ClientQuotaType.REQUEST,
               QuotaType.MUTATIONS, ClientQuotaType.CONTROLLER_MUTATION));
 
+  /** Plug-ins say that there is no limit by this value or a larger one. */
+  private static final double NO_LIMIT = Long.MAX_VALUE;
+
   private final ClientQuotaCallback plugin;
   private Map<ClientQuotaEntity, ? extends Map<String, Double>> told = Map.of();
 
@@ -59,8 +62,10 @@ final class PluginLimits implements ClientLimits {
         (type, its) -> {
           Map<String, String> sharers = plugin.quotaMetricTags(its, user, clientId);
           Double limit = plugin.quotaLimit(its, sharers);
-          if (limit != null) {
-            limits.put(type, new QuotaLimit(limit, type.key() + " " + sharers));
+          if (limit != null && limit < NO_LIMIT) {
+            limits.put(
+                type,
+                new QuotaLimit(limit, type.key() + " " + QuotaLimit.key(String.valueOf(sharers))));
           }
         });
     return limits;

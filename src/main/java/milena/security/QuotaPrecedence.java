@@ -4,20 +4,24 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.utils.Sanitizer;
 
 /**
  * Chooses among the cluster's limits for users and client ids as Kafka does: for each type, the
  * most special entity that has a limit decides.
  */
 final class QuotaPrecedence implements ClientLimits {
-  /** With more clients than this, the limits of each are looked up anew. */
-  private static final int MAX_KNOWN = 20_000;
+  /** Beyond this memory for known clients, the limits of new ones are looked up each time. */
+  private static final long KNOWN_BYTES_MAX = 16 << 20;
+
+  /** What a known client takes without its names. */
+  private static final int CLIENT_BYTES = 500;
 
   private final Map<ClientQuotaEntity, ? extends Map<String, Double>> byEntity;
   private final Map<Client, Map<QuotaType, QuotaLimit>> known = new ConcurrentHashMap<>();
+  private final AtomicLong knownBytes = new AtomicLong();
 
   private record Client(String user, String clientId) {}
 
@@ -61,8 +65,8 @@ final class QuotaPrecedence implements ClientLimits {
     /** Clients share a limit if the entity doesn't tell them apart. */
     String sharers(QuotaType type, Client client) {
       return type.key()
-          + (user == Name.ABSENT ? "" : " user=" + Sanitizer.sanitize(client.user()))
-          + (clientId == Name.ABSENT ? "" : " client-id=" + Sanitizer.sanitize(client.clientId()));
+          + (user == Name.ABSENT ? "" : " user=" + QuotaLimit.key(client.user()))
+          + (clientId == Name.ABSENT ? "" : " client-id=" + QuotaLimit.key(client.clientId()));
     }
   }
 
@@ -82,8 +86,11 @@ final class QuotaPrecedence implements ClientLimits {
     Map<QuotaType, QuotaLimit> limits = known.get(client);
     if (limits == null) {
       limits = find(client);
-      if (known.size() < MAX_KNOWN) {
-        known.put(client, limits);
+      if (knownBytes.get() < KNOWN_BYTES_MAX && known.put(client, limits) == null) {
+        knownBytes.addAndGet(
+            CLIENT_BYTES
+                + (long) Character.BYTES * (client.user().length() + clientId.length())
+                + limits.values().stream().mapToInt(limit -> limit.sharers().length()).sum());
       }
     }
     return limits;

@@ -93,6 +93,26 @@ public class AclDecisionsTest extends JUnitSuite {
   }
 
   @Test
+  public void aLongNameIsLookedUpOnlyByThePrefixesOfRules() {
+    AclRules rules = rules("ALLOW User:x READ aa*", "DENY User:x READ abc*", "DENY User:x ALL ab*");
+    int[] lookups = new int[1];
+    var counting =
+        new HashMap<ResourcePattern, Map<String, ? extends Set<AccessControlEntry>>>(
+            rules.byPattern()) {
+          @Override
+          public Map<String, ? extends Set<AccessControlEntry>> get(Object pattern) {
+            lookups[0]++;
+            return super.get(pattern);
+          }
+        };
+    AclRules counted = new AclRules(counting, rules.byPrincipal());
+
+    assertEquals(
+        true, decide(STRICT, counted, "x", AclOperation.READ, "a".repeat(32_000)).isAllowed());
+    assertEquals("the name, the star and two lengths of prefixes", 4, lookups[0]);
+  }
+
+  @Test
   public void denialWinsOverPermission() {
     assertAllowed("a ab abd", AclOperation.READ, "ALLOW User:x READ a*", "DENY User:x READ abc");
     assertAllowed("a", AclOperation.READ, "ALLOW User:x ALL *", "DENY User:* READ ab*");

@@ -1,6 +1,7 @@
 package milena.security;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,16 @@ public class PluginLimitsTest extends JUnitSuite {
   }
 
   @Test
+  public void theLargestNumberIsNoLimit() {
+    ByTeam plugin = new ByTeam();
+    plugin.bytesPerSecond = Double.MAX_VALUE;
+    quotas.letChoose(plugin);
+    RequestQuota quota = quotas.of(user("red-1"), null);
+    assertTrue(quota.takeFetched(1 << 20, 0));
+    assertEquals(0, quota.pauseMs());
+  }
+
+  @Test
   public void thePluginIsToldWhatChanges() {
     quotas.letChoose(new ByTeam());
     quotas.change(
@@ -53,6 +64,8 @@ public class PluginLimitsTest extends JUnitSuite {
 
   /** Limits what the users of a team fetch together: 100 bytes a second. */
   private final class ByTeam implements ClientQuotaCallback {
+    double bytesPerSecond = 100;
+
     @Override
     public Map<String, String> quotaMetricTags(
         ClientQuotaType type, KafkaPrincipal principal, String clientId) {
@@ -61,7 +74,7 @@ public class PluginLimitsTest extends JUnitSuite {
 
     @Override
     public Double quotaLimit(ClientQuotaType type, Map<String, String> tags) {
-      return type == ClientQuotaType.FETCH ? 100.0 : null;
+      return type == ClientQuotaType.FETCH ? bytesPerSecond : null;
     }
 
     @Override

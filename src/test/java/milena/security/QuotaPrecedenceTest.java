@@ -1,9 +1,12 @@
 package milena.security;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertNotEquals;
+import static org.junit.Assert.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -49,6 +52,28 @@ public class QuotaPrecedenceTest extends JUnitSuite {
             QuotaType.REQUEST_TIME, new QuotaLimit(9, "request_percentage user=ann client-id=shop"),
             QuotaType.PRODUCER_BYTES, new QuotaLimit(3, USER)),
         limits("ann", "shop", List.of("user=ann client-id=shop request_percentage=9", ALL.get(2))));
+  }
+
+  @Test
+  public void longNamesAreCountedApartUnderShortKeys() {
+    List<String> each = List.of("client-id=* producer_byte_rate=1");
+    String name = "ü".repeat(4000);
+    String first = limits("ann", name + 1, each).get(QuotaType.PRODUCER_BYTES).sharers();
+    String second = limits("ann", name + 2, each).get(QuotaType.PRODUCER_BYTES).sharers();
+    assertTrue(first, first.length() < 300);
+    assertNotEquals(first, second);
+  }
+
+  @Test
+  public void knownClientsAreBoundedByTheirNames() {
+    QuotaPrecedence limits = new QuotaPrecedence(Quotas.of("user=* producer_byte_rate=1"));
+    KafkaPrincipal ann = KafkaPrincipal.ANONYMOUS;
+    String name = "c".repeat(4000);
+    long known =
+        IntStream.range(0, 5000)
+            .filter(i -> limits.of(ann, name + i) == limits.of(ann, name + i))
+            .count();
+    assertTrue(known + " clients", known > 1000 && known < 2500);
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import milena.broker.controller.SecurityCommands.AclsDeleted;
 import milena.broker.controller.SecurityCommands.Altered;
@@ -70,17 +71,32 @@ public final class AclAuthorizer implements Authorizer {
   private record Verdicts(AclImage image, AclRules rules, Map<Question, Verdict> known) {
     private static final int MAX_KNOWN = 10_000;
 
+    /** Questions with longer names are decided anew each time. */
+    private static final int KNOWN_CHARS_MAX = 500;
+
     Verdicts(AclImage image) {
       this(image, new AclRules(image.byPattern(), image.byPrincipal()), new ConcurrentHashMap<>());
     }
 
-    boolean isFull() {
-      return known.size() >= MAX_KNOWN;
+    Verdict of(Question asked, Function<Question, Verdict> decide) {
+      Verdict verdict = known.get(asked);
+      if (verdict == null) {
+        verdict = decide.apply(asked);
+        if (known.size() >= MAX_KNOWN) {
+          known.clear();
+        }
+        if (asked.user().length() + asked.name().length() <= KNOWN_CHARS_MAX) {
+          known.put(asked, verdict);
+        }
+      }
+      return verdict;
     }
   }
 
+  /** Names its user by texts, since a plug-in's principal may hold a whole token. */
   private record Question(
-      KafkaPrincipal principal,
+      String userType,
+      String user,
       String host,
       AclOperation operation,
       ResourceType type,
@@ -93,30 +109,26 @@ public final class AclAuthorizer implements Authorizer {
     String host = context.clientAddress().getHostAddress();
     List<AuthorizationResult> results = new ArrayList<>(actions.size());
     for (Action action : actions) {
-      Verdict verdict =
-          current
-              .known()
-              .computeIfAbsent(
-                  new Question(
-                      context.principal(),
-                      host,
-                      action.operation(),
-                      action.resourcePattern().resourceType(),
-                      action.resourcePattern().name()),
-                  asked -> decide(current.rules(), asked));
+      Question question =
+          new Question(
+              context.principal().getPrincipalType(),
+              context.principal().getName(),
+              host,
+              action.operation(),
+              action.resourcePattern().resourceType(),
+              action.resourcePattern().name());
+      Verdict verdict = current.of(question, asked -> decide(current.rules(), asked));
       audit(context, action, verdict);
       results.add(verdict.isAllowed() ? AuthorizationResult.ALLOWED : AuthorizationResult.DENIED);
     }
     return results;
   }
 
-  /**
-   * The verdicts under the rules in force; begins anew when the rules change or too many pile up.
-   */
+  /** The verdicts under the rules in force. */
   private Verdicts verdicts() {
     Verdicts current = verdicts;
     AclImage image = images.current().security().acls();
-    if (current.image() != image || current.isFull()) {
+    if (current.image() != image) {
       current = new Verdicts(image);
       verdicts = current;
     }
@@ -124,8 +136,9 @@ public final class AclAuthorizer implements Authorizer {
   }
 
   private Verdict decide(AclRules rules, Question asked) {
+    KafkaPrincipal user = new KafkaPrincipal(asked.userType(), asked.user());
     return decisions.decide(
-        rules, asked.principal(), asked.host(), asked.operation(), asked.type(), asked.name());
+        rules, user, asked.host(), asked.operation(), asked.type(), asked.name());
   }
 
   @Override

@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import milena.common.ClientText;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.security.PermissionCheck.Refused;
 import milena.metadata.ImageSource;
@@ -57,6 +59,7 @@ final class TopicPermissions {
               || access.context().apiVersion() == 0 && request.topics().isEmpty();
       List<Refused<MetadataRequestTopic>> refused = new ArrayList<>();
       if (!wantsAll) {
+        refused.addAll(takeTooLong(request.topics()));
         refused.addAll(
             new TopicsById<>(
                     images.current(), MetadataRequestTopic::name, MetadataRequestTopic::topicId)
@@ -81,6 +84,24 @@ final class TopicPermissions {
                 return response;
               });
     };
+  }
+
+  /**
+   * Removes the topics whose names are beyond the limit. The authorizer is not asked about them.
+   */
+  private static List<Refused<MetadataRequestTopic>> takeTooLong(
+      List<MetadataRequestTopic> topics) {
+    Predicate<MetadataRequestTopic> isTooLong =
+        topic -> topic.name() != null && topic.name().length() > ClientText.NAME_CHARS_MAX;
+    List<Refused<MetadataRequestTopic>> refused =
+        topics.stream()
+            .filter(isTooLong)
+            .map(topic -> new Refused<>(topic, Errors.INVALID_TOPIC_EXCEPTION))
+            .toList();
+    if (!refused.isEmpty()) {
+      topics.removeIf(isTooLong);
+    }
+    return refused;
   }
 
   /** Removes the topics that don't exist and that the sender may not create. */
