@@ -63,7 +63,7 @@ public record Policies(
     try {
       question.run();
       return Outcome.SUCCESS;
-    } catch (RuntimeException refusal) {
+    } catch (RuntimeException | LinkageError | StackOverflowError | AssertionError refusal) {
       Errors error = Errors.forException(refusal);
       return Outcome.of(
           error,

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import milena.common.config.BrokerConfig;
+import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.SettingsException;
 import milena.common.config.ThrottleConfig;
@@ -24,7 +25,6 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
 import milena.security.ConnectionRates;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,11 +102,11 @@ final class KafkaListeners {
   static ServerConfig.Listener serverListener(
       BrokerConfig config, Listener listener, CompletableFuture<ImageSource> images) {
     String name = listener.name();
+    ListenerSecurity settings = config.security().get(name);
     SecureListener security =
-        listener.protocol() == SecurityProtocol.PLAINTEXT
-            ? null
-            : new SecureListener(
-                config.security().get(name), name.equals(config.listeners().interBroker()), images);
+        SecureListener.isNeeded(settings)
+            ? new SecureListener(settings, name.equals(config.listeners().interBroker()), images)
+            : null;
     return new ServerConfig.Listener(name, listener.host(), listener.port(), security);
   }
 

@@ -69,6 +69,11 @@ public final class BrokerSettings {
     return setting == null ? TABLE.get(withoutListener(name)) : setting;
   }
 
+  /** Whether there is such a setting, under the prefix of a listener or of a SASL mechanism too. */
+  public static boolean isKnown(String name) {
+    return find(name) != null || TABLE.containsKey(name.substring(name.indexOf('.') + 1));
+  }
+
   /** The setting's name with a listener's prefix. */
   static String ofListener(String listener, String name) {
     return "listener.name." + listener.toLowerCase(Locale.ROOT) + "." + name;
@@ -108,7 +113,8 @@ public final class BrokerSettings {
     Matcher prefixed = FOR_LISTENER.matcher(name);
     return prefixed.matches()
         && !TABLE.containsKey(prefixed.group(1))
-        && PER_MECHANISM.contains(withoutListener(name));
+        && (PER_MECHANISM.contains(withoutListener(name))
+            || prefixed.group(1).startsWith("oauthbearer.sasl.oauthbearer.") && isKnown(name));
   }
 
   /** Whether the setting can be changed only for single brokers, not for all at once. */

@@ -54,6 +54,8 @@ public record ConfigProviders(Map<String, String> settings) {
             new AbstractConfig(new ConfigDef(), texts, settings, false).originalsStrings());
       } catch (KafkaException e) {
         throw new SettingsException(List.of(SETTING + ": " + e.getMessage()));
+      } catch (RuntimeException | LinkageError e) {
+        throw new SettingsException(List.of(SETTING + ": a provider has failed: " + e));
       }
     }
     values.forEach(ConfigProviders::requireValue);

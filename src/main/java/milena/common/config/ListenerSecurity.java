@@ -27,7 +27,10 @@ public record ListenerSecurity(
   }
 
   static ListenerSecurity of(ConfigLayers layers, String listener, SecurityProtocol protocol) {
-    Map<String, Object> values = new HashMap<>();
+    Map<String, Object> values = new HashMap<>(layers.given());
+    values.keySet().removeIf(BrokerSettings::isKnown); // the others may be those of plug-ins
+    values.put("node.id", layers.integer("node.id"));
+    values.put("broker.id", layers.integer("node.id"));
     for (Setting setting : BrokerSettings.all()) {
       if (BrokerSettings.isSecurity(setting.name()) && setting.support() == Support.HONOURED) {
         Object value = layers.valueFor(listener, setting.name());

@@ -54,7 +54,7 @@ record BrokerAccount(
       callbacks.configure(values, mechanism, jaas.configurationEntries());
       String user = user(mechanism, login.subject(), settings);
       return new BrokerAccount(settings, mechanism, values, login, callbacks, user);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | LinkageError e) {
       if (login != null) {
         login.close();
       }

@@ -3,6 +3,7 @@ package milena.kafka.security;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslServer;
@@ -10,14 +11,19 @@ import milena.common.config.BrokerSettings;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
 import org.apache.kafka.common.network.ChannelBuilders;
+import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
+import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
 import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
-/** Names a listener's clients by their login or their certificate. Plug-ins may block. */
+/**
+ * Names a listener's clients by their login, their certificate or their address. Plug-ins may
+ * block.
+ */
 record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
 
   /**
@@ -33,7 +39,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
                   ? KerberosServers.shortNames(settings)
                   : null,
               subjectRules(settings)));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       throw new SettingsException(
           List.of(
               "Listener %s can't name its clients: %s"
@@ -52,14 +58,25 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
    * @param session of TLS, or null
    */
   KafkaPrincipal ofLogin(SaslServer login, InetAddress client, SSLSession session) {
-    return builder.build(
+    return name(
         new SaslAuthenticationContext(
             login, settings.protocol(), client, settings.listener(), Optional.ofNullable(session)));
   }
 
-  /** The client's name by its certificate; anonymous if it has none. */
-  KafkaPrincipal ofCertificate(SSLSession session, InetAddress client) {
-    return builder.build(new SslAuthenticationContext(session, client, settings.listener()));
+  /**
+   * The name of a client of a listener without logins.
+   *
+   * @param session of TLS, or null
+   */
+  KafkaPrincipal ofConnection(SSLSession session, InetAddress client) {
+    return name(
+        session == null
+            ? new PlaintextAuthenticationContext(client, settings.listener())
+            : new SslAuthenticationContext(session, client, settings.listener()));
+  }
+
+  private KafkaPrincipal name(AuthenticationContext client) {
+    return Objects.requireNonNull(builder.build(client), "principal.builder.class gave it no name");
   }
 
   /**

@@ -16,6 +16,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.authenticator.SaslServerCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslServer.OAuthBearerSaslServerFactory;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.utils.Utils;
 final class SaslMechanisms implements AutoCloseable {
   private static final String JAAS = "sasl.jaas.config";
   private static final String CALLBACKS = "sasl.server.callback.handler.class";
+  private static final String VALIDATOR = "sasl.oauthbearer.jwt.validator.class";
   private static final String UNIQUE = "milena.unique";
   private static final String KEYS = "sasl.oauthbearer.jwks.endpoint.url";
   private static final String LIMIT = "connections.max.reauth.ms";
@@ -53,7 +55,7 @@ final class SaslMechanisms implements AutoCloseable {
     for (String name : settings.mechanisms()) {
       try {
         mechanisms.put(name, mechanism(name, settings.listener(), images));
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | LinkageError e) {
         close();
         throw refusal(e, name, settings);
       }
@@ -80,17 +82,20 @@ final class SaslMechanisms implements AutoCloseable {
   }
 
   private static SettingsException refusal(
-      RuntimeException e, String mechanism, ListenerSecurity settings) {
+      Throwable e, String mechanism, ListenerSecurity settings) {
     String reason = SecurityValues.reason(e);
     boolean isAboutKeys =
-        mechanism.equals("OAUTHBEARER") && !reason.contains("sasl.") && !reason.contains("JAAS");
+        mechanism.equals("OAUTHBEARER")
+            && settings.text(KEYS).isPresent()
+            && !reason.contains("sasl.")
+            && !reason.contains("JAAS");
     return new SettingsException(
         List.of(
             "Listener %s can't offer SASL mechanism %s: %s%s"
                 .formatted(
                     settings.listener(),
                     mechanism,
-                    isAboutKeys ? "can't read " + settings.text(KEYS).orElse(KEYS) + ": " : "",
+                    isAboutKeys ? "can't read " + settings.text(KEYS).get() + ": " : "",
                     reason)));
   }
 
@@ -101,11 +106,13 @@ final class SaslMechanisms implements AutoCloseable {
             ? (AuthenticateCallbackHandler) Utils.newInstance((Class<?>) type)
             : callbacks(name, images);
     if (callbacks instanceof OAuthBearerUnsecuredValidatorCallbackHandler) {
-      throw new ConfigException(
-          callbacks.getClass().getSimpleName()
-              + " accepts tokens that nobody has signed; remove "
-              + CALLBACKS
-              + ", so that signatures are checked");
+      throw unsigned(callbacks.getClass(), CALLBACKS);
+    }
+    Object validator = SecurityValues.ofMechanism(name, VALIDATOR, values);
+    if (callbacks instanceof OAuthBearerValidatorCallbackHandler
+        && (validator == null ? values.get(VALIDATOR) : validator) instanceof Class<?> its
+        && ClientJwtValidator.class.isAssignableFrom(its)) {
+      throw unsigned(its, VALIDATOR);
     }
     // SCRAM users are in the metadata, so a JAAS entry is only needed by brokers that log in.
     boolean needsJaas =
@@ -117,6 +124,12 @@ final class SaslMechanisms implements AutoCloseable {
     JaasContext jaas = needsJaas ? SecurityValues.jaas(listener, name, values) : null;
     callbacks.configure(own, name, jaas == null ? List.of() : jaas.configurationEntries());
     return new Mechanism(servers(name, jaas), callbacks, jaas);
+  }
+
+  private static ConfigException unsigned(Class<?> type, String setting) {
+    return new ConfigException(
+        "%s accepts tokens that nobody has signed; remove %s, so that signatures are checked"
+            .formatted(type.getSimpleName(), setting));
   }
 
   private static AuthenticateCallbackHandler callbacks(

@@ -15,6 +15,7 @@ import milena.common.config.SettingsException;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
 /**
  * Encrypts the connections of a listener and identifies their clients, by the settings in force.
@@ -73,6 +74,15 @@ public final class SecureListener implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  /** Whether a listener encrypts, or has clients that aren't all anonymous. */
+  public static boolean isNeeded(ListenerSecurity settings) {
+    return settings.protocol() != SecurityProtocol.PLAINTEXT
+        || settings
+            .text("principal.builder.class")
+            .filter(builder -> !builder.equals(DefaultKafkaPrincipalBuilder.class.getName()))
+            .isPresent();
   }
 
   private State state(ListenerSecurity settings) {
@@ -221,9 +231,13 @@ public final class SecureListener implements AutoCloseable {
         now.sasl().server(mechanism), login -> now.names().ofLogin(login, client, session));
   }
 
-  /** The client's name by its certificate; anonymous if it has none. Plug-ins may block here. */
+  /**
+   * The name of a client that doesn't log in. Plug-ins may block here.
+   *
+   * @param session of TLS, or null
+   */
   public KafkaPrincipal principal(SSLSession session, InetAddress client) {
-    return state.names().ofCertificate(session, client);
+    return state.names().ofConnection(session, client);
   }
 
   /** Releases native memory, and stops what the SASL mechanisms do in the background. */

@@ -3,6 +3,7 @@ package milena.kafka.security;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import milena.common.config.BrokerSettings;
 import milena.common.config.ListenerSecurity;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
@@ -22,7 +23,9 @@ public final class SecurityValues {
     Map<String, Object> values = new HashMap<>(settings.values());
     values.replaceAll(
         (name, value) ->
-            name.endsWith(".class") && value instanceof String type ? load(name, type) : value);
+            name.endsWith(".class") && BrokerSettings.isKnown(name) && value instanceof String type
+                ? load(name, type)
+                : value);
     return values;
   }
 
@@ -53,6 +56,8 @@ public final class SecurityValues {
       return Utils.loadClass(type, Object.class);
     } catch (ClassNotFoundException e) {
       throw new ConfigException(name + ": there is no class " + type + " on the class path");
+    } catch (LinkageError e) {
+      throw new ConfigException(name + ": " + type + " can't be loaded: " + reason(e));
     }
   }
 
@@ -61,6 +66,9 @@ public final class SecurityValues {
     Throwable last = failure;
     while (last.getCause() != null) {
       last = last.getCause();
+    }
+    if (last instanceof ClassNotFoundException) {
+      return "the class " + last.getMessage() + " is missing; put its jar on the CLASSPATH";
     }
     String text = last.getMessage() == null ? last.toString() : last.getMessage();
     return text.replaceFirst(".*(Exception|on configure\\(\\)): ", "").replace('\n', ' ');

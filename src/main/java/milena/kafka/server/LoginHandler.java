@@ -22,8 +22,8 @@ import milena.kafka.server.LoginCounters.End;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Identifies the client of a new connection by TLS or SASL, then hands the connection over to a
- * {@link ClientConnection}. Until then only small requests are read.
+ * Identifies the client of a new connection by TLS, SASL or a plug-in, then hands the connection
+ * over to a {@link ClientConnection}. Until then only small requests are read.
  *
  * <p>Runs on the connection's event loop.
  */
@@ -95,6 +95,9 @@ final class LoginHandler extends ByteToMessageDecoder {
                 () -> fail("it didn't log in within %d s".formatted(LOGIN_MS / 1000)),
                 LOGIN_MS,
                 TimeUnit.MILLISECONDS);
+    if (sasl == null && listener.tls() == null) {
+      identifyWithoutLogin();
+    }
   }
 
   @Override
@@ -113,7 +116,7 @@ final class LoginHandler extends ByteToMessageDecoder {
       if (!handshake.isSuccess()) {
         failHandshake(handshake.cause());
       } else if (sasl == null) {
-        identifyByCertificate();
+        identifyWithoutLogin();
       }
     }
   }
@@ -133,7 +136,7 @@ final class LoginHandler extends ByteToMessageDecoder {
     }
   }
 
-  private void identifyByCertificate() {
+  private void identifyWithoutLogin() {
     pause();
     CompletableFuture.completedFuture(SaslAttempt.session(context.channel()))
         .thenApplyAsync(

@@ -19,6 +19,7 @@ import milena.kafka.security.SaslOutcome.Accepted;
 import milena.kafka.security.SaslOutcome.Challenge;
 import milena.kafka.security.SaslOutcome.Refused;
 import milena.testing.TokenServer;
+import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
 import org.junit.After;
 import org.junit.Assert;
@@ -91,6 +92,12 @@ public class SignedTokensTest extends JUnitSuite {
   }
 
   @Test
+  public void settingsUnderTheMechanismsPrefixCount() throws Exception {
+    SecureListener listener = listener(PREFIX + "sasl.oauthbearer.expected.audience", "another");
+    assertFalse(login(listener, issuer.token("ann", 600)) instanceof Accepted);
+  }
+
+  @Test
   public void aTokenIsRefusedByItsSizeBeforeItIsRead() {
     assertEquals(512 << 10, listener().requestMaxBytes());
   }
@@ -142,6 +149,10 @@ public class SignedTokensTest extends JUnitSuite {
         "accepts tokens that nobody has signed",
         PREFIX + "sasl.server.callback.handler.class",
         OAuthBearerUnsecuredValidatorCallbackHandler.class.getName());
+    refuses(
+        "ClientJwtValidator accepts tokens that nobody has signed",
+        "sasl.oauthbearer.jwt.validator.class",
+        ClientJwtValidator.class.getName());
     refuses("requires \"" + URL + "\"", URL, null);
     refuses(TokenServer.ALLOWED_URLS, URL, issuer.keysUrl() + "?elsewhere");
     issuer.close();

@@ -54,6 +54,7 @@ import milena.testing.ShownMetrics;
 import milena.testing.TestKeys;
 import milena.testing.TokenServer;
 import milena.testing.WireClient;
+import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -69,6 +70,10 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.AuthenticationContext;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -146,6 +151,42 @@ public class SecureServerTest extends JUnitSuite {
 
   private WireClient encrypted() throws IOException {
     return new WireClient(address(), client.context(broker).getSocketFactory());
+  }
+
+  @Test
+  public void aPluginNamesTheClientsOfAPlainListener() throws Exception {
+    start("PLAINTEXT", "principal.builder.class", ByAddress.class.getName(), "mesh.type", "Pod");
+    assertTrue(SecureListener.isNeeded(settings));
+    try (WireClient somebody = plain()) {
+      assertEquals("Pod:IT 127.0.0.1 at node 1", whoAmI(somebody));
+    }
+    assertFalse(SecureListener.isNeeded(new ListenerSettings(broker, trusted).of("PLAINTEXT")));
+  }
+
+  /** Names clients as a service mesh does, with a setting of its own. */
+  public static final class ByAddress extends DefaultKafkaPrincipalBuilder implements Configurable {
+    private Map<String, ?> settings;
+
+    public ByAddress() {
+      super(null, null);
+    }
+
+    @Override
+    public void configure(Map<String, ?> configs) {
+      settings = configs;
+    }
+
+    @Override
+    public KafkaPrincipal build(AuthenticationContext context) {
+      PlaintextAuthenticationContext client = (PlaintextAuthenticationContext) context;
+      return new KafkaPrincipal(
+          (String) settings.get("mesh.type"),
+          "%s %s at node %d"
+              .formatted(
+                  client.listenerName(),
+                  client.clientAddress().getHostAddress(),
+                  settings.get("broker.id")));
+    }
   }
 
   // TLS.
