@@ -1,7 +1,9 @@
 package milena.metadata;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import milena.common.Outcome;
@@ -44,7 +46,33 @@ public final class FeatureLevels {
   private static final ConfigResource STORED_PROTOCOLS =
       new ConfigResource(ConfigResource.Type.UNKNOWN, "group-protocols");
 
+  /**
+   * Tells Kafka's tools that the quorum is dynamic (KIP-853). Voters can change at either level.
+   */
+  public static final String KRAFT_VERSION = "kraft.version";
+
   private FeatureLevels() {}
+
+  /** Gives a new cluster these levels, or the newest where one is higher. Missing ones are 0. */
+  public static List<MetadataEvent> founding(Map<String, Short> levels) {
+    Map<String, Short> newest = new HashMap<>(GROUP_PROTOCOLS);
+    newest.put(KRAFT_VERSION, (short) 1);
+    Map<String, String> stored = new HashMap<>();
+    newest.forEach(
+        (feature, most) -> stored.put(feature, Short.toString(atMost(levels, feature, most))));
+    List<MetadataEvent> events =
+        new ArrayList<>(
+            changeTransactionVersion(
+                    ClusterImage.EMPTY,
+                    atMost(levels, TRANSACTION_VERSION, NEWEST_TRANSACTION_VERSION))
+                .events());
+    events.add(new ClusterEvent.ConfigsReplaced(STORED_PROTOCOLS, stored));
+    return events;
+  }
+
+  private static short atMost(Map<String, Short> levels, String feature, short newest) {
+    return (short) Math.min(newest, levels.getOrDefault(feature, (short) 0));
+  }
 
   public static short transactionVersion(ClusterImage image) {
     String level = image.config(STORED).get(TRANSACTION_VERSION);
@@ -62,7 +90,7 @@ public final class FeatureLevels {
     return draft.decide(Outcome.SUCCESS);
   }
 
-  /** The level of one of the {@link #GROUP_PROTOCOLS}. */
+  /** The level of one of the {@link #GROUP_PROTOCOLS}, or of {@link #KRAFT_VERSION}. */
   public static short groupProtocol(ClusterImage image, String feature) {
     return Short.parseShort(image.config(STORED_PROTOCOLS).getOrDefault(feature, "0"));
   }

@@ -227,7 +227,7 @@ final class Directories implements Closeable {
    *
    * @throws CannotStart when one belongs to another cluster
    */
-  void join(String clusterId) {
+  synchronized void join(String clusterId) {
     for (Owned entry : each()) {
       requireCluster(entry, clusterId);
       if (entry.identity.clusterId() == null) {
@@ -315,7 +315,7 @@ final class Directories implements Closeable {
 
   /** Releases the locks. */
   @Override
-  public void close() {
+  public synchronized void close() {
     each().forEach(Directories::close);
     owned.clear();
     forMetadata.clear();

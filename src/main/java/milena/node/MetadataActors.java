@@ -22,8 +22,10 @@ import milena.broker.controller.ControllerSettings;
 import milena.broker.controller.MetadataSubscriber;
 import milena.broker.membership.ClusterMember;
 import milena.broker.membership.PortProbe;
+import milena.broker.membership.QuorumJoin;
 import milena.broker.membership.VoterAdmission;
 import milena.broker.raft.FollowedMetadataLog;
+import milena.broker.raft.JoiningMetadataLog;
 import milena.broker.raft.MetadataFeed;
 import milena.broker.raft.MetadataFollower;
 import milena.broker.raft.MetadataLog;
@@ -39,8 +41,8 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ElectionRules;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
+import milena.metadata.MetadataEvent;
 import milena.metadata.Policies;
-import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.TopicDecisions.TopicDefaults;
 import milena.metrics.Metrics;
 
@@ -75,13 +77,13 @@ final class MetadataActors {
   /**
    * Called when the metadata log is open: starts the images and the gateway.
    *
-   * @param initialUsers the SCRAM users of a new cluster
+   * @param founding the events that give a new cluster its users and feature levels
    */
-  NodeCore begin(MetadataLog log, List<ScramKeysSet> initialUsers) {
+  NodeCore begin(MetadataLog log, List<MetadataEvent> founding) {
     MetadataLogs.provide(context.getSystem(), log);
     ImageSource images =
         MetadataSubscriber.start(log, behavior -> spawn(behavior, "metadata-subscriber"));
-    peers.learnFrom(images);
+    peers.learnFrom(log);
     EffectiveSettings settings = new EffectiveSettings(config.broker(), images);
     images.subscribe(
         (old, now) -> {
@@ -95,7 +97,7 @@ final class MetadataActors {
         log,
         images,
         settings,
-        spawn(gateway(log, initialUsers), ControllerGateway.NAME),
+        spawn(gateway(log, founding), ControllerGateway.NAME),
         blocking,
         ConcurrentHashMap.newKeySet(),
         metrics(log),
@@ -120,27 +122,43 @@ final class MetadataActors {
    */
   void replicate(NodeCore core, Consumer<String> onRefused) {
     if (core.log() instanceof RatisMetadataLog voter) {
-      spawn(admission(voter, core.images(), onRefused), VoterAdmission.NAME);
-      spawn(RaftEndpoint.create(voter, directories::clusterId), RaftEndpoint.NAME);
-      spawn(MetadataFeed.create(voter, blocking), MetadataFeed.NAME);
+      vote(voter, core.images(), onRefused);
     } else if (core.log() instanceof FollowedMetadataLog followed) {
+      follow(followed);
+    } else if (core.log() instanceof JoiningMetadataLog joining) {
+      vote(joining.voter(), core.images(), onRefused);
+      follow(joining.followed());
+      MemberNode run =
+          ClusterMember.runOf(config.broker().nodeId(), Cluster.get(context.getSystem()));
       spawn(
-          MetadataFollower.create(
-              followed,
-              turn -> peers.feed(context.getSystem(), turn),
-              config.broker().nodeId(),
-              blocking),
-          MetadataFollower.NAME);
+          QuorumJoin.create(joining, run, core.controller(), config.broker().quorum().autoJoin()),
+          "quorum-join");
     }
   }
 
-  private Behavior<Controller.Command> gateway(MetadataLog log, List<ScramKeysSet> initialUsers) {
+  private void vote(RatisMetadataLog voter, ImageSource images, Consumer<String> onRefused) {
+    spawn(admission(voter, images, onRefused), VoterAdmission.NAME);
+    spawn(RaftEndpoint.create(voter, directories::clusterId), RaftEndpoint.NAME);
+    spawn(MetadataFeed.create(voter, blocking), MetadataFeed.NAME);
+  }
+
+  private void follow(FollowedMetadataLog followed) {
+    spawn(
+        MetadataFollower.create(
+            followed,
+            turn -> peers.feed(context.getSystem(), turn),
+            config.broker().nodeId(),
+            blocking),
+        MetadataFollower.NAME);
+  }
+
+  private Behavior<Controller.Command> gateway(MetadataLog log, List<MetadataEvent> founding) {
     BrokerConfig settings = config.broker();
     LogConfig topicDefaults = settings.logConfig(Map.of());
     ControllerSettings controllerSettings =
         new ControllerSettings(
             directories.clusterId(),
-            initialUsers,
+            founding,
             new TopicDefaults(
                 settings.topics().partitions(), settings.topics().replicationFactor()),
             Duration.ofMillis(settings.liveness().sessionMs()),
@@ -176,7 +194,25 @@ final class MetadataActors {
         voter -> peers.remoteCommands(system, voter),
         images,
         !directories.holdPartitions(),
-        onRefused);
+        new VoterAdmission.Listener() {
+          /** Kafka's add-controller reads the cluster's id from the waiting node's directory. */
+          @Override
+          public void onAccepted(String clusterId) {
+            blocking.execute(
+                () -> {
+                  try {
+                    directories.join(clusterId);
+                  } catch (CannotStart e) {
+                    onRefused.accept(e.getMessage());
+                  }
+                });
+          }
+
+          @Override
+          public void onRefused(String why) {
+            onRefused.accept(why);
+          }
+        });
   }
 
   /**

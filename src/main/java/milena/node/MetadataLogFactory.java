@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import milena.broker.membership.FounderChoice;
 import milena.broker.raft.FollowedMetadataLog;
 import milena.broker.raft.ImportedLog;
+import milena.broker.raft.JoiningMetadataLog;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RaftRpc;
@@ -62,11 +63,17 @@ final class MetadataLogFactory {
             actorSystem ->
                 RaftEndpoint.transport(
                     actorSystem,
-                    voter -> peers.raft(actorSystem, voter),
+                    peer -> peers.raft(actorSystem, peer),
                     clusterId,
                     settings.requestTimeout()));
-    return RatisMetadataLog.start(
-        settings, (peer, kind, request) -> await(transport).call(peer, kind, request), onFailure);
+    RatisMetadataLog voter =
+        RatisMetadataLog.start(
+            settings,
+            (peer, kind, request) -> await(transport).call(peer, kind, request),
+            onFailure);
+    return peers.ids().isEmpty()
+        ? new JoiningMetadataLog(voter, new FollowedMetadataLog(onFailure))
+        : voter;
   }
 
   /** Provides the actor system; until then, requests to other voters wait. */

@@ -3,16 +3,13 @@ package milena.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import milena.common.Problems;
 import milena.common.config.BrokerConfig;
-import milena.common.config.ListenersConfig.Listener;
-import milena.common.config.QuorumConfig.Address;
+import milena.common.config.QuorumConfig.Voter;
 import milena.common.config.SettingsException;
 import milena.metadata.SecurityEvent.ScramKeysSet;
 import org.slf4j.Logger;
@@ -24,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * @param broker Kafka's settings
  * @param own the settings under {@code milena}, with defaults
  * @param initialUsers the SCRAM users of a new cluster
+ * @param voters see {@link InitialVoters#of}
  * @param remoting the addresses of Akka's remoting
  * @param stopTimeout the timeout of a clean stop
  * @param remarks logs warnings about the settings
@@ -33,6 +31,7 @@ record NodeConfig(
     BrokerConfig broker,
     Config own,
     List<ScramKeysSet> initialUsers,
+    List<Voter> voters,
     Remoting remoting,
     Duration stopTimeout,
     SettingsRemarks remarks,
@@ -87,7 +86,7 @@ record NodeConfig(
   }
 
   private static NodeConfig of(BrokerConfig broker, Config own) {
-    requireServed(broker);
+    List<Voter> voters = InitialVoters.of(broker);
     NodeHttp.address(own);
     try {
       int remotePort = own.getInt(REMOTE_PORT);
@@ -98,57 +97,13 @@ record NodeConfig(
           broker,
           own,
           InitialUsers.parse(own.getString(InitialUsers.SETTING)),
-          Remoting.of(broker, remotePort),
+          voters,
+          Remoting.of(broker, voters, remotePort),
           own.getDuration("milena.stop-timeout"),
           new SettingsRemarks(),
           new Problems(broker.nodeId()));
     } catch (ConfigException e) {
       throw new CannotStart(e.getMessage(), e);
-    }
-  }
-
-  /** Several controllers must be listed with their ids; a single one need not. */
-  private static void requireServed(BrokerConfig broker) {
-    List<Address> bootstrap = broker.quorum().bootstrap();
-    if (!broker.quorum().voters().isEmpty()) {
-      return;
-    }
-    boolean alone =
-        bootstrap.size() == 1
-            && (!broker.isController()
-                || broker.listeners().advertised().stream()
-                    .anyMatch(told -> isAt(told, bootstrap.get(0)))
-                || isOwn(bootstrap.get(0), broker.listeners().forControllers().get(0)));
-    if (!alone) {
-      throw new CannotStart(
-          "controller.quorum.bootstrap.servers: alone it serves for a cluster with a single"
-              + " controller, and this one names "
-              + (bootstrap.size() == 1 ? "another node" : bootstrap.size() + " controllers")
-              + "; list the controllers in controller.quorum.voters as id@host:port.");
-    }
-  }
-
-  private static boolean isAt(Listener listener, Address address) {
-    return listener.host().equals(address.host()) && listener.port() == address.port();
-  }
-
-  /** Two controllers that both believe to be the only one would form two clusters. */
-  private static boolean isOwn(Address address, Listener listener) {
-    if (listener.port() != 0 && listener.port() != address.port()) {
-      return false;
-    }
-    if (address.host().equals(listener.host()) || address.host().equals(ownHost())) {
-      return true;
-    }
-    try {
-      return NetworkInterface.getByInetAddress(InetAddress.getByName(address.host())) != null;
-    } catch (UnknownHostException | SocketException e) {
-      LOG.warn(
-          "Can't resolve {} of controller.quorum.bootstrap.servers ({}); assuming that it is this"
-              + " node. If it is not, list the controllers in controller.quorum.voters.",
-          address.host(),
-          e.getMessage());
-      return true;
     }
   }
 

@@ -22,9 +22,9 @@ import milena.broker.membership.ClusterMember;
 import milena.broker.membership.FastGossip;
 import milena.broker.membership.PeerWatch;
 import milena.broker.raft.MetadataLog;
+import milena.metadata.MetadataEvent;
 import milena.metadata.Policies;
 import milena.metadata.PreviousStop;
-import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import milena.streams.link.MemberLink;
@@ -58,11 +58,11 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /**
    * The metadata log is open.
    *
-   * @param initialUsers the SCRAM users of a new cluster
+   * @param founding the events that give a new cluster its users and feature levels
    * @param endpoints a broker's connections; empty on a node that is only a controller
    */
   record Begin(
-      MetadataLog log, List<ScramKeysSet> initialUsers, Optional<BrokerActors.Endpoints> endpoints)
+      MetadataLog log, List<MetadataEvent> founding, Optional<BrokerActors.Endpoints> endpoints)
       implements Command {}
 
   private record ClusterKnown(String clusterId) implements Command {}
@@ -186,7 +186,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private Behavior<Command> onBegin(Begin begin) {
-    core = metadata.begin(begin.log(), begin.initialUsers());
+    core = metadata.begin(begin.log(), begin.founding());
     begin.endpoints().ifPresent(endpoints -> broker.orElseThrow().begin(core, endpoints));
     metadata.replicate(core, this::refused);
     spawn(ProblemExchange.create(core), ProblemExchange.NAME);

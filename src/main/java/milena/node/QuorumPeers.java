@@ -3,24 +3,25 @@ package milena.node;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import milena.broker.controller.Controller;
 import milena.broker.controller.ControllerGateway;
 import milena.broker.controller.RemoteGateway;
 import milena.broker.membership.FounderChoice;
 import milena.broker.membership.VoterAdmission;
+import milena.broker.raft.FollowedMetadataLog;
 import milena.broker.raft.MetadataFeed;
+import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RaftEndpoint;
-import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
-import milena.metadata.ImageSource;
-import milena.metadata.MembershipImage;
 
 /**
  * Finds other voters' actors by configured address, even before the cluster exists. A voter that
@@ -30,29 +31,29 @@ final class QuorumPeers {
   private final int nodeId;
   private final List<Voter> voters;
 
-  /** The address of the only voter, if its id is not configured. */
-  private final Optional<Address> onlyVoter;
-
+  private final List<Address> bootstrap;
+  private final Address own;
   private final Map<String, ActorRef<?>> known = new ConcurrentHashMap<>();
-  private volatile Supplier<MembershipImage> members = () -> MembershipImage.EMPTY;
+  private volatile MetadataLog log = new FollowedMetadataLog(failure -> {});
 
-  QuorumPeers(BrokerConfig config) {
-    this.nodeId = config.nodeId();
-    this.voters = config.quorum().voters();
-    this.onlyVoter =
-        voters.isEmpty() && !config.isController()
-            ? config.quorum().bootstrap().stream().findFirst()
-            : Optional.empty();
+  /** The feed of the latest turn. Only the follower's actor uses it. */
+  private Map.Entry<Integer, Address> feed;
+
+  QuorumPeers(NodeConfig config) {
+    this.nodeId = config.broker().nodeId();
+    this.voters = config.voters();
+    this.bootstrap = config.broker().quorum().bootstrap();
+    this.own = new Address(config.remoting().host(), config.remoting().port());
   }
 
-  /** Provides the metadata, as soon as there are some. */
-  void learnFrom(ImageSource images) {
-    members = () -> images.current().membership();
+  /** Provides the metadata log, as soon as it is open. */
+  void learnFrom(MetadataLog opened) {
+    log = opened;
   }
 
-  /** The ids of all voters. A controller without a list of voters is the only one. */
+  /** The ids of the first voters; none if this node knows only bootstrap servers. */
   List<Integer> ids() {
-    return voters.isEmpty() ? List.of(nodeId) : voters.stream().map(Voter::id).toList();
+    return voters.stream().map(Voter::id).toList();
   }
 
   /** The endpoint of another voter. */
@@ -75,9 +76,25 @@ final class QuorumPeers {
 
   /** The metadata feed of a voter; {@code turn} cycles through the voters. */
   ActorRef<MetadataFeed.Ask> feed(ActorSystem<?> system, int turn) {
-    Address address =
-        onlyVoter.orElseGet(() -> voters.get(Math.floorMod(turn, voters.size())).address());
-    return resolve(system, address, "user/" + MetadataFeed.NAME);
+    if (feed == null || feed.getKey() != turn) {
+      List<Address> all = feeds();
+      feed = Map.entry(turn, all.get(Math.floorMod(turn, all.size())));
+    }
+    return resolve(system, feed.getValue(), "user/" + MetadataFeed.NAME);
+  }
+
+  /** The first voters or the bootstrap servers, and the voters that were added since. */
+  private List<Address> feeds() {
+    Set<Address> all = new LinkedHashSet<>();
+    voters.forEach(voter -> all.add(voter.address()));
+    new TreeSet<>(log.voters().keySet()).forEach(id -> address(id).ifPresent(all::add));
+    if (voters.isEmpty()) {
+      all.addAll(bootstrap);
+    }
+    if (all.size() > 1) {
+      all.remove(own);
+    }
+    return List.copyOf(all);
   }
 
   /** The other voters' {@link VoterAdmission} actors. */
@@ -107,31 +124,28 @@ final class QuorumPeers {
 
   /** An actor of another voter, if there is such a voter. */
   private <T> Optional<ActorRef<T>> find(ActorSystem<?> system, int voter, String path) {
-    return voters.stream()
-        .filter(each -> each.id() == voter && voter != nodeId)
-        .map(Voter::address)
-        .findFirst()
-        .or(() -> onlyVoter)
-        .or(() -> addressInMetadata(voter))
+    return address(voter)
+        .filter(any -> voter != nodeId)
         .map(address -> resolve(system, address, "user/" + path));
   }
 
-  private Optional<Address> addressInMetadata(int voter) {
-    return Optional.ofNullable(members.get().nodes().get(voter))
-        .filter(node -> voter != nodeId)
-        .map(node -> new Address(node.host(), node.port()));
+  /** A voter's address: as configured, or that of its present run, or as stored with the voters. */
+  Optional<Address> address(int voter) {
+    return voters.stream()
+        .filter(each -> each.id() == voter)
+        .map(Voter::address)
+        .findFirst()
+        .or(
+            () ->
+                Optional.ofNullable(log.image().membership().nodes().get(voter))
+                    .map(run -> new Address(run.host(), run.port())))
+        .or(() -> Address.parse(log.voters().getOrDefault(voter, "")));
   }
 
   @SuppressWarnings("unchecked") // The caller knows the actor's message type.
   private <T> ActorRef<T> resolve(ActorSystem<?> system, Address address, String path) {
-    String whole =
-        "akka://%s@%s:%d/%s"
-            .formatted(NodeSystem.NAME, bracketed(address.host()), address.port(), path);
+    String whole = "akka://%s@%s/%s".formatted(NodeSystem.NAME, address, path);
     return (ActorRef<T>)
         known.computeIfAbsent(whole, ActorRefResolver.get(system)::resolveActorRef);
-  }
-
-  private static String bracketed(String host) {
-    return host.contains(":") ? "[" + host + "]" : host;
   }
 }

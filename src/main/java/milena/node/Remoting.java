@@ -3,10 +3,10 @@ package milena.node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import milena.common.PortErrors;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenersConfig.Listener;
-import milena.common.config.QuorumConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
 
@@ -27,20 +27,19 @@ record Remoting(String host, int port, String bindHost, int bindPort) {
    *
    * @param ownPort the port on brokers that aren't controllers; 0 for any free one
    */
-  static Remoting of(BrokerConfig config, int ownPort) {
-    return config.isController() ? ofController(config) : ofBroker(config, ownPort);
+  static Remoting of(BrokerConfig config, List<Voter> voters, int ownPort) {
+    return config.isController() ? ofController(config, voters) : ofBroker(config, ownPort);
   }
 
   /** Other nodes use the quorum's address; remoting accepts no messages for others. */
-  private static Remoting ofController(BrokerConfig config) {
-    QuorumConfig quorum = config.quorum();
+  private static Remoting ofController(BrokerConfig config, List<Voter> voters) {
     Listener bound = config.listeners().forControllers().get(0);
     Address advertised =
-        quorum.voters().stream()
+        voters.stream()
             .filter(voter -> voter.id() == config.nodeId())
             .map(Voter::address)
             .findFirst()
-            .orElseGet(() -> quorum.bootstrap().get(0));
+            .orElseGet(() -> InitialVoters.ownAddress(config));
     boolean isFree = bound.port() == 0 || advertised.port() == 0;
     return create(
         advertised.host(), isFree ? bound.port() : advertised.port(), bound.host(), bound.port());

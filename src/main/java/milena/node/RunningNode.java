@@ -21,8 +21,8 @@ import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ControllerClient;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.LaterReleaseException;
+import milena.metadata.MetadataEvent;
 import milena.metadata.Policies;
-import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metrics.Family;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
@@ -108,12 +108,12 @@ final class RunningNode {
           Optional.of(new BrokerNetwork(settings, NodeHttp.address(config.own()).isPresent()));
     }
     directories = Directories.of(settings);
-    if (settings.isController() && settings.quorum().voters().size() <= 2) {
+    if (settings.isController() && !config.voters().isEmpty() && config.voters().size() <= 2) {
       directories.requireMetadataLog(
           settings.directories().metadata().resolve(RaftSettings.DIRECTORY));
     }
     policies = PolicyPlugins.load(settings);
-    QuorumPeers peers = new QuorumPeers(settings);
+    QuorumPeers peers = new QuorumPeers(config);
     MetadataLogFactory logFactory = new MetadataLogFactory(settings, peers, directories::clusterId);
     metadataLog = StartupThread.run("metadata-log", () -> logFactory.open(this::metadataFailed));
     up.exceptionally(
@@ -133,7 +133,7 @@ final class RunningNode {
     Optional<BrokerActors.Endpoints> endpoints =
         network.isPresent() ? Optional.of(network.get().endpoints()) : Optional.empty();
     MetadataLog log = metadataLog.get();
-    system.tell(new NodeGuardian.Begin(log, initialUsers(log), endpoints));
+    system.tell(new NodeGuardian.Begin(log, founding(log), endpoints));
     NodeGuardian.Up parts = new StartupWait(settings, this::controllerId, LOG).await(up);
     core = parts.core();
     broker = parts.broker();
@@ -162,14 +162,23 @@ final class RunningNode {
         settings.isBroker() ? settings.directories().logs() : settings.directories().metadata());
   }
 
-  /** The users of a new cluster: those of Kafka's format tool, and those of the settings. */
-  private List<ScramKeysSet> initialUsers(MetadataLog log) {
-    if (log.image().clusterId().isEmpty()) {
-      List<ScramKeysSet> users =
-          new ArrayList<>(FormattedUsers.read(config.broker().directories().metadata()));
-      users.addAll(config.initialUsers());
-      return users;
-    } else if (!config.initialUsers().isEmpty()) {
+  /**
+   * What a new cluster begins with: what Kafka's format tool left, and the users of the settings.
+   */
+  private List<MetadataEvent> founding(MetadataLog log) {
+    if (config.broker().isController() && log.image().clusterId().isEmpty()) {
+      List<MetadataEvent> events = new ArrayList<>();
+      FormattedDirectory.read(config.broker().directories().metadata())
+          .ifPresent(
+              formatted -> {
+                events.addAll(formatted.founding());
+                if (!config.voters().isEmpty()) {
+                  formatted.otherLevels().ifPresent(LOG::warn);
+                }
+              });
+      events.addAll(config.initialUsers());
+      return events;
+    } else if (config.broker().isController() && !config.initialUsers().isEmpty()) {
       LOG.info("{} has no effect: the cluster exists.", InitialUsers.SETTING);
     }
     return List.of();

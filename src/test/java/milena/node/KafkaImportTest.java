@@ -90,7 +90,7 @@ public class KafkaImportTest extends JUnitSuite {
           "was not closed cleanly: start Kafka once more",
           "Replicas of orders are being moved",
           "orders-0 has records in the format of Kafka 0.10",
-          "tiered has segments in tiered storage");
+          "tiered has segments in tiered storage, which Milena doesn't read. With Kafka, copy the topic");
       refuses(found::run, "was not closed cleanly");
     }
     assertFalse(Files.exists(data.resolve(RaftSettings.DIRECTORY)));

@@ -71,7 +71,7 @@ public class NodeConfigTest extends JUnitSuite {
   }
 
   @Test
-  public void bootstrapServersAloneServeForASingleController() {
+  public void bootstrapServersServeBrokersAndASingleControllerWithoutAFormat() {
     String name = "controller.quorum.bootstrap.servers";
     NodeConfig.of(Settings.of(with(name, "127.0.0.1:9093")));
     refuses(name, "a:9093,b:9093,c:9093", "names 3 controllers");
@@ -81,7 +81,7 @@ public class NodeConfigTest extends JUnitSuite {
     follower.put(name, "elsewhere:9093");
     NodeConfig.of(Settings.of(follower));
     follower.put(name, "elsewhere:9093,there:9093");
-    refuses(follower, "controller.quorum.voters");
+    NodeConfig.of(Settings.of(follower));
   }
 
   /** What it shows names topics and groups. */

@@ -233,7 +233,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     List<MetadataEvent> events = new ArrayList<>();
     events.add(new ClusterEvent.ClusterNamed(name));
     events.add(FeatureLevels.withGroupProtocols());
-    events.addAll(settings.initialUsers());
+    events.addAll(settings.founding());
     return Effect().persist(events).thenUnstashAll();
   }
 

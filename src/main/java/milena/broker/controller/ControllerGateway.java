@@ -70,6 +70,9 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   private int leader = NO_NODE;
   private int formerLeader = NO_NODE;
 
+  /** Whether the leader's address is unknown. Where no setting has it, a later image will. */
+  private volatile boolean isLeaderMissing;
+
   /** How often a probe has found the present leader dead. */
   private final AtomicInteger deaths = new AtomicInteger();
 
@@ -83,6 +86,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
 
   private enum Event {
     LEADERSHIP_LOST,
+    FIND_LEADER,
     RESTART,
     WAIT_TIMEOUT
   }
@@ -141,7 +145,11 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     log.observe(
         new MetadataLog.Observer() {
           @Override
-          public void onImage(ClusterImage image) {}
+          public void onImage(ClusterImage image) {
+            if (isLeaderMissing) {
+              self.tell(Event.FIND_LEADER);
+            }
+          }
 
           @Override
           public void onLeaderReady(long readyTerm) {
@@ -232,6 +240,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     stopController();
     refuseForwarded();
     leaderGateway = null;
+    isLeaderMissing = false;
     quorum.forget();
     term = leads.term();
     startController();
@@ -260,15 +269,24 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
       leader = now.nodeId();
     }
     deaths.set(0);
+    isLeaderMissing = true;
+    findLeader();
+    return this;
+  }
+
+  private void findLeader() {
+    if (!isLeaderMissing) {
+      return;
+    }
     leaderGateway = gateways.apply(leader).orElse(null);
     if (leaderGateway != null) {
+      isLeaderMissing = false;
       refuseForwarded();
       waiting.stream()
           .filter(held -> !held.isRemote())
           .forEach(held -> forwardToLeader(held.command()));
       waiting.removeIf(held -> !held.isRemote());
     }
-    return this;
   }
 
   private Behavior<Object> onEvent(Event what) {
@@ -277,6 +295,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
         term = NOT_LEADING;
         stopController();
       }
+      case FIND_LEADER -> findLeader();
       case RESTART -> {
         if (term != NOT_LEADING && controller == null) {
           startController();

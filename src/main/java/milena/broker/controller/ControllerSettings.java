@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.Optional;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.metadata.ElectionRules;
+import milena.metadata.MetadataEvent;
 import milena.metadata.Policies;
-import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.TopicDecisions.TopicDefaults;
 
 /**
  * The controller's settings.
  *
  * @param clusterId the id of a new cluster, if this node's directories already have one
- * @param initialUsers the SCRAM users of a new cluster
+ * @param founding the events that give a new cluster its users and feature levels
  * @param session how long a broker may be silent
  * @param elections the default rules of leader elections
  * @param policies asked before topics are created and settings changed
@@ -25,7 +25,7 @@ import milena.metadata.TopicDecisions.TopicDefaults;
  */
 public record ControllerSettings(
     Optional<String> clusterId,
-    List<ScramKeysSet> initialUsers,
+    List<MetadataEvent> founding,
     TopicDefaults topicDefaults,
     Duration session,
     ElectionRules elections,
@@ -35,7 +35,7 @@ public record ControllerSettings(
     Map<String, String> shared,
     Duration expireTokensEvery) {
   public ControllerSettings {
-    initialUsers = List.copyOf(initialUsers);
+    founding = List.copyOf(founding);
     shared = Map.copyOf(shared);
   }
 

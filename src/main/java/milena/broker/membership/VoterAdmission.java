@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import milena.broker.controller.Controller;
 import milena.broker.raft.RaftEndpoint;
@@ -58,9 +57,19 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
    *
    * @param knowsNothing whether it has neither log entries nor partitions
    * @param leader the leader it knows, -1 for none
+   * @param clusterId null if it knows of no cluster or runs an earlier release
    */
-  public record Standing(int nodeId, boolean knowsNothing, int leader)
+  public record Standing(int nodeId, boolean knowsNothing, int leader, String clusterId)
       implements CborSerializable {}
+
+  /** Called from the actor. */
+  public interface Listener {
+    /** This cluster has accepted the node, which may not be a voter yet. */
+    void onAccepted(String clusterId);
+
+    /** Another node has this id. */
+    void onRefused(String why);
+  }
 
   /** Finds the other voters. */
   public interface Others {
@@ -86,11 +95,15 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
   private final Others others;
   private final IntFunction<Optional<ActorRef<Controller.Command>>> controllers;
   private final boolean mayBootstrap;
-  private final Consumer<String> onRefused;
+  private final Listener listener;
   private final ClusterBootstrap bootstrap;
   private final ImageSource images;
+
   private int checks;
   private boolean announced;
+
+  /** The cluster of the voters that know a leader; null if none has told it. */
+  private String clusterId;
 
   /** Whether this voter may vote but hears of no leader, as one that was removed or never added. */
   private boolean isOutside;
@@ -99,7 +112,6 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
    * @param run this run of the node
    * @param controllers the way to the controller through each voter
    * @param mayBootstrap whether this node may start a new cluster; not if it has partitions
-   * @param onRefused called from this actor when another node has this id
    */
   public static Behavior<Ask> create(
       RatisMetadataLog log,
@@ -108,7 +120,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
       IntFunction<Optional<ActorRef<Controller.Command>>> controllers,
       ImageSource images,
       boolean mayBootstrap,
-      Consumer<String> onRefused) {
+      Listener listener) {
     return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
@@ -122,7 +134,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
                             controllers,
                             images,
                             mayBootstrap,
-                            onRefused)))
+                            listener)))
         .narrow();
   }
 
@@ -135,7 +147,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
       IntFunction<Optional<ActorRef<Controller.Command>>> controllers,
       ImageSource images,
       boolean mayBootstrap,
-      Consumer<String> onRefused) {
+      Listener listener) {
     super(context);
     context.setLoggerName(VoterAdmission.class);
     this.timers = timers;
@@ -145,8 +157,11 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     this.controllers = controllers;
     this.images = images;
     this.mayBootstrap = mayBootstrap;
-    this.onRefused = onRefused;
+    this.listener = listener;
     this.bootstrap = new ClusterBootstrap(others.ids());
+    if (others.ids().isEmpty()) {
+      return; // it votes alone, or QuorumJoin admits it
+    }
     if (!log.mayVote()) {
       check();
     } else {
@@ -173,7 +188,8 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
   }
 
   private Standing standing() {
-    return new Standing(run.id(), knowsNothing(), log.quorum().leader());
+    return new Standing(
+        run.id(), knowsNothing(), log.quorum().leader(), log.image().clusterId().orElse(null));
   }
 
   private boolean knowsNothing() {
@@ -228,11 +244,16 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onStanding(Standing standing) {
-    if (log.mayVote() && !isOutside) {
+    if (log.mayVote() && !isOutside || others.ids().isEmpty()) {
       return this;
     }
     long now = System.nanoTime();
     bootstrap.add(standing, now);
+    if (standing.leader() >= 0
+        && standing.clusterId() != null
+        && others.ids().contains(standing.nodeId())) {
+      clusterId = standing.clusterId();
+    }
     if (log.isShut() && knowsNothing() && bootstrap.isNew(now)) {
       vote("starts a new cluster with the others");
       if (others.ids().stream().allMatch(id -> run.id() < id)) {
@@ -286,6 +307,9 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
 
   /** The announcement is committed, on a majority that doesn't include this voter. */
   private Behavior<Object> onAnnounced(Controller.NodeAnnounced announced) {
+    if (announced.outcome().ok() && clusterId != null) {
+      listener.onAccepted(clusterId);
+    }
     if (announced.outcome().ok() && log.isShut()) {
       getContext().getLog().info("Metadata log is empty; catching up before voting");
       log.learn();
@@ -298,7 +322,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
             }
           });
     } else if (announced.outcome().toError() == Errors.DUPLICATE_BROKER_REGISTRATION) {
-      onRefused.accept(announced.outcome().message());
+      listener.onRefused(announced.outcome().message());
     }
     return this;
   }

@@ -2,6 +2,7 @@ package milena.broker.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -20,6 +21,8 @@ public final class FollowedMetadataLog implements MetadataLog {
   private final Consumer<Throwable> onFailure;
   private volatile ClusterImage image = ClusterImage.EMPTY;
   private volatile QuorumState quorum = QuorumState.UNKNOWN;
+  private volatile Map<Integer, String> voters = Map.of();
+  private volatile boolean isFollowing = true;
 
   /**
    * @param onFailure called when this node can't continue
@@ -54,6 +57,20 @@ public final class FollowedMetadataLog implements MetadataLog {
   @Override
   public QuorumState quorum() {
     return quorum;
+  }
+
+  @Override
+  public Map<Integer, String> voters() {
+    return voters;
+  }
+
+  void votersAre(Map<Integer, String> reported) {
+    voters = Map.copyOf(reported);
+  }
+
+  /** Whether the follower shall go on filling this log. */
+  boolean isFollowing() {
+    return isFollowing;
   }
 
   void fail(LaterReleaseException cause) {
@@ -98,7 +115,7 @@ public final class FollowedMetadataLog implements MetadataLog {
   void leads(int leader, long term) {
     synchronized (observers) {
       boolean news = leader != quorum.leader() || term != quorum.term();
-      if (news && term >= quorum.term()) {
+      if (news && term >= quorum.term() && isFollowing) {
         quorum = new QuorumState(leader, term, -1, List.of(), List.of());
         if (leader != NO_LEADER) {
           observers.forEach(observer -> observer.onLeader(leader));
@@ -108,8 +125,12 @@ public final class FollowedMetadataLog implements MetadataLog {
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    isFollowing = false;
+  }
 
   @Override
-  public void abandon() {}
+  public void abandon() {
+    close();
+  }
 }

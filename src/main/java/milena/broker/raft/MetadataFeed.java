@@ -66,8 +66,13 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
     long term();
   }
 
-  /** There are no new events. */
-  public record Nothing(long number, int leader, long term) implements Answer {}
+  /**
+   * There are no new events.
+   *
+   * @param voters as {@link MetadataLog#voters}; null from earlier releases
+   */
+  public record Nothing(long number, int leader, long term, Map<Integer, String> voters)
+      implements Answer {}
 
   /**
    * Log entries, whole and in order.
@@ -266,7 +271,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
     Ask ask = waiting.get(expired.follower());
     if (ask != null) {
       QuorumState quorum = log.quorum();
-      tell(ask, new Nothing(ask.number(), quorum.leader(), quorum.term()));
+      tell(ask, new Nothing(ask.number(), quorum.leader(), quorum.term(), log.voters()));
     }
     return this;
   }

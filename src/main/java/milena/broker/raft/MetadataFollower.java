@@ -101,6 +101,10 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
   }
 
   private void ask() {
+    if (!log.isFollowing()) {
+      timers.cancelAll();
+      return;
+    }
     boolean inSnapshot = snapshot != NO_SNAPSHOT;
     timers.startSingleTimer(Due.TIMED_OUT, inSnapshot ? SNAPSHOT_TIMEOUT : TIMEOUT);
     feeds
@@ -146,6 +150,8 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     } else if (answer.leader() == NO_LEADER) {
       askNext();
       return this;
+    } else if (answer instanceof MetadataFeed.Nothing nothing && nothing.voters() != null) {
+      log.votersAre(nothing.voters());
     }
     forgetParts();
     ask();

@@ -1,6 +1,7 @@
 package milena.broker.raft;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.Outcome;
@@ -38,6 +39,13 @@ public interface MetadataLog extends AutoCloseable {
   /** The leader, the voters and their progress, as far as this node knows. */
   default QuorumState quorum() {
     return QuorumState.UNKNOWN;
+  }
+
+  /**
+   * The voters that this node knows, each with its {@code host:port}, or with "" if none is stored.
+   */
+  default Map<Integer, String> voters() {
+    return Map.of();
   }
 
   /** The node that this voter has voted for in the present term; -1 for none. */

@@ -2,12 +2,19 @@ package milena.broker.raft;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import milena.common.Outcome;
+import milena.common.config.QuorumConfig.Address;
+import milena.metadata.MemberNode;
+import milena.metadata.MembershipImage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -30,18 +37,17 @@ final class QuorumChanges {
 
   private final RaftServer server;
   private final List<Integer> listed;
-  private final IntPredicate isRunning;
+  private final Supplier<MembershipImage> running;
   private final ClientId caller = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
 
   /**
    * @param listed the voters in the settings
-   * @param isRunning tells by node id
    */
-  QuorumChanges(RaftServer server, List<Integer> listed, IntPredicate isRunning) {
+  QuorumChanges(RaftServer server, List<Integer> listed, Supplier<MembershipImage> running) {
     this.server = server;
     this.listed = listed;
-    this.isRunning = isRunning;
+    this.running = running;
   }
 
   /** Adds the next listed controller if this one leads. Called every few seconds. */
@@ -50,7 +56,7 @@ final class QuorumChanges {
       List<RaftPeer> voters = voters();
       Optional<Integer> next =
           listed.stream()
-              .filter(id -> !voters.contains(peer(id)) && isRunning.test(id))
+              .filter(id -> !voters.contains(peer(id)) && running.get().nodes().containsKey(id))
               .findFirst();
       if (next.isPresent()) {
         add(next.get());
@@ -62,13 +68,27 @@ final class QuorumChanges {
     return List.copyOf(server.getDivision(RatisMetadataLog.GROUP).getRaftConf().getCurrentPeers());
   }
 
-  /** Lets a running controller vote, once it has the whole log. */
+  /** As {@link MetadataLog#voters}. */
+  Map<Integer, String> addresses() throws IOException {
+    Map<Integer, String> addresses = new TreeMap<>();
+    for (RaftPeer voter : voters()) {
+      addresses.put(RatisMetadataLog.idOf(voter.getId()), Objects.toString(voter.getAddress(), ""));
+    }
+    return addresses;
+  }
+
+  /**
+   * Lets a running controller vote, once it has the whole log. The voters are stored with their
+   * addresses, so that they find each other after a restart, whatever their settings list.
+   */
   CompletionStage<Outcome> add(int nodeId) throws IOException {
-    if (voters().contains(peer(nodeId))) {
+    List<RaftPeer> voters = voters();
+    if (voters.contains(peer(nodeId))) {
       return refused(Errors.DUPLICATE_VOTER, "Controller " + nodeId + " votes already.");
     }
     return change(
-        Arguments.newBuilder().setServersInNewConf(List.of(peer(nodeId))).setMode(Mode.ADD).build(),
+        voters,
+        Stream.concat(voters.stream(), Stream.of(peer(nodeId))).map(this::withAddress).toList(),
         "Controller " + nodeId + " was added to the quorum");
   }
 
@@ -80,12 +100,18 @@ final class QuorumChanges {
       return refused(Errors.VOTER_NOT_FOUND, "Controller " + nodeId + " is not a voter.");
     }
     return change(
-        Arguments.newBuilder()
-            .setServersInCurrentConf(voters)
-            .setServersInNewConf(voters.stream().filter(each -> !each.equals(removed)).toList())
-            .setMode(Mode.COMPARE_AND_SET)
-            .build(),
+        voters,
+        voters.stream().filter(each -> !each.equals(removed)).toList(),
         "Controller " + nodeId + " was removed from the quorum");
+  }
+
+  private RaftPeer withAddress(RaftPeer voter) {
+    MemberNode run = running.get().nodes().get(RatisMetadataLog.idOf(voter.getId()));
+    return run == null
+        ? voter
+        : RaftPeer.newBuilder(voter)
+            .setAddress(new Address(run.host(), run.port()).toString())
+            .build();
   }
 
   private static RaftPeer peer(int nodeId) {
@@ -96,7 +122,14 @@ final class QuorumChanges {
     return CompletableFuture.completedFuture(Outcome.of(error, why));
   }
 
-  private CompletionStage<Outcome> change(Arguments change, String done) throws IOException {
+  private CompletionStage<Outcome> change(List<RaftPeer> from, List<RaftPeer> to, String done)
+      throws IOException {
+    Arguments change =
+        Arguments.newBuilder()
+            .setServersInCurrentConf(from)
+            .setServersInNewConf(to)
+            .setMode(Mode.COMPARE_AND_SET)
+            .build();
     return server
         .setConfigurationAsync(
             new SetConfigurationRequest(

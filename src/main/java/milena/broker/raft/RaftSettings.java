@@ -8,7 +8,7 @@ import java.util.List;
  * The settings of a voter.
  *
  * @param nodeId this node's id
- * @param voters the ids of all voters, this one included
+ * @param voters the ids of the first voters, this one included; none if it joins a cluster
  * @param metadataDirectory the log directory with the metadata log
  * @param electionTimeoutMs about how long a leader may be silent
  */
@@ -20,7 +20,7 @@ public record RaftSettings(
 
   public RaftSettings {
     voters = List.copyOf(voters);
-    if (!voters.contains(nodeId)) {
+    if (!voters.isEmpty() && !voters.contains(nodeId)) {
       throw new IllegalArgumentException(
           "Node %d is none of the voters %s".formatted(nodeId, voters));
     }
@@ -37,9 +37,5 @@ public record RaftSettings(
 
   Path raftDirectory() {
     return metadataDirectory.resolve(DIRECTORY);
-  }
-
-  boolean isAlone() {
-    return voters.size() == 1;
   }
 }

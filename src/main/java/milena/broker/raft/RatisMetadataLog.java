@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -117,8 +118,12 @@ public final class RatisMetadataLog implements MetadataLog {
         gate,
         votes,
         new StalledElection(server, reserve),
-        new QuorumChanges(
-            server, settings.voters(), id -> machine.image().membership().nodes().containsKey(id)));
+        new QuorumChanges(server, settings.voters(), () -> machine.image().membership()));
+  }
+
+  /** Whether a voter has ever run on this metadata directory. */
+  public static boolean exists(Path metadataDirectory) {
+    return Files.exists(metadataDirectory.resolve(RaftSettings.DIRECTORY));
   }
 
   static RaftPeerId peerId(int nodeId) {
@@ -270,6 +275,15 @@ public final class RatisMetadataLog implements MetadataLog {
           List.of());
     } catch (IOException | IllegalStateException closed) {
       return QuorumState.UNKNOWN;
+    }
+  }
+
+  @Override
+  public Map<Integer, String> voters() {
+    try {
+      return voters.addresses();
+    } catch (IOException | IllegalStateException closed) {
+      return Map.of();
     }
   }
 

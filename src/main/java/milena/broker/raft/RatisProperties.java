@@ -31,7 +31,10 @@ final class RatisProperties {
 
   private RatisProperties() {}
 
-  static RaftProperties of(RaftSettings settings) {
+  /**
+   * @param alone whether this node is the only voter
+   */
+  static RaftProperties of(RaftSettings settings, boolean alone) {
     RaftProperties properties = new RaftProperties();
     RaftConfigKeys.Rpc.setType(properties, new RaftRpc());
     RaftServerConfigKeys.setStorageDir(properties, List.of(settings.raftDirectory().toFile()));
@@ -41,7 +44,7 @@ final class RatisProperties {
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(5_000));
     log(properties);
     snapshots(properties);
-    elections(properties, settings);
+    elections(properties, settings, alone);
     return properties;
   }
 
@@ -75,8 +78,7 @@ final class RatisProperties {
    * time. That outlasts most pauses of a loaded machine; otherwise the pre-vote keeps the leader
    * while the others hear it.
    */
-  private static void elections(RaftProperties properties, RaftSettings settings) {
-    boolean alone = settings.isAlone();
+  private static void elections(RaftProperties properties, RaftSettings settings, boolean alone) {
     long timeout = settings.electionTimeoutMs();
     Rpc.setTimeoutMin(properties, millis(timeout * 6 / 5));
     Rpc.setTimeoutMax(properties, millis(timeout * 8 / 5));

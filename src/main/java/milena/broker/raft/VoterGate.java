@@ -49,13 +49,13 @@ final class VoterGate {
    *
    * @param the existing directory of the log
    * @param isNew whether it has no log yet
-   * @param voters the number of voters. With two, the other one has all committed entries, and
-   *     can't lead without this vote, which is therefore safe.
+   * @param voters the number of voters, 0 if unknown. With two, the other one has all committed
+   *     entries, and can't lead without this vote, which is therefore safe.
    * @param held how long a vote request waits for this voter to open
    */
   static VoterGate of(Path directory, boolean isNew, int voters, Duration held) throws IOException {
     Path mark = directory.resolve(MARK);
-    boolean shut = voters > 2 && (isNew || Files.exists(mark));
+    boolean shut = (voters == 0 || voters > 2) && (isNew || Files.exists(mark));
     if (shut && !Files.exists(mark)) {
       Files.createFile(mark);
       try (FileChannel parent = FileChannel.open(directory, StandardOpenOption.READ)) {

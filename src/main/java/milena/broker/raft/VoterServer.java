@@ -1,11 +1,14 @@
 package milena.broker.raft;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
@@ -36,7 +39,8 @@ final class VoterServer {
       RaftRpc.Transport transport,
       ThreadGroup threads)
       throws IOException {
-    RaftProperties properties = RatisProperties.of(settings);
+    RaftProperties properties =
+        RatisProperties.of(settings, settings.voters().size() == 1 && !hasAddedVoters(settings));
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(RatisMetadataLog.peerId(settings.nodeId()))
@@ -57,6 +61,23 @@ final class VoterServer {
     } catch (IOException | RuntimeException e) {
       server.close();
       throw e;
+    }
+  }
+
+  /** Whether Ratis has stored more than one voter. The settings may not name those added later. */
+  private static boolean hasAddedVoters(RaftSettings settings) {
+    Path stored =
+        settings
+            .raftDirectory()
+            .resolve(RatisMetadataLog.GROUP.getUuid() + "/current/raft-meta.conf");
+    try {
+      return Files.exists(stored)
+          && LogEntryProto.parseFrom(Files.readAllBytes(stored))
+                  .getConfigurationEntry()
+                  .getPeersCount()
+              > 1;
+    } catch (IOException e) {
+      return true; // the timeouts for several voters suit one, too
     }
   }
 

@@ -72,8 +72,8 @@ final class NodeSettings {
             .doc("Addresses at which a controller can be found."),
         flag("controller.quorum.auto.join.enable", false)
             .low()
-            .idle("controller.quorum.voters names the voters")
-            .doc("Whether new controllers become voters by themselves."),
+            .doc(
+                "Whether a controller formatted with --no-initial-controllers makes itself a voter."),
         integer("controller.quorum.election.timeout.ms", 1000)
             .atLeast(0)
             .high()

@@ -12,12 +12,16 @@ import java.util.regex.Pattern;
 /**
  * The voters of the metadata log.
  *
- * @param voters by ascending id; empty if only {@code bootstrap} is given, which works with a
- *     single controller
+ * @param voters by ascending id; empty if only {@code bootstrap} is given
  * @param bootstrap addresses at which a controller can be found
+ * @param autoJoin whether a controller that is no voter asks to become one
  */
 public record QuorumConfig(
-    List<Voter> voters, List<Address> bootstrap, int electionTimeoutMs, int requestTimeoutMs) {
+    List<Voter> voters,
+    List<Address> bootstrap,
+    boolean autoJoin,
+    int electionTimeoutMs,
+    int requestTimeoutMs) {
 
   private static final Pattern ADDRESS = Pattern.compile("\\[?([^\\[\\]@]+?)\\]?:(\\d{1,5})");
   private static final Pattern VOTER = Pattern.compile("(\\d{1,9})@(.+)");
@@ -30,14 +34,29 @@ public record QuorumConfig(
   /** A voting controller and its address. */
   public record Voter(int id, Address address) {}
 
-  public record Address(String host, int port) {}
+  public record Address(String host, int port) {
+    /** Reads {@code host:port}; empty if the text is none. */
+    public static Optional<Address> parse(String text) {
+      Matcher matcher = ADDRESS.matcher(text);
+      if (!matcher.matches() || Integer.parseInt(matcher.group(2)) > 65535) {
+        return Optional.empty();
+      }
+      return Optional.of(new Address(matcher.group(1), Integer.parseInt(matcher.group(2))));
+    }
+
+    @Override
+    public String toString() {
+      return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+  }
 
   static QuorumConfig parse(
       ConfigLayers layers, int nodeId, Set<BrokerConfig.Role> roles, List<String> problems) {
     TreeMap<Integer, Voter> voters = new TreeMap<>();
     for (String text : layers.list("controller.quorum.voters")) {
       Matcher matcher = VOTER.matcher(text.trim());
-      Optional<Address> address = matcher.matches() ? address(matcher.group(2)) : Optional.empty();
+      Optional<Address> address =
+          matcher.matches() ? Address.parse(matcher.group(2)) : Optional.empty();
       if (address.isEmpty()) {
         problems.add("controller.quorum.voters: '" + text + "' is not id@host:port");
       } else {
@@ -49,7 +68,7 @@ public record QuorumConfig(
     }
     List<Address> bootstrap = new ArrayList<>();
     for (String text : layers.list("controller.quorum.bootstrap.servers")) {
-      address(text.trim())
+      Address.parse(text.trim())
           .ifPresentOrElse(
               bootstrap::add,
               () ->
@@ -60,6 +79,7 @@ public record QuorumConfig(
     return new QuorumConfig(
         voters.values().stream().sorted(Comparator.comparingInt(Voter::id)).toList(),
         bootstrap,
+        layers.flag("controller.quorum.auto.join.enable"),
         layers.integer("controller.quorum.election.timeout.ms"),
         layers.integer("controller.quorum.request.timeout.ms"));
   }
@@ -89,13 +109,5 @@ public record QuorumConfig(
               + " is a voter, but process.roles does"
               + " not make it a controller");
     }
-  }
-
-  private static Optional<Address> address(String text) {
-    Matcher matcher = ADDRESS.matcher(text);
-    if (!matcher.matches() || Integer.parseInt(matcher.group(2)) > 65535) {
-      return Optional.empty();
-    }
-    return Optional.of(new Address(matcher.group(1), Integer.parseInt(matcher.group(2))));
   }
 }

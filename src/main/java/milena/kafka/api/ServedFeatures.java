@@ -28,6 +28,11 @@ public record ServedFeatures(List<Feature> features, long finalizedEpoch) {
     features.addAll(
         List.of(
             new Feature("metadata.version", (short) 7, (short) 30, (short) 30),
+            new Feature(
+                FeatureLevels.KRAFT_VERSION,
+                (short) 0,
+                (short) 1,
+                FeatureLevels.groupProtocol(image, FeatureLevels.KRAFT_VERSION)),
             new Feature("eligible.leader.replicas.version", (short) 0, (short) 1, (short) 1),
             new Feature(
                 FeatureLevels.TRANSACTION_VERSION,

@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import milena.common.OffsetAndEpoch;
+import milena.common.config.QuorumConfig.Address;
+import milena.common.config.QuorumConfig.Voter;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
-import milena.metadata.ClusterImage;
 import milena.metadata.FeatureLevels;
 import milena.metadata.MetadataEvent;
 import milena.record.RecordBatch;
@@ -88,6 +89,7 @@ public final class KafkaCluster {
 
   private OffsetAndEpoch end = new OffsetAndEpoch(0, 0);
   private List<Integer> voters = List.of();
+  private List<Voter> addressedVoters = List.of();
 
   /**
    * Reads a snapshot.
@@ -118,6 +120,21 @@ public final class KafkaCluster {
   /** The ids of the controllers. */
   public List<Integer> voters() {
     return voters;
+  }
+
+  /** The controllers of a dynamic quorum, each with its first endpoint; none for a static one. */
+  public List<Voter> addressedVoters() {
+    return addressedVoters;
+  }
+
+  /** The level of each feature that was ever set. */
+  public Map<String, Short> features() {
+    return Map.copyOf(features);
+  }
+
+  /** The events that give a cluster the same rules, users and quotas. */
+  public List<MetadataEvent> securityEvents() {
+    return List.copyOf(security.founding());
   }
 
   private OffsetAndEpoch read(ByteBuffer bytes, long from) {
@@ -155,9 +172,17 @@ public final class KafkaCluster {
           new LeaderChangeMessage(in, (short) 0)
               .voters().stream().map(LeaderChangeMessage.Voter::voterId).toList();
     } else if (type == VOTERS) {
-      voters =
-          new VotersRecord(in, (short) 0)
-              .voters().stream().map(VotersRecord.Voter::voterId).toList();
+      features.put(FeatureLevels.KRAFT_VERSION, (short) 1); // only such a quorum has this record
+      List<VotersRecord.Voter> all = new VotersRecord(in, (short) 0).voters();
+      voters = all.stream().map(VotersRecord.Voter::voterId).toList();
+      addressedVoters =
+          all.stream()
+              .flatMap(
+                  voter ->
+                      voter.endpoints().stream()
+                          .limit(1)
+                          .map(at -> new Voter(voter.voterId(), new Address(at.host(), at.port()))))
+              .toList();
     }
   }
 
@@ -268,12 +293,7 @@ public final class KafkaCluster {
     List<MetadataEvent> events = new ArrayList<>();
     events.add(new ClusterNamed(clusterId));
     events.add(new ProducerIdsAllocated(nextProducerId));
-    events.addAll(
-        FeatureLevels.changeTransactionVersion(
-                ClusterImage.EMPTY,
-                features.getOrDefault(FeatureLevels.TRANSACTION_VERSION, (short) 0))
-            .events());
-    events.addAll(groupProtocols());
+    events.addAll(FeatureLevels.founding(features));
     events.addAll(topics.founding());
     configs.forEach(
         (resource, settings) -> {
@@ -283,11 +303,5 @@ public final class KafkaCluster {
         });
     events.addAll(security.founding());
     return events;
-  }
-
-  private List<MetadataEvent> groupProtocols() {
-    Map<String, Short> levels = new HashMap<>(features);
-    levels.keySet().retainAll(FeatureLevels.GROUP_PROTOCOLS.keySet());
-    return FeatureLevels.changeGroupProtocols(ClusterImage.EMPTY, levels).events();
   }
 }

@@ -78,9 +78,9 @@ public record Review(List<String> obstacles, List<String> losses) {
     if (Boolean.parseBoolean(settings.get(TIERED))) {
       obstacles.add(
           topic.name()
-              + " has segments in tiered storage, which Milena doesn't read: set "
-              + TIERED
-              + "=false with Kafka, or delete the topic.");
+              + " has segments in tiered storage, which Milena doesn't read. With Kafka, copy the"
+              + " topic to one without tiered storage, and then delete it. Don't turn tiered"
+              + " storage off: Kafka deletes the remote records then.");
     }
   }
 

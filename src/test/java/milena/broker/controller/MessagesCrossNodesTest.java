@@ -242,7 +242,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
     assertEquals("why", answer.failure());
     MetadataFeed.Ask ask = new MetadataFeed.Ask(1, 2, 3, 4, ref(MetadataFeed.Answer.class));
     assertEquals(ask, serialization.verifySerialization(ask, true));
-    MetadataFeed.Nothing nothing = new MetadataFeed.Nothing(1, -1, 3);
+    MetadataFeed.Nothing nothing = new MetadataFeed.Nothing(1, -1, 3, Map.of(1, "here:9093"));
     assertEquals(nothing, serialization.verifySerialization(nothing, true));
     MetadataFeed.Chunk chunk =
         serialization.verifySerialization(new MetadataFeed.Chunk(1, 2, 3, 4, 5, 6, bytes), false);

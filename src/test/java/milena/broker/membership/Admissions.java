@@ -35,7 +35,13 @@ final class Admissions {
                     leader -> Optional.empty(),
                     images(log),
                     mayFound,
-                    why -> {})));
+                    new VoterAdmission.Listener() {
+                      @Override
+                      public void onAccepted(String clusterId) {}
+
+                      @Override
+                      public void onRefused(String why) {}
+                    })));
   }
 
   private VoterAdmission.Others others(int id) {

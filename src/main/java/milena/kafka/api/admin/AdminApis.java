@@ -54,6 +54,7 @@ public record AdminApis(
         new DescribeQuorumHandler(
             controller,
             settings.broker(),
+            images,
             new FollowerPositions(images, registry, System::currentTimeMillis),
             System::currentTimeMillis),
         new DescribeTopicPartitionsHandler(images, settings),

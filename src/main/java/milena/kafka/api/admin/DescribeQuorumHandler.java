@@ -1,6 +1,8 @@
 package milena.kafka.api.admin;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import milena.broker.controller.Controller;
@@ -8,10 +10,13 @@ import milena.broker.controller.Controller.QuorumDescribed;
 import milena.broker.raft.QuorumState;
 import milena.broker.raft.QuorumState.Progress;
 import milena.common.config.BrokerConfig;
+import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.RequestContext;
+import milena.metadata.ImageSource;
+import milena.metadata.MemberNode;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData.PartitionData;
@@ -35,6 +40,7 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
 
   private final ControllerClient controller;
   private final BrokerConfig config;
+  private final ImageSource images;
   private final FollowerPositions followers;
   private final LongSupplier clockMs;
 
@@ -46,10 +52,12 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
   DescribeQuorumHandler(
       ControllerClient controller,
       BrokerConfig config,
+      ImageSource images,
       FollowerPositions followers,
       LongSupplier clockMs) {
     this.controller = controller;
     this.config = config;
+    this.images = images;
     this.followers = followers;
     this.clockMs = clockMs;
   }
@@ -95,18 +103,21 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
       }
       response.topics().add(answered);
     }
-    return version < WITH_NODES ? response : response.setNodes(nodes(described.state().leader()));
+    return version < WITH_NODES ? response : response.setNodes(nodes(described.state()));
   }
 
-  /** The voters' addresses; a quorum of one may have only its own. */
-  private NodeCollection nodes(int leader) {
-    List<Voter> voters = config.quorum().voters();
-    List<Voter> known =
-        voters.isEmpty()
-            ? config.quorum().bootstrap().stream().map(at -> new Voter(leader, at)).toList()
-            : voters;
+  /** The voters' addresses: those of the settings, or else of their present runs. */
+  private NodeCollection nodes(QuorumState state) {
+    Map<Integer, Voter> known = new TreeMap<>();
+    for (Progress voter : state.progress()) {
+      MemberNode run = images.current().membership().nodes().get(voter.nodeId());
+      if (run != null) {
+        known.put(run.id(), new Voter(run.id(), new Address(run.host(), run.port())));
+      }
+    }
+    config.quorum().voters().forEach(voter -> known.put(voter.id(), voter));
     NodeCollection nodes = new NodeCollection();
-    for (Voter voter : known) {
+    for (Voter voter : known.values()) {
       Node node = new Node().setNodeId(voter.id());
       node.listeners()
           .add(

@@ -91,6 +91,7 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
 
   private static boolean mayChange(String feature) {
     return feature.equals(FeatureLevels.TRANSACTION_VERSION)
+        || feature.equals(FeatureLevels.KRAFT_VERSION)
         || FeatureLevels.GROUP_PROTOCOLS.containsKey(feature);
   }
 
