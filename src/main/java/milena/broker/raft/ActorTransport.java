@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,8 @@ final class ActorTransport implements RaftRpc.Transport {
       return send(peer, kind, request, timeout).toCompletableFuture().get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("Interrupted while waiting for a voter", e);
+      // Ratis takes this kind as its own end, and logs any other with a stack trace.
+      throw new InterruptedIOException("Interrupted while waiting for a voter");
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException refusal
           ? refusal
