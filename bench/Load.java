@@ -269,8 +269,7 @@ public final class Load {
   }
 
   /** Topics of so many partitions: until all leaders are named, and until each has a record. */
-  private static void create(String server, String prefix, int topics, int partitions)
-      throws Exception {
+  static void create(String server, String prefix, int topics, int partitions) throws Exception {
     try (Admin admin = Admin.create(config(server));
         KafkaProducer<byte[], byte[]> producer =
             producer(server, "acks", "all", "delivery.timeout.ms", 400_000)) {

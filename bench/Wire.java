@@ -55,11 +55,15 @@ final class Wire implements AutoCloseable {
 
   /** A request as it goes over the wire, with its length before it. */
   static byte[] frame(ApiKeys api, int version, ApiMessage body) {
+    return frame(api, version, "bench", body);
+  }
+
+  static byte[] frame(ApiKeys api, int version, String clientId, ApiMessage body) {
     RequestHeaderData header =
         new RequestHeaderData()
             .setRequestApiKey(api.id)
             .setRequestApiVersion((short) version)
-            .setClientId("bench");
+            .setClientId(clientId);
     ByteBuffer head =
         MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion((short) version))
             .buffer();

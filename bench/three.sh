@@ -44,7 +44,7 @@ inter.broker.listener.name=PLAINTEXT
 log.dirs=$work/data/$node
 min.insync.replicas=2
 log.segment.delete.delay.ms=3600000
-default.replication.factor=3
+default.replication.factor=${REPLICAS:-3}
 offsets.topic.replication.factor=3
 transaction.state.log.replication.factor=3
 transaction.state.log.min.isr=2
@@ -119,6 +119,10 @@ part_mixed() { # SYSTEM
 part_transactions() { # SYSTEM
   client Transactions "$1" "$servers" "${pids[*]}" "$seconds" >/dev/null
   client Transactions "$1" "$servers" "${pids[*]}" "$seconds"
+}
+
+part_partitions() { # SYSTEM
+  client Scale "$1" "$servers" "${pids[*]}" partitions "${PARTITIONS:-20000}" | tail -n 1
 }
 
 measure() { # SYSTEM
