@@ -208,6 +208,19 @@ public class ConsumerGroupTest extends JUnitSuite {
   }
 
   @Test
+  public void aPatternThatWouldFillTheStackIsRefused() {
+    assertNotNull(TopicPatterns.fault("a?".repeat(16_000) + "x"));
+    assertNotNull(TopicPatterns.fault("a*".repeat(16_000)));
+    assertNotNull(TopicPatterns.fault("a{0,1}".repeat(5_000)));
+    assertNotNull(TopicPatterns.fault("\\b".repeat(16_000)));
+    assertNotNull(TopicPatterns.fault("(" + "a?".repeat(20) + "){1000}"));
+
+    String longest = "a?".repeat(2_000) + "x";
+    assertNull(TopicPatterns.fault(longest));
+    assertEquals(Set.of("aax"), TopicPatterns.match(longest, List.of("aax", "b")));
+  }
+
+  @Test
   public void aStaticMemberComesBackToItsPartitions() {
     group.play(
         "topic t 2",

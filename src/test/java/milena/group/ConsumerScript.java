@@ -4,6 +4,7 @@ import static org.junit.Assert.assertEquals;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,9 +73,10 @@ final class ConsumerScript {
       case "pass" -> driver.pass(Integer.parseInt(words[1]));
       case "restart" -> driver.restart();
       case "match" -> {
-        driver.send(
-            new PatternsMatched(
-                TopicPatterns.match(unmatched, driver.topics.names()), driver.topics.version()));
+        Map<String, Set<String>> matches = new HashMap<>();
+        unmatched.forEach(
+            each -> matches.put(each, TopicPatterns.match(each, driver.topics.names())));
+        driver.send(new PatternsMatched(matches, driver.topics.version()));
         unmatched = Set.of();
       }
       case "state" -> {

@@ -71,6 +71,7 @@ final class Downgrade {
             .findFirst()
             .orElseThrow()
             .metadata();
+    byte[] checked = classic.protocols().get(0).metadata(); // a join reads only the first
     return new MemberMetadata(
         entry.getKey(),
         member.instanceId(),
@@ -80,6 +81,6 @@ final class Downgrade {
         classic.sessionTimeoutMs(),
         subscription,
         EmbeddedProtocol.writeAssignment(
-            state.assignment(entry.getKey()).held(), subscription, turn.topics()));
+            state.assignment(entry.getKey()).held(), checked, turn.topics()));
   }
 }

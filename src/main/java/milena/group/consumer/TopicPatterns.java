@@ -4,10 +4,8 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Matches topics against the patterns of subscriptions, which are RE2 expressions for the whole
@@ -21,63 +19,96 @@ public final class TopicPatterns {
   /** Maximum number of groups. Nested ones take up the thread's stack. */
   private static final int GROUPS_MAX = 200;
 
+  /** Maximum number of parts that may match nothing. Matching takes a stack frame for each. */
+  private static final int OPTIONAL_PARTS_MAX = 2_000;
+
   /** Says nothing, but hides from RE2/J that a repetition follows another. */
   private static final String EMPTY_QUOTE = "\\Q\\E";
 
   /** A repetition such as {2,5}. After a parenthesis, it also repeats those in the group. */
   private static final Pattern REPETITION = Pattern.compile("(\\)?)\\{(\\d{1,4}),?(\\d{0,4})\\}");
 
+  /** What makes a part optional, or is an anchor. */
+  private static final Pattern OPTIONAL = Pattern.compile("[?*^$]|\\{0|\\\\[bBAz]");
+
   private TopicPatterns() {}
 
   /** What is wrong with a pattern; null if nothing is. */
   public static String fault(String pattern) {
-    if (writtenOut(pattern) > LENGTH_MAX
-        || pattern.chars().filter(each -> each == '(').count() > GROUPS_MAX
-        || pattern.contains(EMPTY_QUOTE)) {
+    if (isTooLarge(pattern)) {
       return "it has too many repetitions or groups";
+    }
+    if (optionalParts(pattern) * Repetitions.of(pattern).ofGroups() > OPTIONAL_PARTS_MAX) {
+      return "it has too many optional parts";
     }
     try {
       Pattern.compile(pattern);
       return null;
     } catch (PatternSyntaxException e) {
       return e.getMessage();
+    } catch (StackOverflowError e) {
+      return "it is nested too deeply";
+    }
+  }
+
+  private static boolean isTooLarge(String pattern) {
+    Repetitions repetitions = Repetitions.of(pattern);
+    return pattern.length() * repetitions.ofGroups() * repetitions.longest() > LENGTH_MAX
+        || pattern.chars().filter(each -> each == '(').count() > GROUPS_MAX
+        || pattern.contains(EMPTY_QUOTE);
+  }
+
+  private static int optionalParts(String pattern) {
+    int count = 0;
+    Matcher parts = OPTIONAL.matcher(pattern);
+    while (parts.find()) {
+      count++;
+    }
+    return count;
+  }
+
+  /**
+   * Upper bounds for how often a part of a pattern is repeated. RE2/J writes repetitions out, so
+   * that a few nested ones would fill the memory.
+   *
+   * @param ofGroups the product of all repetitions of groups
+   * @param longest the largest of the other repetitions
+   */
+  private record Repetitions(double ofGroups, int longest) {
+    static Repetitions of(String pattern) {
+      double ofGroups = 1;
+      int longest = 1;
+      Matcher found = REPETITION.matcher(pattern);
+      while (found.find()) {
+        String most = found.group(3).isEmpty() ? found.group(2) : found.group(3);
+        int times = Math.max(1, Integer.parseInt(most));
+        if (found.group(1).isEmpty()) {
+          longest = Math.max(longest, times);
+        } else {
+          ofGroups *= times;
+        }
+      }
+      return new Repetitions(ofGroups, longest);
     }
   }
 
   /**
-   * An upper bound for the pattern's length without repetitions. RE2/J writes them out, so that a
-   * few nested ones would fill the memory.
+   * The topics that match a pattern.
+   *
+   * @throws IllegalArgumentException if the pattern can't be matched. An earlier release or Apache
+   *     Kafka may have stored such a pattern.
    */
-  private static double writtenOut(String pattern) {
-    double length = pattern.length();
-    int longest = 1;
-    Matcher repetitions = REPETITION.matcher(pattern);
-    while (repetitions.find()) {
-      String most = repetitions.group(3).isEmpty() ? repetitions.group(2) : repetitions.group(3);
-      int times = Math.max(1, Integer.parseInt(most));
-      if (repetitions.group(1).isEmpty()) {
-        longest = Math.max(longest, times);
-      } else {
-        length *= times;
-      }
+  public static Set<String> match(String pattern, Collection<String> topics) {
+    if (isTooLarge(pattern)) {
+      throw new IllegalArgumentException("it has too many repetitions or groups");
     }
-    return length * longest;
-  }
-
-  /** The topics that match each pattern. */
-  public static Map<String, Set<String>> match(
-      Collection<String> patterns, Collection<String> topics) {
-    Map<String, Set<String>> matches = new HashMap<>();
-    for (String pattern : patterns) {
+    try {
       Pattern compiled = Pattern.compile(pattern);
-      Set<String> matched = new HashSet<>();
-      for (String topic : topics) {
-        if (compiled.matches(topic)) {
-          matched.add(topic);
-        }
-      }
-      matches.put(pattern, matched);
+      return topics.stream().filter(compiled::matches).collect(Collectors.toSet());
+    } catch (PatternSyntaxException e) {
+      throw new IllegalArgumentException("it is no regular expression", e);
+    } catch (StackOverflowError e) {
+      throw new IllegalArgumentException("it has too many optional parts", e);
     }
-    return matches;
   }
 }

@@ -1,5 +1,6 @@
 package milena.kafka.api.group;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,6 +10,8 @@ import milena.group.message.ConsumerRequest.PatternsMatched;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Matches the patterns of groups against all topics, away from the groups and from connections,
@@ -16,6 +19,8 @@ import milena.metadata.ImageSource;
  * has one match at a time; of what it asks meanwhile, the last counts.
  */
 public final class PatternMatching {
+  private static final Logger LOG = LoggerFactory.getLogger(PatternMatching.class);
+
   private final GroupAccess groups;
   private final ImageSource images;
   private final TopicVisibility visibility;
@@ -45,14 +50,29 @@ public final class PatternMatching {
     Question question = open.get(groupId);
     try {
       ClusterImage image = images.current();
-      Map<String, Set<String>> matches =
-          TopicPatterns.match(question.patterns(), image.topicIds().keySet());
-      matches.replaceAll((pattern, topics) -> visibility.visible(question.context(), topics));
+      Map<String, Set<String>> matches = new HashMap<>();
+      for (String pattern : question.patterns()) {
+        Set<String> topics = topicsOf(pattern, groupId, image);
+        matches.put(pattern, visibility.visible(question.context(), topics));
+      }
       groups.coordinators().ask(groupId, new PatternsMatched(matches, image.lastSequence()));
     } finally {
       if (!open.remove(groupId, question)) {
         blocking.execute(() -> answer(groupId)); // the group has asked again meanwhile
       }
+    }
+  }
+
+  private static Set<String> topicsOf(String pattern, String groupId, ClusterImage image) {
+    try {
+      return TopicPatterns.match(pattern, image.topicIds().keySet());
+    } catch (IllegalArgumentException e) {
+      LOG.warn(
+          "A pattern of {} characters in group {} gets no topics: {}.",
+          pattern.length(),
+          groupId,
+          e.getMessage());
+      return Set.of();
     }
   }
 }

@@ -55,7 +55,12 @@ public final class SyncGroupHandler implements ApiHandler<SyncGroupRequestData> 
             assignments),
         Synced.class,
         SyncGroupHandler::answer,
-        refusal -> answer(Synced.failed(refusal)));
+        refusal -> answer(Synced.failed(toClient(refusal))));
+  }
+
+  /** Java's consumer fails for good if it hears here of a load. Told to join again, it waits. */
+  private static Errors toClient(Errors refusal) {
+    return refusal == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.REBALANCE_IN_PROGRESS : refusal;
   }
 
   private static SyncGroupResponseData answer(Synced synced) {

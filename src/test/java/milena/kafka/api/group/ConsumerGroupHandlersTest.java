@@ -7,9 +7,11 @@ import static org.junit.Assert.assertNull;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import milena.broker.coordinator.CoordinatorWorld;
 import milena.group.GroupConfig;
+import milena.group.message.ConsumerRequest;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.FeatureLevels;
 import org.apache.kafka.common.Uuid;
@@ -151,6 +153,25 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
           return next.assignment() != null
               && next.assignment().topicPartitions().get(0).topicId().equals(topicId);
         });
+  }
+
+  /** An earlier release has let it in. */
+  @Test
+  public void aStoredPatternThatCannotBeMatchedCostsOnlyItsMember() throws Exception {
+    String deep = "a?".repeat(16_000) + "x";
+    refused(Errors.INVALID_REGULAR_EXPRESSION, request -> request.setSubscribedTopicRegex(deep));
+    set("deep", "consumer.assignment.interval.ms", "0");
+    ConsumerRequest.Heartbeat unchecked =
+        new ConsumerRequest.Heartbeat(
+            "old", 0, null, null, "c", "h", 60_000, null, deep, null, Set.of());
+    world.groups().ask("deep", unchecked).toCompletableFuture().get(30, TimeUnit.SECONDS);
+
+    ConsumerGroupHeartbeatResponseData joined =
+        beat("deep", request -> request.setSubscribedTopicNames(null).setSubscribedTopicRegex("t"));
+
+    CoordinatorWorld.await(
+        () ->
+            beat("deep", request -> asBefore(request, joined.memberEpoch())).assignment() != null);
   }
 
   @Test
