@@ -24,4 +24,11 @@ public final class FileErrors {
     }
     return failure.getMessage() == null ? failure.toString() : failure.getMessage();
   }
+
+  /** The {@link #reason}, with the name of a missing file. */
+  public static String describe(IOException failure) {
+    return failure instanceof NoSuchFileException missing
+        ? missing.getFile() + " is missing"
+        : reason(failure);
+  }
 }

@@ -1,15 +1,13 @@
 package milena.log;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.BitSet;
 import java.util.Map;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.header.Header;
 
 /**
  * Compacts one batch. A record stays if it is the last of its key, or newer than the scanned part
@@ -22,9 +20,6 @@ final class BatchCompactor implements AutoCloseable {
 
   /** A producer's last batch of data; its offset is -1 when only a marker is left. */
   record LastOfProducer(long offset, short epoch) {}
-
-  private record Kept(
-      long offset, long timestampMs, ByteBuffer key, ByteBuffer value, Header[] headers) {}
 
   private final KeyOffsets lastOffsets;
   private final TransactionFilter transactions;
@@ -63,13 +58,14 @@ final class BatchCompactor implements AutoCloseable {
       discardable = transactions.isAborted(batch);
       discard = discardable;
     }
-    List<Kept> kept = new ArrayList<>();
+    // Records are not copied: a small compressed batch may hold more than the heap does.
+    BitSet kept = new BitSet();
     boolean tombstones = false;
     boolean all = true;
     records.start(batch);
-    while (!discard && records.next()) {
+    for (int i = 0; !discard && records.next(); i++) {
       if (batch.isControl() || outlives(batch)) {
-        kept.add(copyOfRecord());
+        kept.set(i);
         tombstones |= !records.hasValue();
       } else {
         all = false;
@@ -94,19 +90,6 @@ final class BatchCompactor implements AutoCloseable {
     return records.hasValue() || !batch.hasDeleteHorizon() || nowMs < batch.deleteHorizonMs();
   }
 
-  private Kept copyOfRecord() {
-    return new Kept(
-        records.offset(),
-        records.timestamp(),
-        copy(records.key()),
-        copy(records.value()),
-        records.headers());
-  }
-
-  private static ByteBuffer copy(ByteBuffer bytes) {
-    return bytes == null ? null : ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
-  }
-
   private boolean isLastOfProducer(RecordBatch batch) {
     LastOfProducer last = batch.hasProducerId() ? producers.get(batch.producerId()) : null;
     if (last == null) {
@@ -117,7 +100,7 @@ final class BatchCompactor implements AutoCloseable {
         : batch.isControl() && batch.producerEpoch() == last.epoch();
   }
 
-  private ByteBuffer rebuilt(RecordBatch batch, List<Kept> kept, boolean stampHorizon) {
+  private ByteBuffer rebuilt(RecordBatch batch, BitSet kept, boolean stampHorizon) {
     Compression codec = Compression.of(batch.compressionType()).build();
     try (BatchBuilder builder = new BatchBuilder(codec, batch.sizeInBytes())) {
       builder.baseOffset(batch.baseOffset()).like(batch);
@@ -126,8 +109,16 @@ final class BatchCompactor implements AutoCloseable {
       } else if (batch.hasDeleteHorizon()) {
         builder.deleteHorizon(batch.deleteHorizonMs());
       }
-      for (Kept record : kept) {
-        builder.append(record.offset, record.timestampMs, record.key, record.value, record.headers);
+      records.start(batch);
+      for (int i = 0; records.next(); i++) {
+        if (kept.get(i)) {
+          builder.append(
+              records.offset(),
+              records.timestamp(),
+              records.key(),
+              records.value(),
+              records.headers());
+        }
       }
       return builder.lastOffset(batch.lastOffset()).build();
     }

@@ -1,5 +1,6 @@
 package milena.log;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -133,9 +134,11 @@ final class BatchHeaders {
   /** Reads the whole current batch into a new buffer. */
   RecordBatch readWhole() throws IOException {
     ByteBuffer whole = ByteBuffer.allocate(batch.sizeInBytes());
-    readFully(file, whole, position);
+    int inChunk = position - chunkPosition;
+    whole.put(chunk.slice(inChunk, Math.min(whole.capacity(), chunk.limit() - inChunk)));
+    readFully(file, whole, (long) position + whole.position());
     if (whole.hasRemaining()) {
-      throw new IOException("The segment ends within the batch at " + position);
+      throw new EOFException("The segment ends within the batch at " + position);
     }
     return RecordBatch.at(whole.flip(), 0);
   }

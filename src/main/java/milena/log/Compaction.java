@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import milena.common.config.LogConfig;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
@@ -33,6 +34,10 @@ public final class Compaction {
   private final long nowMs;
   private final List<Group> groups = new ArrayList<>();
   private long cleanedUpTo;
+  private volatile boolean cancelled;
+
+  /** Bytes read and written that the pace has not been told of. */
+  private long unpacedBytes;
 
   /**
    * @param segments sealed, below every open transaction, each retained once
@@ -62,18 +67,49 @@ public final class Compaction {
     return cleanedUpTo;
   }
 
+  /** How many of the log's oldest segments it reads. */
+  public int segmentCount() {
+    return segments.size();
+  }
+
+  void cancel() {
+    cancelled = true;
+  }
+
+  /** Whether the log no longer wants the result; any thread. */
+  public boolean isCancelled() {
+    return cancelled;
+  }
+
   List<Group> groups() {
     return groups;
   }
 
   /**
    * Writes the new segments beside the old ones. Blocks; call it once. On an exception all new
-   * files are deleted.
+   * files are deleted. So they are if it is cancelled meanwhile, which is no error.
    *
    * @throws DamagedLogException when a source is damaged, which then stays unchanged
    */
   public void run(CompactionLimits limits) throws IOException {
     boolean whole = false;
+    try {
+      compact(limits);
+      whole = !cancelled;
+    } catch (IOException | RuntimeException e) {
+      // Whatever cancelled it may also have cut or deleted the files that it was reading.
+      if (!cancelled) {
+        throw e;
+      }
+    } finally {
+      segments.forEach(segment -> segment.file().release());
+      if (!whole) {
+        discard();
+      }
+    }
+  }
+
+  private void compact(CompactionLimits limits) throws IOException {
     try {
       KeyOffsets lastOffsets = new KeyOffsets(limits.maxKeys());
       readKeys(lastOffsets, limits.pace());
@@ -90,25 +126,37 @@ public final class Compaction {
           groups.add(new Group(sources, rewrite(sources, compactor, transactions, limits.pace())));
         }
       }
-      whole = true;
+      limits.pace().moved(unpacedBytes);
     } catch (InvalidRecordException e) {
       throw new DamagedLogException("in " + directory + ": " + e.getMessage());
-    } finally {
-      segments.forEach(segment -> segment.file().release());
-      if (!whole) {
-        discard();
-      }
+    }
+  }
+
+  /** Counts bytes for the throttle, and ends a cancelled compaction. */
+  private void moved(int bytes, CompactionLimits.Pace pace) {
+    unpacedBytes += bytes;
+    if (unpacedBytes >= WRITE_BYTES) {
+      pace.moved(unpacedBytes);
+      unpacedBytes = 0;
+    }
+    if (cancelled) {
+      throw new CancellationException();
     }
   }
 
   /** Reads the last offset of each key in the dirty part, until the map is full. */
   private void readKeys(KeyOffsets lastOffsets, CompactionLimits.Pace pace) throws IOException {
     TransactionFilter transactions = new TransactionFilter(aborted);
+    int first = segments.size() - 1;
+    while (first > 0 && segments.get(first).baseOffset() > dirtyFrom) {
+      first--;
+    }
     try (RecordCursor records = new RecordCursor()) {
-      for (Segment segment : segments) {
+      for (Segment segment : segments.subList(first, segments.size())) {
         BatchHeaders headers = BatchHeaders.forScan(segment.file().channel(), 0, segment.size());
         while (headers.next()) {
           RecordBatch batch = headers.header();
+          moved(batch.sizeInBytes(), pace);
           if (batch.lastOffset() < dirtyFrom || batch.isControl()) {
             continue;
           }
@@ -119,7 +167,6 @@ public final class Compaction {
           }
         }
         headers.requireLimit(segment);
-        pace.moved(segment.size());
       }
     }
   }
@@ -196,7 +243,7 @@ public final class Compaction {
       Segment source, Segment target, BatchCompactor compactor, CompactionLimits.Pace pace)
       throws IOException {
     StagedBatches staged = new StagedBatches();
-    long moved = 0;
+
     BatchHeaders headers = BatchHeaders.forScan(source.file().channel(), 0, source.size());
     while (headers.next()) {
       RecordBatch batch = headers.readWhole();
@@ -204,11 +251,7 @@ public final class Compaction {
         throw DamagedLogException.at(source, headers.position(), source.size());
       }
       ByteBuffer kept = compactor.compact(batch);
-      moved += batch.sizeInBytes() + (kept == null ? 0 : kept.remaining());
-      if (moved >= WRITE_BYTES) {
-        pace.moved(moved);
-        moved = 0;
-      }
+      moved(batch.sizeInBytes() + (kept == null ? 0 : kept.remaining()), pace);
       if (kept != null) {
         RecordBatch written = RecordBatch.at(kept, 0);
         target.stage(
@@ -226,7 +269,6 @@ public final class Compaction {
     if (!staged.isEmpty()) {
       staged.writeTo(target);
     }
-    pace.moved(moved);
   }
 
   /** Plans as {@link LogCleanup#planCompaction} says. */
@@ -304,5 +346,6 @@ public final class Compaction {
     for (Group group : groups) {
       group.compacted().erase();
     }
+    groups.clear();
   }
 }

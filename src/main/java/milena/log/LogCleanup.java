@@ -10,6 +10,9 @@ import milena.common.config.LogConfig;
 /**
  * Applies {@code cleanup.policy} to a log's old segments: retention deletes them, compaction
  * rewrites them. Owned by the log's writer; the returned objects may be used on other threads.
+ *
+ * <p>A compaction is cancelled before anything else changes the segments that it reads: a deletion,
+ * a truncation, or the closing of the log.
  */
 public final class LogCleanup {
   private final Path directory;
@@ -20,6 +23,9 @@ public final class LogCleanup {
   private final ProducerSnapshots snapshots;
   private final LogStatus status;
   private long cleanedUpTo;
+
+  /** The compaction that is planned and not finished; null if there is none. */
+  private Compaction compaction;
 
   LogCleanup(
       Path directory,
@@ -69,6 +75,7 @@ public final class LogCleanup {
     if (plan.isEmpty()) {
       return new DeletedSegments(List.of());
     }
+    cancelCompaction();
     if (plan.segmentCount() >= segments.all().size()) {
       tail.roll(nowMs);
     }
@@ -87,20 +94,30 @@ public final class LogCleanup {
    */
   public Optional<Compaction> planCompaction(long nowMs, long stableOffset) throws IOException {
     status.ensureOpen();
-    return Compaction.plan(
-        directory, config.get(), segments.all(), producers, cleanedUpTo, stableOffset, nowMs);
+    Optional<Compaction> planned =
+        Compaction.plan(
+            directory, config.get(), segments.all(), producers, cleanedUpTo, stableOffset, nowMs);
+    compaction = planned.orElse(null);
+    return planned;
+  }
+
+  /** Makes a running compaction end soon and without a result. */
+  public void cancelCompaction() {
+    if (compaction != null) {
+      compaction.cancel();
+    }
   }
 
   /**
-   * Replaces the sources of a compaction by its new segments, unless some sources were deleted
-   * meanwhile.
+   * Replaces the sources of a compaction by its new segments, unless it failed or was cancelled.
    *
    * @return the sources, to be deleted as after {@link #delete}
    */
   public DeletedSegments finishCompaction(Compaction done) throws IOException {
     status.ensureOpen();
+    compaction = null;
     List<Segment> sources = done.groups().stream().flatMap(g -> g.sources().stream()).toList();
-    if (sources.isEmpty() || !segments.beginWith(sources)) {
+    if (sources.isEmpty() || done.isCancelled()) {
       done.discard();
       return new DeletedSegments(List.of());
     }

@@ -1,7 +1,6 @@
 package milena.log;
 
 import java.io.Closeable;
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -43,6 +41,7 @@ import org.slf4j.LoggerFactory;
  *   {topic}-{partition}/               a log
  *   {topic}-{partition}.{id}-delete/   a log that is to be erased
  *   {topic}-{partition}.{id}-future/   a log that is being copied from another directory
+ *   {topic}-{partition}.{id}-stray/    a log that no replica uses; only an operator deletes it
  * </pre>
  */
 public final class LogDirectory implements Closeable {
@@ -52,6 +51,7 @@ public final class LogDirectory implements Closeable {
   private static final Pattern BROKER_EPOCH = Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\d+)");
   private static final String DELETE = "-delete";
   private static final String FUTURE = "-future";
+  private static final String STRAY = "-stray";
   private static final Pattern TO_ERASE = Pattern.compile(".+-\\d+\\.\\w+" + DELETE);
   private static final Pattern COPY = Pattern.compile("(.+-\\d+)\\.\\w+" + FUTURE);
   private static final int LONGEST_NAME = 255;
@@ -138,6 +138,11 @@ public final class LogDirectory implements Closeable {
     return path;
   }
 
+  /** Whether an error in this directory means that its disk has failed or is full. Blocks. */
+  public synchronized boolean isDiskFailure(IOException error) {
+    return DiskCheck.hasFailed(path.resolve(LOCK), error);
+  }
+
   /** Reads the identity; null in a new directory. */
   public Identity identity() throws IOException {
     return MetaProperties.read(path);
@@ -204,12 +209,7 @@ public final class LogDirectory implements Closeable {
   }
 
   private List<String> names() throws IOException {
-    String[] names = path.toFile().list();
-    if (names == null) {
-      throw new IOException("The log directory " + path + " can't be listed");
-    }
-    Arrays.sort(names);
-    return List.of(names);
+    return PartitionFiles.namesIn(path).stream().sorted().toList();
   }
 
   private static void add(List<PartitionDirectory> found, Path directory, TopicPartition name)
@@ -268,19 +268,34 @@ public final class LogDirectory implements Closeable {
    * @return the directory to {@link #erase} later
    */
   public Path markDeleted(TopicPartition name) throws IOException {
-    Path directory = partitionPath(name);
-    Uuid topicId = PartitionFiles.readTopicId(directory);
-    String id = topicId == null ? "unknown" : topicId.toString().replace("-", "");
-    Path marked = markedPath(name, id);
+    return mark(name, DELETE);
+  }
+
+  /**
+   * Renames a partition's directory that no replica may use, and keeps its files.
+   *
+   * @return its new path
+   */
+  public Path markStray(TopicPartition name) throws IOException {
+    return mark(name, STRAY);
+  }
+
+  private Path mark(TopicPartition name, String mark) throws IOException {
+    Uuid topicId = topicIdOf(name);
+    String id = topicId.equals(Uuid.ZERO_UUID) ? "unknown" : topicId.toString().replace("-", "");
+    Path marked = suffixed(name, id + mark);
     for (int i = 1; Files.exists(marked); i++) {
-      marked = markedPath(name, id + i);
+      marked = suffixed(name, id + i + mark);
     }
-    Files.move(directory, marked, StandardCopyOption.ATOMIC_MOVE);
+    Files.move(partitionPath(name), marked, StandardCopyOption.ATOMIC_MOVE);
     return marked;
   }
 
-  private Path markedPath(TopicPartition name, String id) {
-    return suffixed(name, id + DELETE);
+  /** The id of the topic whose partition has this name here; ZERO_UUID if there is none. */
+  public Uuid topicIdOf(TopicPartition name) throws IOException {
+    Path directory = partitionPath(name);
+    Uuid topicId = Files.isDirectory(directory) ? PartitionFiles.readTopicId(directory) : null;
+    return topicId == null ? Uuid.ZERO_UUID : topicId;
   }
 
   private Path suffixed(TopicPartition name, String end) {
@@ -292,14 +307,9 @@ public final class LogDirectory implements Closeable {
 
   /** Deletes a directory that {@link #markDeleted} renamed. */
   public void erase(Path markedDirectory) throws IOException {
-    File[] files = markedDirectory.toFile().listFiles();
-    if (files != null) {
-      for (File file : files) {
-        if (Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
-          erase(file.toPath());
-        } else {
-          Files.deleteIfExists(file.toPath());
-        }
+    if (Files.isDirectory(markedDirectory, LinkOption.NOFOLLOW_LINKS)) {
+      for (String name : PartitionFiles.namesIn(markedDirectory)) {
+        erase(markedDirectory.resolve(name));
       }
     }
     Files.deleteIfExists(markedDirectory);

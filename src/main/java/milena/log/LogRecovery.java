@@ -48,7 +48,7 @@ final class LogRecovery {
     this.nowMs = nowMs;
   }
 
-  LogRecovery run(PartitionFiles files) throws IOException {
+  void run(PartitionFiles files) throws IOException {
     snapshots = new ProducerSnapshots(directory, files.snapshots());
     LeaderEpochs found =
         files.has(LogFiles.LEADER_EPOCHS)
@@ -61,7 +61,7 @@ final class LogRecovery {
       if (logEndOffset > options.logStartOffset()) {
         reportDamage(options.logStartOffset(), logEndOffset, "the segments are missing");
       }
-      return this;
+      return;
     }
     for (long base : files.segments()) {
       segments.add(
@@ -85,14 +85,13 @@ final class LogRecovery {
           options.logStartOffset());
       deleteFrom(0);
       startAt(options.logStartOffset());
-      return this;
+      return;
     }
     logStartOffset = Math.max(options.logStartOffset(), segments.get(0).baseOffset());
     epochs = epochs.truncatedTo(logEndOffset).startingAt(logStartOffset);
     recoveryPoint =
         options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
     recoverProducers(firstInDoubt);
-    return this;
   }
 
   private void startAt(long offset) throws IOException {

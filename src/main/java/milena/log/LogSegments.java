@@ -123,11 +123,6 @@ final class LogSegments {
     return new DeletedSegments(gone);
   }
 
-  /** Whether these are still the oldest segments, followed by at least one more. */
-  boolean beginWith(List<Segment> oldest) {
-    return oldest.size() < segments.size() && segments.subList(0, oldest.size()).equals(oldest);
-  }
-
   /** Replaces the sources of a compaction by the compacted segment. */
   void replace(Compaction.Group group) throws IOException {
     Segment compacted = group.compacted();

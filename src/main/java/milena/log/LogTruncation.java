@@ -47,6 +47,7 @@ final class LogTruncation {
       return true;
     }
     status.changes();
+    cleanup.cancelCompaction();
     long end = segments.cutAt(offset, epochs.current(), indexIntervalBytes);
     recoveryPoint.truncatedTo(end);
     status.endsAt(end);
@@ -59,6 +60,7 @@ final class LogTruncation {
   /** Deletes all records; the next one gets the offset. */
   void restartAt(long offset) throws IOException {
     status.changes();
+    cleanup.cancelCompaction();
     tail.drop();
     segments.restart(offset);
     producers.clear();

@@ -1,9 +1,10 @@
 package milena.log;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,12 +32,11 @@ final class PartitionFiles {
   /** Lists the directory, or creates it. */
   static PartitionFiles find(Path directory) throws IOException {
     PartitionFiles files = new PartitionFiles(directory);
-    String[] found = directory.toFile().list();
-    if (found == null) {
+    if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory);
       return files;
     }
-    files.names.addAll(List.of(found));
+    files.names.addAll(namesIn(directory));
     files.completeSwaps();
     files.removeLeftovers();
     for (String name : files.names) {
@@ -50,6 +50,17 @@ final class PartitionFiles {
       }
     }
     return files;
+  }
+
+  /** Lists a directory. One that can't be listed must not pass for an empty one. */
+  static List<String> namesIn(Path directory) throws IOException {
+    List<String> names = new ArrayList<>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+      entries.forEach(entry -> names.add(entry.getFileName().toString()));
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
+    }
+    return names;
   }
 
   /** Lets complete compacted segments replace their sources. */
@@ -71,8 +82,7 @@ final class PartitionFiles {
     }
     if (changed) {
       names.clear();
-      String[] found = directory.toFile().list();
-      names.addAll(found == null ? List.of() : List.of(found));
+      names.addAll(namesIn(directory));
     }
   }
 
@@ -124,10 +134,10 @@ final class PartitionFiles {
   }
 
   int sizeOfLog(long baseOffset) throws IOException {
-    File log = LogFiles.path(directory, baseOffset, LogFiles.LOG).toFile();
-    long size = log.length();
+    Path log = LogFiles.path(directory, baseOffset, LogFiles.LOG);
+    long size = Files.size(log);
     if (size > Integer.MAX_VALUE) {
-      throw new IOException("A segment can't be larger than 2 GiB: " + log);
+      throw new DamagedLogException("A segment can't be larger than 2 GiB: " + log);
     }
     return (int) size;
   }

@@ -107,11 +107,15 @@ public final class PartitionLog implements Closeable {
       long nowMs)
       throws IOException {
     PartitionFiles files = PartitionFiles.find(directory);
-    LogRecovery recovered = new LogRecovery(directory, config, options, nowMs).run(files);
     if (!files.has(LogFiles.PARTITION_METADATA)) {
       PartitionFiles.writeTopicId(directory, topicId);
     }
-    recovered.segments.forEach(segment -> segment.file().closeUntilNeeded());
+    LogRecovery recovered = new LogRecovery(directory, config, options, nowMs);
+    try {
+      recovered.run(files);
+    } finally {
+      recovered.segments.forEach(segment -> segment.file().closeUntilNeeded());
+    }
     return new PartitionLog(directory, name, topicId, config, options, recovered, nowMs);
   }
 
@@ -379,6 +383,7 @@ public final class PartitionLog implements Closeable {
   public void closeWithoutFlush() {
     if (!status.isClosed()) {
       status.closes();
+      cleanup.cancelCompaction();
       tail.drop();
       segments.release();
     }

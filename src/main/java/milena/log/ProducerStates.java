@@ -37,7 +37,7 @@ final class ProducerStates {
 
   private final Map<Long, ProducerState> pending = new HashMap<>(4);
 
-  /** First sequence numbers of unknown producers that were refused. */
+  /** The earliest sequence number that was refused, of each unknown producer. */
   private final Map<Long, Integer> refusedStarts =
       new LinkedHashMap<>(0) {
         @Override
@@ -83,15 +83,26 @@ final class ProducerStates {
    * this node refused the earlier one before it knew that it leads the partition, or when the last
    * leader did. If this batch were accepted, the earlier one could never follow.
    *
-   * <p>Clients repeat refused batches in order. So a batch that comes a second time is the
-   * producer's first here: its older records were deleted, or written to a topic of the same name.
+   * <p>Clients repeat refused batches in order. So the earliest batch, when it comes a second time,
+   * is the producer's first here: its older records were deleted, or written to a topic of the same
+   * name.
    */
   boolean isEarly(RecordBatch batch, ProducerState known) {
     if (!known.isUnknown() || batch.baseSequence() == 0) {
       return false;
     }
-    Integer refused = refusedStarts.putIfAbsent(batch.producerId(), batch.baseSequence());
-    return refused == null || refused != batch.baseSequence();
+    int sequence = batch.baseSequence();
+    Integer earliest = refusedStarts.get(batch.producerId());
+    if (earliest == null || precedes(sequence, earliest)) {
+      refusedStarts.put(batch.producerId(), sequence);
+      return true;
+    }
+    return sequence != earliest;
+  }
+
+  /** Sequence numbers wrap around from the largest int to 0. */
+  private static boolean precedes(int sequence, int other) {
+    return ((sequence - other) & Integer.MAX_VALUE) > Integer.MAX_VALUE / 2;
   }
 
   /**

@@ -96,11 +96,12 @@ final class SegmentFile {
    */
   FileChannel channel() throws IOException {
     FileChannel open = channel;
-    return open != null ? open : open();
+    return open != null && open.isOpen() ? open : open();
   }
 
+  /** An interrupt of one reader closes the channel for all, so it is opened again. */
   private synchronized FileChannel open() throws IOException {
-    if (channel == null) {
+    if (channel == null || !channel.isOpen()) {
       ensureNotErased();
       channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }

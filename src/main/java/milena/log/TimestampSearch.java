@@ -62,8 +62,13 @@ final class TimestampSearch {
     if (largest.timestampMs() < 0) {
       return Optional.empty();
     }
-    long from = Math.max(log.logStartOffset(), segments[of].baseOffset());
-    return search(of, from, largest.timestampMs());
+    return recordOf(of, largest);
+  }
+
+  /** The first visible record with the timestamp, from the batch on that the index names. */
+  private Optional<TimestampAndOffset> recordOf(int i, SegmentIndexes.Largest largest)
+      throws IOException {
+    return search(i, largest.offset(), log.logStartOffset(), largest.timestampMs());
   }
 
   private SegmentIndexes.Largest largestOf(int i) throws IOException {
@@ -76,8 +81,7 @@ final class TimestampSearch {
     boolean allVisible = log.logStartOffset() <= segments[i].baseOffset();
     return allVisible
             || largest.timestampMs() < 0
-            || largest.offset() >= log.logStartOffset()
-                && search(i, log.logStartOffset(), largest.timestampMs()).isPresent()
+            || largest.offset() >= log.logStartOffset() && recordOf(i, largest).isPresent()
         ? largest
         : largestSince(i, log.logStartOffset());
   }
@@ -119,9 +123,15 @@ final class TimestampSearch {
   /** The segment's first record at or past both the offset and the timestamp. */
   private Optional<TimestampAndOffset> search(int i, long fromOffset, long timestampMs)
       throws IOException {
+    return search(i, fromOffset, fromOffset, timestampMs);
+  }
+
+  /** The same, if no batch that ends before {@code scanFrom} can have the record. */
+  private Optional<TimestampAndOffset> search(
+      int i, long scanFrom, long fromOffset, long timestampMs) throws IOException {
     SegmentFile file = segments[i].file().retain();
     try (RecordCursor records = new RecordCursor()) {
-      BatchHeaders headers = headersFrom(i, fromOffset);
+      BatchHeaders headers = headersFrom(i, scanFrom);
       while (headers.next()) {
         RecordBatch header = headers.header();
         if (header.maxTimestamp() < timestampMs || header.lastOffset() < fromOffset) {

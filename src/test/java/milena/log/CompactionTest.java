@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import milena.common.config.LogConfig;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
@@ -279,6 +280,45 @@ public class CompactionTest extends JUnitSuite {
       Compaction due = log.cleanup().planCompaction(NOW, log.logEndOffset()).orElseThrow();
       Assert.assertThrows(DamagedLogException.class, () -> due.run(CompactionLimits.DEFAULT));
       assertEquals(List.of(), List.of(directory().toFile().list((in, name) -> isNew(name))));
+    }
+  }
+
+  @Test
+  public void aCompactionWhoseSegmentsGoAwayEndsWithoutAnErrorOrAResult() throws Exception {
+    try (PartitionLog log = openNew(segmentPerBatch())) {
+      for (int i = 0; i < 4; i++) {
+        put(log, "a", "" + i);
+      }
+    }
+    try (PartitionLog log = openNew(segmentPerBatch())) { // the segments' files are closed
+      Compaction overtaken = log.cleanup().planCompaction(NOW, 4).orElseThrow();
+      log.raiseLogStart(1);
+      log.cleanup().delete(log.cleanup().planRetention(NOW, 4), NOW).erase();
+      overtaken.run(CompactionLimits.DEFAULT);
+      assertTrue(log.cleanup().finishCompaction(overtaken).isEmpty());
+
+      Compaction truncated = log.cleanup().planCompaction(NOW, 4).orElseThrow();
+      log.truncateTo(2);
+      truncated.run(CompactionLimits.DEFAULT);
+      assertTrue(log.cleanup().finishCompaction(truncated).isEmpty());
+      assertEquals(List.of("1:a=1"), contents(log));
+      assertEquals(List.of(), List.of(directory().toFile().list((in, name) -> isNew(name))));
+    }
+  }
+
+  @Test
+  public void readsTheCleanPartOnlyOnce() throws Exception {
+    try (PartitionLog log = openNew(segmentPerBatch())) {
+      put(log, "clean", "x".repeat(20_000));
+      put(log, "a", "x".repeat(500));
+      assertTrue(compact(log, NOW));
+      put(log, "b", "1");
+      AtomicLong moved = new AtomicLong();
+      log.cleanup()
+          .planCompaction(NOW, 3)
+          .orElseThrow()
+          .run(new CompactionLimits(100, moved::addAndGet));
+      assertEquals("read once and written once", 2, moved.get() / 20_000);
     }
   }
 

@@ -115,6 +115,16 @@ public class ProducerChecksTest extends JUnitSuite {
   }
 
   @Test
+  public void anUnknownProducerContinuesWithItsEarliestBatchThoughALaterOneCameFirst()
+      throws Exception {
+    assertEquals("NOT_LEADER_OR_FOLLOWER", append(TestBatches.of(7, 0, 5, "b")));
+    assertEquals("NOT_LEADER_OR_FOLLOWER", append(TestBatches.of(7, 0, 4, "a")));
+    assertEquals("NOT_LEADER_OR_FOLLOWER", append(TestBatches.of(7, 0, 5, "b")));
+    assertEquals("appended 0 to 0", append(TestBatches.of(7, 0, 4, "a")));
+    assertEquals("appended 1 to 1", append(TestBatches.of(7, 0, 5, "b")));
+  }
+
+  @Test
   public void sequenceNumbersWrap() throws Exception {
     append(TestBatches.of(7, 0, Integer.MAX_VALUE - 1, "a", "b", "c"));
     assertEquals(

@@ -1,14 +1,16 @@
 package milena.broker.partition;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import milena.log.CompactionLimits.Pace;
 
 /**
  * Limits all compactions of a node together to {@code log.cleaner.io.max.bytes.per.second}, by
  * making their threads sleep. Thread-safe.
  */
-final class CompactionPace implements Pace {
+final class CompactionPace {
   private static final double SECOND_NANOS = 1e9;
+  private static final long NAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final UpkeepSettings settings;
   private long freeAtNanos = System.nanoTime();
@@ -17,11 +19,15 @@ final class CompactionPace implements Pace {
     this.settings = settings;
   }
 
-  @Override
-  public void moved(long bytes) {
+  /** The pace of one compaction, which doesn't hold it up once it is cancelled. */
+  Pace until(BooleanSupplier cancelled) {
+    return bytes -> moved(bytes, cancelled);
+  }
+
+  private void moved(long bytes, BooleanSupplier cancelled) {
     double bytesPerSecond = settings.current().compactionBytesPerSecond();
     if (bytesPerSecond < Long.MAX_VALUE) {
-      sleep(reserve((long) (bytes / bytesPerSecond * SECOND_NANOS)));
+      sleep(reserve((long) (bytes / bytesPerSecond * SECOND_NANOS)), cancelled);
     }
   }
 
@@ -31,9 +37,11 @@ final class CompactionPace implements Pace {
     return freeAtNanos - now;
   }
 
-  private static void sleep(long nanos) {
+  private static void sleep(long nanos, BooleanSupplier cancelled) {
     try {
-      TimeUnit.NANOSECONDS.sleep(nanos);
+      for (long left = nanos; left > 0 && !cancelled.getAsBoolean(); left -= NAP_NANOS) {
+        TimeUnit.NANOSECONDS.sleep(Math.min(left, NAP_NANOS));
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // the node is stopping, so the limit no longer matters
     }

@@ -1,9 +1,8 @@
 package milena.broker.partition;
 
 import akka.actor.typed.ActorRef;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import milena.broker.partition.PartitionReplica.Command;
@@ -18,7 +17,7 @@ import milena.broker.partition.PartitionReplica.Tick;
  */
 final class CompactionTurns {
   private final IntSupplier maxTurns;
-  private final Deque<ActorRef<Command>> waiting = new ArrayDeque<>();
+  private final Set<ActorRef<Command>> waiting = new LinkedHashSet<>();
   private final Set<ActorRef<Command>> turns = new HashSet<>();
   private volatile long lastMs;
   private volatile long lastTookNanos;
@@ -29,7 +28,7 @@ final class CompactionTurns {
 
   /** Asks for a turn, unless the replica waits for one or has one. */
   synchronized void ask(ActorRef<Command> replica) {
-    if (!turns.contains(replica) && !waiting.contains(replica)) {
+    if (!turns.contains(replica)) {
       waiting.add(replica);
     }
     giveTurns();
@@ -70,7 +69,8 @@ final class CompactionTurns {
 
   private void giveTurns() {
     while (turns.size() < maxTurns.getAsInt() && !waiting.isEmpty()) {
-      ActorRef<Command> next = waiting.remove();
+      ActorRef<Command> next = waiting.iterator().next();
+      waiting.remove(next);
       turns.add(next);
       next.tell(Tick.COMPACT);
     }

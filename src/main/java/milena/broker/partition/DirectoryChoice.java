@@ -11,7 +11,8 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Chooses the log directory for a new replica: where its data already is, where an operator asked
- * for it, where the controller assigned it, or the directory with the fewest replicas.
+ * for it, or the directory with the fewest replicas. Among equals it takes the one that the
+ * controller assigned, which saves a change of the metadata.
  */
 final class DirectoryChoice {
   private final int brokerId;
@@ -38,7 +39,7 @@ final class DirectoryChoice {
   Optional<ReplicaDirectory> of(
       TopicIdPartition id, TopicPartition name, PartitionImage partition) {
     Uuid assigned = partition.directoryOf(brokerId);
-    Optional<ReplicaDirectory> onDisk = found.take(id, name, assigned);
+    Optional<ReplicaDirectory> onDisk = found.take(id);
     if (onDisk.isPresent()) {
       return onDisk;
     }
@@ -51,20 +52,26 @@ final class DirectoryChoice {
     for (ReplicaDirectory directory : directories) {
       if (directory.id().equals(ReplicaDirectory.UNKNOWN)) {
         unread = directory;
-      } else if (directory.id().equals(assigned)) {
-        return Optional.of(directory);
-      } else if (directory.isOnline()
-          && (emptiest == null || directory.replicas() < emptiest.replicas())) {
+      } else if (!directory.isOnline()) {
+        if (directory.id().equals(assigned)) {
+          return Optional.of(directory); // it may have been created there
+        }
+      } else if (emptiest == null
+          || directory.replicas() < emptiest.replicas()
+          || directory.replicas() == emptiest.replicas() && directory.id().equals(assigned)) {
         emptiest = directory;
       }
     }
-    if (unread != null && isDirectory(assigned)) {
+    if (unread != null && isElsewhere(assigned)) {
       return Optional.of(unread); // the replica's data must be there; a new log would be empty
     }
     return Optional.ofNullable(emptiest);
   }
 
-  private static boolean isDirectory(Uuid assigned) {
-    return !Uuid.ZERO_UUID.equals(assigned) && !PartitionImage.NOWHERE.equals(assigned);
+  /** Whether the id is a directory's, but not of one that could be read. */
+  private boolean isElsewhere(Uuid assigned) {
+    return !Uuid.ZERO_UUID.equals(assigned)
+        && !PartitionImage.NOWHERE.equals(assigned)
+        && directories.stream().noneMatch(directory -> directory.id().equals(assigned));
   }
 }

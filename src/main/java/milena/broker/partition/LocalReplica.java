@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.util.Optional;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Command;
+import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.TakeOver;
+import milena.common.FileErrors;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.log.LogDirectory.Checkpoint;
@@ -63,6 +65,11 @@ final class LocalReplica {
     return decided;
   }
 
+  /** The directory of the log; known from the first decision on. */
+  ReplicaDirectory directory() {
+    return decided.directory();
+  }
+
   /** Whether the replica or its directory has failed. */
   boolean isOffline() {
     return handle != null && handle.isOffline();
@@ -99,6 +106,9 @@ final class LocalReplica {
   void open() throws IOException {
     role.opened(log.open(name, decided));
     handle.recoveryPoint(log.get().recoveryPoint());
+    directory()
+        .lowerRecoveryPoint(
+            name, handle.recoveryPoint()); // an error may have interrupted a truncation
     handle.uncompactable(false);
   }
 
@@ -146,7 +156,16 @@ final class LocalReplica {
     handle.behind(Math.max(0, leaderHighWatermark - log.get().logEndOffset()));
   }
 
-  /** A compaction has ended. */
+  /** Publishes a follower's log start, for consumers that look for a replica in their rack. */
+  void followerFetched(FollowerFetched fetched) {
+    if (role.leads()
+        && fetched.leaderEpoch() == decided.image().leaderEpoch()
+        && decided.image().replicas().contains(fetched.follower())) {
+      handle.followerStartsAt(fetched.follower(), fetched.logStart());
+    }
+  }
+
+  /** Publishes whether compaction has stopped. */
   void compacted() {
     handle.uncompactable(log.upkeep().isUncompactable());
   }
@@ -212,14 +231,18 @@ final class LocalReplica {
    * @return the result; empty when the move was cancelled meanwhile
    */
   Optional<ReplicaMove.TakeOverResult> takeOver(TakeOver offer) throws IOException {
-    PartitionLog moved;
     try {
       if (!offer.copy().step(log.get().view(), host.nowMs())) {
         return Optional.of(ReplicaMove.TakeOverResult.NOT_YET);
       }
-      if (!offer.claimed().compareAndSet(false, true)) {
-        return Optional.empty();
-      }
+    } catch (IOException e) {
+      return refuse(offer, e); // either disk may be the cause, so neither is judged
+    }
+    if (!offer.claimed().compareAndSet(false, true)) {
+      return Optional.empty();
+    }
+    PartitionLog moved;
+    try {
       moved =
           offer
               .directory()
@@ -229,8 +252,11 @@ final class LocalReplica {
                   host.producerIdExpirationMs(),
                   host.nowMs());
     } catch (IOException e) {
-      host.failed(offer.directory(), e);
-      return Optional.of(ReplicaMove.TakeOverResult.REFUSED);
+      offer.claimed().set(false); // the move deletes the copy
+      if (!host.failIfDisk(offer.directory(), e)) {
+        host.delete(offer.directory(), name, id.topicId());
+      }
+      return refuse(offer, e);
     }
     LOG.info("Moved {} to {}.", name, offer.directory());
     Runnable eraseOld = log.moveTo(offer.directory(), moved);
@@ -241,6 +267,12 @@ final class LocalReplica {
     publish();
     eraseOld.run();
     return Optional.of(ReplicaMove.TakeOverResult.TAKEN);
+  }
+
+  private Optional<ReplicaMove.TakeOverResult> refuse(TakeOver offer, IOException error) {
+    LOG.warn(
+        "Can't use the copy of {} in {}: {}.", name, offer.directory(), FileErrors.describe(error));
+    return Optional.of(ReplicaMove.TakeOverResult.REFUSED);
   }
 
   private static BecomeReplica inDirectory(BecomeReplica become, ReplicaDirectory directory) {
@@ -262,7 +294,7 @@ final class LocalReplica {
   /**
    * Closes and deletes the log.
    *
-   * @return false when the disk fails
+   * @return false after an I/O error
    */
   boolean delete() {
     if (decided == null) {

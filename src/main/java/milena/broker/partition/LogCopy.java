@@ -1,12 +1,13 @@
 package milena.broker.partition;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import milena.common.OffsetAndEpoch;
 import milena.log.AppendOutcome.Refused;
+import milena.log.DamagedLogException;
 import milena.log.LogSlice;
 import milena.log.LogView;
+import milena.log.OffsetOutOfLogException;
 import milena.log.PartitionLog;
 import milena.replication.FollowerState;
 import milena.replication.FollowerState.Answer;
@@ -86,7 +87,7 @@ final class LogCopy {
     ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
     while (bytes.hasRemaining()) {
       if (slice.channel().read(bytes, slice.position() + bytes.position()) < 0) {
-        throw new EOFException("A segment is shorter than it was");
+        throw new OffsetOutOfLogException("The log has been truncated");
       }
     }
     return bytes.flip();
@@ -94,7 +95,7 @@ final class LogCopy {
 
   private void append(ByteBuffer records, int latestEpoch, long nowMs) throws IOException {
     if (copy.appendAsFollower(records, latestEpoch, nowMs) instanceof Refused refused) {
-      throw new IOException(refused.message());
+      throw new DamagedLogException(refused.message());
     }
     copy.writeStaged();
   }

@@ -2,12 +2,14 @@ package milena.broker.partition;
 
 import akka.actor.typed.javadsl.ActorContext;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Optional;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Compacted;
 import milena.broker.partition.PartitionReplica.Forced;
 import milena.broker.partition.PartitionReplica.StartSaved;
+import milena.common.FileErrors;
 import milena.log.Compaction;
 import milena.log.CompactionLimits;
 import milena.log.DamagedLogException;
@@ -21,6 +23,8 @@ import milena.log.RetentionPlan;
  * Maintains a replica's open log: flushes and compactions, which run on blocking threads while
  * appends continue, and retention. Owned by the replica's actor, which passes on the results of
  * those threads; one for each opening of the log.
+ *
+ * <p>Retention waits for a running compaction, so that neither starves the other.
  */
 final class LogUpkeep {
   private final ActorContext<Command> context;
@@ -30,6 +34,7 @@ final class LogUpkeep {
   private LogFlush flush;
   private Compaction compaction;
   private boolean uncompactable;
+  private boolean retentionWaits;
 
   /** The log start that is saved on disk, and the one being saved. */
   private long savedStart;
@@ -59,29 +64,31 @@ final class LogUpkeep {
       return;
     }
     savingStart = start;
+    // Noted here and not on the other thread: by then the name may be a new topic's.
+    directory.note(Checkpoint.LOG_START, log.name(), start);
     var self = context.getSelf();
     host.blocking()
         .execute(
             () -> {
-              if (directory.isOnline()) {
-                host.onDisk(
-                    directory,
-                    () -> {
-                      directory.note(Checkpoint.LOG_START, log.name(), () -> start);
-                      directory.writeCheckpoint(Checkpoint.LOG_START);
-                      self.tell(new StartSaved(log, start));
-                    });
-              }
+              boolean saved =
+                  directory.isOnline()
+                      && host.onDisk(
+                          directory, () -> directory.writeCheckpoint(Checkpoint.LOG_START));
+              self.tell(new StartSaved(log, start, saved));
             });
   }
 
-  /** Records the saved log start; false if it belongs to an earlier opening. */
+  /** Records the saved log start; false if it wasn't saved or belongs to an earlier opening. */
   boolean startSaved(StartSaved saved) {
     if (saved.log() != log) {
       return false;
     }
-    savedStart = saved.start();
-    return true;
+    if (saved.succeeded()) {
+      savedStart = saved.start();
+    } else {
+      savingStart = savedStart; // the next call tries again
+    }
+    return saved.succeeded();
   }
 
   /** The log start that is saved on disk. */
@@ -100,15 +107,13 @@ final class LogUpkeep {
     host.blocking()
         .execute(
             () -> {
-              IOException failure = null;
+              Throwable failure = null;
               long beganNanos = System.nanoTime();
               try {
                 started.force();
                 host.counters().flushed(System.nanoTime() - beganNanos);
-              } catch (IOException e) {
+              } catch (IOException | RuntimeException | Error e) {
                 failure = e;
-              } catch (RuntimeException e) {
-                failure = new IOException("The flush failed: " + e, e);
               }
               self.tell(new Forced(started, failure));
             });
@@ -121,21 +126,29 @@ final class LogUpkeep {
       return false;
     }
     flush = null;
+    if (forced.failure() instanceof IOException failure) {
+      throw failure;
+    }
     if (forced.failure() != null) {
-      throw forced.failure();
+      throw new IllegalStateException("The flush failed", forced.failure());
     }
     log.flushed(forced.flush(), host.nowMs());
     return true;
   }
 
-  /** Deletes expired segments; false when there are none. */
+  /** Deletes expired segments; false when there are none, or a compaction must end first. */
   boolean applyRetention(long highWatermark) throws IOException {
     long nowMs = host.nowMs();
     RetentionPlan plan = log.cleanup().planRetention(nowMs, highWatermark);
-    if (plan.isEmpty()) {
+    retentionWaits = compaction != null && !plan.isEmpty();
+    if (retentionWaits && plan.segmentCount() >= compaction.segmentCount()) {
+      log.cleanup().cancelCompaction(); // nothing of its result would stay
+    }
+    if (plan.isEmpty() || retentionWaits) {
       return false;
     }
     DeletedSegments deleted = log.cleanup().delete(plan, nowMs);
+    uncompactable = false; // what stopped compaction may be gone
     context
         .getLog()
         .debug(
@@ -146,6 +159,11 @@ final class LogUpkeep {
     host.retention().deleted(plan.segmentCount());
     eraseLater(deleted);
     return true;
+  }
+
+  /** Whether retention was put off for a compaction. */
+  boolean retentionWaits() {
+    return retentionWaits;
   }
 
   /** Starts a compaction; false when there is too little to gain. */
@@ -162,16 +180,16 @@ final class LogUpkeep {
     Compaction started = plan.get();
     compaction = started;
     var self = context.getSelf();
-    CompactionLimits limits = host.compactionLimits();
+    CompactionLimits limits = host.compactionLimits(started);
     host.blocking()
         .execute(
             () -> {
-              Exception failure = null;
+              Throwable failure = null;
               long beganNanos = System.nanoTime();
               try {
                 started.run(limits);
                 host.compactions().took(System.nanoTime() - beganNanos);
-              } catch (IOException | RuntimeException e) {
+              } catch (IOException | RuntimeException | Error e) {
                 failure = e;
               } finally {
                 host.compactions().done(self);
@@ -187,35 +205,50 @@ final class LogUpkeep {
   }
 
   /**
-   * Replaces segments with their compacted ones. False when there is nothing to replace: the
-   * compaction failed or belongs to an earlier opening, and the next opening removes its files.
+   * Replaces segments with their compacted ones. False when the compaction failed, or belongs to an
+   * earlier opening; then the next opening removes its files.
    */
   boolean compacted(Compacted done) throws IOException {
     if (done.compaction() != compaction) {
       return false;
     }
     compaction = null;
-    if (done.failure() instanceof DamagedLogException damage) {
-      uncompactable = true;
-      context
-          .getLog()
-          .error("Stopped compacting {}, which is damaged: {}", log.name(), damage.getMessage());
-      return false;
-    }
-    if (done.failure() instanceof IOException failure) {
-      throw failure;
-    }
-    if (done.failure() != null) {
-      uncompactable = true;
-      context
-          .getLog()
-          .error("Stopped compacting {} after an unexpected error.", log.name(), done.failure());
-      return false;
-    }
     DeletedSegments replaced = log.cleanup().finishCompaction(done.compaction());
+    if (done.failure() != null) {
+      onCompactionFailed(done.failure());
+      return false;
+    }
     directory.note(Checkpoint.CLEANED_UP_TO, log.name(), log.cleanup().cleanedUpTo());
     eraseLater(replaced);
     return true;
+  }
+
+  /** A compaction that fails has changed nothing, so the replica goes on unless its disk failed. */
+  private void onCompactionFailed(Throwable failure) throws IOException {
+    if (failure instanceof IOException error && host.failIfDisk(directory, error)) {
+      throw error;
+    }
+    if (failure instanceof DamagedLogException || failure instanceof NoSuchFileException) {
+      uncompactable = true;
+      context
+          .getLog()
+          .error(
+              "Stopped compacting {}, which is damaged: {}",
+              log.name(),
+              FileErrors.describe((IOException) failure));
+    } else if (failure instanceof IOException error) {
+      context
+          .getLog()
+          .warn(
+              "Could not compact {}: {}. Trying again later.",
+              log.name(),
+              FileErrors.describe(error));
+    } else {
+      uncompactable = true;
+      context
+          .getLog()
+          .error("Stopped compacting {} after an unexpected error.", log.name(), failure);
+    }
   }
 
   /** Erases later, since readers of older views may still open the files. */

@@ -31,6 +31,11 @@ public interface PartitionHandle {
     return view().offline();
   }
 
+  /** Whether a follower has told this leader that it has deleted the record at this offset. */
+  default boolean isDeletedAt(int follower, long offset) {
+    return false;
+  }
+
   /**
    * Calls {@code watcher} after each later publication, on the replica's thread, until {@link
    * #unwatch}. Read {@link #view()} once more after this call: a view published just before it is

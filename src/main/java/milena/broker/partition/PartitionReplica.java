@@ -6,7 +6,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -249,11 +248,11 @@ public final class PartitionReplica {
   record Expire(long atNanos) implements LocalCommand {}
 
   /** A compaction has ended; {@code failure} is null on success. */
-  record Compacted(Compaction compaction, Exception failure) implements LocalCommand {}
+  record Compacted(Compaction compaction, Throwable failure) implements LocalCommand {}
 
-  /** The log start is saved on disk. */
-  record StartSaved(PartitionLog log, long start) implements LocalCommand {}
+  /** The attempt to save the log start on disk has ended. */
+  record StartSaved(PartitionLog log, long start, boolean succeeded) implements LocalCommand {}
 
   /** A flush has ended; {@code failure} is null on success. */
-  record Forced(LogFlush flush, IOException failure) implements LocalCommand {}
+  record Forced(LogFlush flush, Throwable failure) implements LocalCommand {}
 }

@@ -2,10 +2,8 @@ package milena.broker.partition;
 
 import static java.util.stream.Collectors.joining;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,15 +11,17 @@ import milena.common.TopicIdPartition;
 import milena.log.LogDirectory.PartitionDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
+import milena.metadata.TopicImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions found in the log directories when the node started. Each stays here until its
- * replica opens it or it turns out to be a stray, whose topic was deleted or reassigned while the
- * node was down. Also holds the unfinished copies of moves between directories.
+ * The partitions found in the log directories when the node started, and the unfinished copies of
+ * moves between directories. A folder belongs to a replica only if it has its topic's id. The
+ * others are strays. A stray is deleted if the cluster has deleted its topic or moved its partition
+ * away. Otherwise it may be the only copy of its records, and is set aside.
  */
 final class PartitionsOnDisk {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionsOnDisk.class);
@@ -32,26 +32,17 @@ final class PartitionsOnDisk {
   private record Found(ReplicaDirectory directory, Uuid topicId) {}
 
   private final ReplicaHost host;
-  private final Map<TopicPartition, Found> unopened = new HashMap<>();
+  private final List<ReplicaDirectory> directories;
 
-  /**
-   * Partitions found in a second directory, as after a disk failed while a replica was moved off
-   * it.
-   */
-  private final Map<TopicPartition, Found> duplicates = new HashMap<>();
+  /** The directory of each replica's folder, until the replica takes it. */
+  private final Map<TopicIdPartition, ReplicaDirectory> untaken = new HashMap<>();
 
   private final Map<TopicPartition, Found> copies = new HashMap<>();
 
   PartitionsOnDisk(List<ReplicaDirectory> directories, ReplicaHost host) {
     this.host = host;
+    this.directories = directories;
     for (ReplicaDirectory directory : directories) {
-      for (PartitionDirectory partition : directory.foundAtStart()) {
-        Found found = new Found(directory, partition.topicId());
-        if (unopened.putIfAbsent(partition.name(), found) != null
-            && duplicates.putIfAbsent(partition.name(), found) != null) {
-          directory.ignore(partition.name());
-        }
-      }
       for (PartitionDirectory copy : directory.copies()) {
         Found found = new Found(directory, copy.topicId());
         if (copies.putIfAbsent(copy.name(), found) != null) {
@@ -75,73 +66,86 @@ final class PartitionsOnDisk {
     return Optional.empty();
   }
 
+  /** The directory that has the replica's folder, if any. Returned once. */
+  Optional<ReplicaDirectory> take(TopicIdPartition id) {
+    return Optional.ofNullable(untaken.remove(id));
+  }
+
+  /** Whether {@link #take} has a directory for the replica. */
+  boolean has(TopicIdPartition id) {
+    return untaken.containsKey(id);
+  }
+
   /**
-   * The directory that has the partition's data. A partition of another topic with the same name is
-   * deleted.
+   * Finds the folder of each replica, and removes the strays. Call it once, before any replica
+   * starts.
    *
-   * @param assigned the directory that the controller knows; decides if two have the partition
+   * @param image must be up to date
+   * @param knewThisNode whether the metadata are those of the node's earlier runs. If they were
+   *     lost, a topic that they lack has not been deleted.
    */
-  Optional<ReplicaDirectory> take(TopicIdPartition id, TopicPartition name, Uuid assigned) {
-    Found found = unopened.remove(name);
-    if (found == null) {
-      return Optional.empty();
+  void sortOut(ClusterImage image, boolean knewThisNode) {
+    for (TopicPartition name : List.copyOf(copies.keySet())) {
+      if (ours(image, name, copies.get(name).topicId()) == null) {
+        dropCopy(name, copies.remove(name));
+      }
     }
-    Found other = duplicates.remove(name);
-    if (other != null) {
-      boolean isOther =
-          other.topicId().equals(id.topicId())
-              && (!found.topicId().equals(id.topicId()) || other.directory().id().equals(assigned));
-      Found left = isOther ? found : other;
-      found = isOther ? other : found;
-      LOG.warn(
-          "{} is in both {} and {}. Using the first; remove the second by hand.",
-          name,
-          found.directory(),
-          left.directory());
-      left.directory().ignore(name);
+    for (ReplicaDirectory directory : directories) {
+      List<PartitionDirectory> obsolete = new ArrayList<>();
+      for (PartitionDirectory folder : directory.unopened()) {
+        PartitionImage partition = ours(image, folder.name(), folder.topicId());
+        if (partition != null) {
+          keep(directory, folder, partition.directoryOf(host.brokerId()));
+        } else if (folder.topicId().equals(Uuid.ZERO_UUID)) {
+          setAside(directory, folder.name(), "it has no topic id");
+        } else if (isObsolete(image, folder, knewThisNode)) {
+          obsolete.add(folder);
+        } else {
+          setAside(directory, folder.name(), "the cluster doesn't know it");
+        }
+      }
+      if (!obsolete.isEmpty()) {
+        delete(directory, obsolete);
+      }
     }
-    if (found.topicId().equals(id.topicId()) || found.topicId().equals(Uuid.ZERO_UUID)) {
-      return Optional.of(found.directory());
-    }
-    delete(found.directory(), List.of(name));
-    return Optional.empty();
+  }
+
+  /** The partition, if it has this name and a replica on this node; otherwise null. */
+  private PartitionImage ours(ClusterImage image, TopicPartition name, Uuid topicId) {
+    PartitionImage partition = known(image, name, topicId);
+    return partition != null && partition.replicas().contains(host.brokerId()) ? partition : null;
+  }
+
+  private static PartitionImage known(ClusterImage image, TopicPartition name, Uuid topicId) {
+    TopicImage topic = image.topic(topicId);
+    return topic != null && topic.name().equals(name.topic())
+        ? topic.partition(name.partition())
+        : null;
+  }
+
+  private static boolean isObsolete(
+      ClusterImage image, PartitionDirectory folder, boolean knewThisNode) {
+    return image.topic(folder.topicId()) == null
+        ? knewThisNode
+        : known(image, folder.name(), folder.topicId()) != null;
   }
 
   /**
-   * Deletes the partitions that the image doesn't assign to this node; the image must be up to
-   * date.
+   * Two directories have a partition after a disk failed while it was moved. The one that the
+   * controller knows counts.
    */
-  void dropStrays(ClusterImage image) {
-    copies
-        .entrySet()
-        .removeIf(
-            copy -> {
-              boolean isStray = !isOurs(image, copy.getKey(), copy.getValue());
-              if (isStray) {
-                dropCopy(copy.getKey(), copy.getValue());
-              }
-              return isStray;
-            });
-    Map<ReplicaDirectory, List<TopicPartition>> strays = new LinkedHashMap<>();
-    unopened.forEach(
-        (name, found) -> {
-          if (found.topicId().equals(Uuid.ZERO_UUID)) {
-            LOG.warn("Ignoring {} in {}: it has no topic id.", name, found.directory());
-            found.directory().ignore(name);
-          } else if (!isOurs(image, name, found)) {
-            strays.computeIfAbsent(found.directory(), directory -> new ArrayList<>()).add(name);
-          }
-        });
-    unopened.clear();
-    duplicates.forEach((name, found) -> found.directory().ignore(name));
-    duplicates.clear();
-    strays.forEach(this::delete);
+  private void keep(ReplicaDirectory directory, PartitionDirectory folder, Uuid assigned) {
+    TopicIdPartition id = new TopicIdPartition(folder.topicId(), folder.name().partition());
+    ReplicaDirectory other = untaken.putIfAbsent(id, directory);
+    if (other != null) {
+      ReplicaDirectory unused =
+          directory.id().equals(assigned) ? untaken.put(id, directory) : directory;
+      setAside(unused, folder.name(), "the replica is in " + untaken.get(id));
+    }
   }
 
-  private boolean isOurs(ClusterImage image, TopicPartition name, Found found) {
-    PartitionImage partition =
-        image.partition(new TopicIdPartition(found.topicId(), name.partition()));
-    return partition != null && partition.replicas().contains(host.brokerId());
+  private void setAside(ReplicaDirectory directory, TopicPartition name, String why) {
+    host.onDisk(directory, () -> directory.setAside(name, why));
   }
 
   private void dropCopy(TopicPartition name, Found copy) {
@@ -149,22 +153,13 @@ final class PartitionsOnDisk {
     host.blocking().execute(() -> host.onDisk(directory, () -> directory.dropCopy(name)));
   }
 
-  private void delete(ReplicaDirectory directory, List<TopicPartition> strays) {
+  private void delete(ReplicaDirectory directory, List<PartitionDirectory> strays) {
     LOG.info(
         "Deleting {} partitions in {} that this node no longer hosts: {}{}",
         strays.size(),
         directory,
-        strays.stream().limit(NAMED).map(TopicPartition::toString).collect(joining(", ")),
+        strays.stream().limit(NAMED).map(stray -> stray.name().toString()).collect(joining(", ")),
         strays.size() > NAMED ? ", ..." : "");
-    strays.forEach(name -> delete(directory, name));
-  }
-
-  private void delete(ReplicaDirectory directory, TopicPartition name) {
-    host.onDisk(
-        directory,
-        () -> {
-          Path marked = directory.markDeleted(name);
-          host.blocking().execute(() -> host.onDisk(directory, () -> directory.erase(marked)));
-        });
+    strays.forEach(stray -> host.delete(directory, stray.name(), stray.topicId()));
   }
 }

@@ -8,12 +8,15 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Delete;
 import milena.broker.partition.PartitionReplica.Reconfigure;
@@ -72,7 +75,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
   private final NameClaims names = new NameClaims();
   private final ReplicaMoves moves;
   private final TopicConfigs configs;
-  private ImageSource.Subscription subscription;
+  private final ImageSource.Subscription subscription;
   private final Runnable entriesEnd;
   private ClusterImage image = ClusterImage.EMPTY;
   private long brokerEpoch = -1;
@@ -80,6 +83,9 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
 
   /** Directories with a replica that could not be closed cleanly. */
   private final Set<ReplicaDirectory> unclean = new HashSet<>();
+
+  /** The first epoch of this broker that an image has shown; an earlier run's, if it had any. */
+  private final AtomicLong firstEpoch = new AtomicLong(Long.MAX_VALUE);
 
   ReconcilerBehavior(ActorContext<Command> context, Setup setup) {
     super(context);
@@ -104,6 +110,18 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
             ReplicaUpkeep.create(setup.host(), setup.directories(), setup.upkeep()),
             "upkeep",
             DispatcherSelector.fromConfig("milena.blocking-dispatcher"));
+    ActorRef<Command> self = context.getSelf();
+    this.subscription =
+        setup
+            .images()
+            .subscribe(
+                (old, now) -> {
+                  BrokerImage broker = now.brokers().get(setup.host().brokerId());
+                  if (broker != null) {
+                    firstEpoch.accumulateAndGet(broker.epoch(), Math::min);
+                  }
+                  self.tell(ImageChanged.INSTANCE);
+                });
   }
 
   @Override
@@ -124,29 +142,33 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
 
   private Behavior<Command> onBegin(Begin begin) {
     brokerEpoch = begin.brokerEpoch();
-    if (subscription == null) {
-      ActorRef<Command> self = getContext().getSelf();
-      subscription = setup.images().subscribe((old, now) -> self.tell(ImageChanged.INSTANCE));
-    }
     return onImage();
   }
 
   private Behavior<Command> onImage() {
     ClusterImage now = setup.images().current();
     BrokerImage self = now.brokers().get(setup.host().brokerId());
-    if (now == image || stopping != null || self == null || self.epoch() < brokerEpoch) {
+    boolean isUpToDate = brokerEpoch >= 0 && self != null && self.epoch() >= brokerEpoch;
+    if (now == image || stopping != null || !isUpToDate) {
       return this;
     }
     ClusterImage before = image;
     image = now;
     ReplicaChanges changes = ReplicaChanges.between(before, now, setup.host().brokerId());
-    changes.ours().forEach(each -> become(each.id(), each.topic(), each.partition()));
+    List<ReplicaChanges.Ours> ours = changes.ours();
+    if (before == ClusterImage.EMPTY) {
+      PartitionsOnDisk onDisk = placement.onDisk();
+      onDisk.sortOut(now, firstEpoch.get() < brokerEpoch);
+      // New replicas come last, when the others count for their directories.
+      ours = ours.stream().sorted(Comparator.comparing(each -> !onDisk.has(each.id()))).toList();
+    }
+    ours.forEach(each -> become(each.id(), each.topic(), each.partition()));
     changes.othersNow().forEach(this::remove);
     changes.deleted().forEach(this::remove);
     if (before.configs() != now.configs()) {
       reconfigure(before, now);
     }
-    placement.onDisk().dropStrays(now);
+
     return this;
   }
 
@@ -380,9 +402,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
   }
 
   private Behavior<Command> onPostStop() {
-    if (subscription != null) {
-      subscription.cancel();
-    }
+    subscription.cancel();
     entriesEnd.run();
     return this;
   }

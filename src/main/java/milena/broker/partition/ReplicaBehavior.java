@@ -70,10 +70,8 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   public Behavior<Command> onMessage(Command message) {
     try {
       return dispatch(message);
-    } catch (IOException e) {
-      failures.onDiskError(e);
-    } catch (RuntimeException e) {
-      failures.onUnexpectedError(e);
+    } catch (IOException | RuntimeException | Error e) {
+      failures.on(e);
     }
     return pendingDelete == null ? this : onDelete(pendingDelete);
   }
@@ -239,18 +237,24 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       progress.write();
       if (log.upkeep().applyRetention(role.highWatermark())) {
         replica.publish();
+        replica.compacted();
+        role.tellFetchers(); // the leader sends no consumer here for the deleted records
       }
     }
   }
 
   private void onCompact() throws IOException {
-    if (log.isOpen() && !log.isCompacting() && pendingDelete == null) {
-      progress.write();
-      if (log.startCompaction(role.highWatermark())) {
-        return;
+    boolean started = false;
+    try {
+      if (log.isOpen() && !log.isCompacting() && pendingDelete == null) {
+        progress.write();
+        started = log.startCompaction(role.highWatermark());
+      }
+    } finally {
+      if (!started) {
+        host.compactions().done(getContext().getSelf());
       }
     }
-    host.compactions().done(getContext().getSelf());
   }
 
   private Behavior<Command> onCompacted(Compacted done) throws IOException {
@@ -263,12 +267,16 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
         replica.publish();
       }
       replica.compacted();
+      if (log.upkeep().retentionWaits()) {
+        onRetention();
+      }
     }
     return this;
   }
 
   private void onTakeOver(TakeOver offer) throws IOException {
     if (!log.isOpen() || log.isBusy() || pendingDelete != null) {
+      log.cancelCompaction(); // its result would stay behind
       offer.replyTo().tell(ReplicaMove.TakeOverResult.NOT_YET);
       return;
     }
@@ -283,6 +291,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       // Flushes and compactions still write in the directory, and a new partition may reuse its
       // name.
       pendingDelete = delete;
+      log.cancelCompaction();
       role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
       return this;
     }
@@ -290,7 +299,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   }
 
   private Behavior<Command> onStop(Stop stop) {
-    boolean safe = true;
+    boolean safe = log.isOpen() || !stop.clean(); // a log that an error closed needs recovery
     if (log.isOpen() && stop.clean()) {
       try {
         progress.write();

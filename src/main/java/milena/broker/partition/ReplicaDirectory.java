@@ -1,6 +1,8 @@
 package milena.broker.partition;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,22 +23,26 @@ import milena.log.LogDirectory.PartitionDirectory;
 import milena.log.PartitionLog;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A log directory: its checkpoints, whether the last run stopped cleanly, and whether it works.
  * Thread-safe.
  *
- * <p>The first I/O error takes it offline until the node restarts. Nothing more is written to it,
+ * <p>A failure of its disk takes it offline until the node restarts. Nothing more is written to it,
  * since its state is unknown.
  */
 public final class ReplicaDirectory {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
+
   /** The id of an unreadable directory. */
   static final Uuid UNKNOWN = Uuid.ZERO_UUID;
 
   private final LogDirectory files;
   private final Uuid id;
   private final OptionalLong cleanStopEpoch;
-  private final List<PartitionDirectory> foundAtStart;
+
   private final Map<Checkpoint, Map<TopicPartition, Long>> checkpoints;
   private final Map<Checkpoint, Map<TopicPartition, Long>> written = new ConcurrentHashMap<>();
   private final Map<TopicPartition, PartitionDirectory> unopened = new ConcurrentHashMap<>();
@@ -54,7 +60,7 @@ public final class ReplicaDirectory {
     this.files = files;
     this.id = id;
     this.cleanStopEpoch = cleanStopEpoch;
-    this.foundAtStart = List.copyOf(foundAtStart);
+
     this.checkpoints = checkpoints;
     checkpoints.forEach((checkpoint, offsets) -> written.put(checkpoint, Map.copyOf(offsets)));
     foundAtStart.forEach(partition -> unopened.put(partition.name(), partition));
@@ -127,6 +133,11 @@ public final class ReplicaDirectory {
     return Optional.ofNullable(failure.get());
   }
 
+  /** Whether an error in this directory means that its disk has failed or is full. */
+  boolean isDiskFailure(IOException error) {
+    return files.isDiskFailure(error);
+  }
+
   boolean fail(IOException cause) {
     boolean isNews = failure.compareAndSet(null, cause);
     if (isNews) {
@@ -135,8 +146,9 @@ public final class ReplicaDirectory {
     return isNews;
   }
 
-  List<PartitionDirectory> foundAtStart() {
-    return foundAtStart;
+  /** The partitions that were here at the start and have not been opened or removed. */
+  List<PartitionDirectory> unopened() {
+    return List.copyOf(unopened.values());
   }
 
   void replicaAdded() {
@@ -151,14 +163,44 @@ public final class ReplicaDirectory {
     return files.partitionPath(name);
   }
 
-  /** The options for opening a partition's log for the first time in this run. */
-  PartitionLog.OpenOptions firstOpening(TopicPartition name, int producerIdExpirationMs)
-      throws IOException {
-    boolean isNew = unopened.remove(name) == null;
-    if (isNew) {
-      forgetNamesake(name);
+  /**
+   * The options for a replica's first opening of its log. Sets aside what has the partition's name
+   * but not its topic's id.
+   */
+  PartitionLog.OpenOptions firstOpening(
+      TopicPartition name, Uuid topicId, int producerIdExpirationMs) throws IOException {
+    PartitionDirectory found = unopened.remove(name);
+    if (found != null && found.topicId().equals(topicId)) {
+      return openOptions(name, cleanStopEpoch.isPresent(), producerIdExpirationMs);
     }
-    return openOptions(name, isNew || cleanStopEpoch.isPresent(), producerIdExpirationMs);
+    if (files.topicIdOf(name).equals(topicId)) {
+      return reopening(name, producerIdExpirationMs);
+    }
+    makeRoomFor(name);
+    return openOptions(name, true, producerIdExpirationMs);
+  }
+
+  private void makeRoomFor(TopicPartition name) throws IOException {
+    if (Files.exists(partitionPath(name), LinkOption.NOFOLLOW_LINKS)) {
+      setAside(name, "a new replica needs its name");
+    }
+    forgetNamesake(name);
+  }
+
+  /** Renames a folder that no replica may use. It is kept, since it may be the only copy. */
+  void setAside(TopicPartition name, String why) throws IOException {
+    forget(name);
+    Path stray = files.markStray(name);
+    LOG.warn(
+        "Renamed {} to {}: {}. Delete it if you don't need its records.",
+        partitionPath(name),
+        stray.getFileName(),
+        why);
+  }
+
+  private void forget(TopicPartition name) {
+    checkpoints.values().forEach(offsets -> offsets.remove(name));
+    unopened.remove(name);
   }
 
   /**
@@ -177,11 +219,6 @@ public final class ReplicaDirectory {
   /** Whether a log still needs recovery after a crash because this run has not opened it. */
   boolean awaitsRecovery() {
     return cleanStopEpoch.isEmpty() && !unopened.isEmpty();
-  }
-
-  /** Leaves a partition on disk that this run doesn't use. */
-  void ignore(TopicPartition name) {
-    unopened.remove(name);
   }
 
   /**
@@ -267,9 +304,11 @@ public final class ReplicaDirectory {
   }
 
   /** The path for a copy of the partition's log: that of an unfinished copy, or a new one. */
-  Path copyPath(TopicPartition name) {
-    PartitionDirectory begun = copies.remove(name);
-    return begun == null ? files.copyPath(name, UUID.randomUUID()) : begun.path();
+  Path copyPath(TopicPartition name, Uuid topicId) {
+    PartitionDirectory begun = copies.get(name);
+    return begun != null && begun.topicId().equals(topicId) && copies.remove(name, begun)
+        ? begun.path()
+        : files.copyPath(name, UUID.randomUUID());
   }
 
   /** The options for opening a copy: nothing is known of it, so all of it is checked. */
@@ -281,7 +320,7 @@ public final class ReplicaDirectory {
   PartitionLog adopt(PartitionLog copy, LogConfig config, int producerIdExpirationMs, long nowMs)
       throws IOException {
     TopicPartition name = copy.name();
-    forgetNamesake(name);
+    makeRoomFor(name);
     copy.close();
     files.adopt(copy.directory(), name);
     note(Checkpoint.LOG_START, name, copy.logStartOffset());
@@ -296,11 +335,16 @@ public final class ReplicaDirectory {
         nowMs);
   }
 
-  /** Marks a partition as deleted; {@link #erase} the returned path. */
-  Path markDeleted(TopicPartition name) throws IOException {
-    checkpoints.values().forEach(offsets -> offsets.remove(name));
-    unopened.remove(name);
-    return files.markDeleted(name);
+  /**
+   * Marks a partition as deleted.
+   *
+   * @return the path to {@link #erase}; empty if the folder is gone or isn't this topic's
+   */
+  Optional<Path> markDeleted(TopicPartition name, Uuid topicId) throws IOException {
+    forget(name);
+    return files.topicIdOf(name).equals(topicId)
+        ? Optional.of(files.markDeleted(name))
+        : Optional.empty();
   }
 
   void erase(Path marked) throws IOException {

@@ -5,15 +5,16 @@ import java.io.IOException;
 import java.time.Duration;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Tick;
+import milena.common.FileErrors;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Closes a replica after an error, and opens it again. Owned by the replica's actor.
  *
- * <p>An I/O error takes the log directory and its replicas offline. Any other exception closes the
- * log as a crash would and opens it again, which recovers it: acknowledged records are on disk,
- * other appends get an error. A replica that keeps failing counts as offline and tries again from
- * time to time.
+ * <p>A failed disk takes the log directory and its replicas offline. Any other error concerns this
+ * replica alone. It closes the log as a crash would and opens it again, which recovers it:
+ * acknowledged records are on disk, other appends get an error. A replica that keeps failing counts
+ * as offline and tries again from time to time.
  */
 final class ReplicaFailures {
   private final ActorContext<Command> context;
@@ -43,26 +44,31 @@ final class ReplicaFailures {
     willReopen = false;
   }
 
-  /** The disk has failed. */
-  void onDiskError(IOException cause) {
-    ReplicaDirectory directory = replica.decided().directory();
-    replica.close(Errors.KAFKA_STORAGE_ERROR);
-    replica.stepDown(true);
-    host.failed(directory, cause);
+  /** The replica's work has ended with this error. */
+  void on(Throwable error) {
+    if (error instanceof IOException io && host.failIfDisk(replica.directory(), io)) {
+      replica.close(Errors.KAFKA_STORAGE_ERROR);
+      replica.stepDown(true);
+    } else {
+      restart(error);
+    }
   }
 
-  void onUnexpectedError(RuntimeException cause) {
+  private void restart(Throwable cause) {
     staysClosed = errors.add(System.nanoTime());
+    Duration pause = errors.pause(cause);
+    // Only a mistake in the code needs a stack trace.
+    Throwable trace = cause instanceof IOException ? null : cause;
+    String why = cause instanceof IOException io ? FileErrors.describe(io) : "an unexpected error";
     if (!staysClosed) {
-      context.getLog().error("Restarting {} after an unexpected error.", replica.label(), cause);
+      context.getLog().error("Restarting " + replica.label() + ": " + why + ".", trace);
     } else if (errors.hasJustFailed()) {
       context
           .getLog()
           .error(
-              "Replica {} is offline: it fails after each restart. It tries again every {} s.",
-              replica.label(),
-              UnexpectedErrors.PAUSE.toSeconds(),
-              cause);
+              "Replica %s is offline: it fails after each restart: %s. It keeps trying."
+                  .formatted(replica.label(), why),
+              trace);
     }
     try {
       replica.close(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -75,8 +81,7 @@ final class ReplicaFailures {
     replica.stepDown(staysClosed);
     if (!willReopen) {
       willReopen = true;
-      context.scheduleOnce(
-          staysClosed ? UnexpectedErrors.PAUSE : Duration.ZERO, context.getSelf(), Tick.REOPEN);
+      context.scheduleOnce(pause, context.getSelf(), Tick.REOPEN);
     }
   }
 }

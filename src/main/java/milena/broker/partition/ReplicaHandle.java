@@ -1,6 +1,8 @@
 package milena.broker.partition;
 
 import akka.actor.typed.ActorRef;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import milena.common.TopicIdPartition;
@@ -23,6 +25,9 @@ final class ReplicaHandle implements PartitionHandle {
   private volatile boolean compacted;
   private volatile boolean uncompactable;
   private volatile long behind;
+
+  /** The log starts of the followers that have deleted more than this leader; usually none. */
+  private volatile Map<Integer, Long> laterStarts = Map.of();
 
   ReplicaHandle(
       TopicIdPartition id,
@@ -60,6 +65,23 @@ final class ReplicaHandle implements PartitionHandle {
   @Override
   public ReplicaDirectory directory() {
     return directory;
+  }
+
+  @Override
+  public boolean isDeletedAt(int follower, long offset) {
+    return offset < laterStarts.getOrDefault(follower, -1L);
+  }
+
+  /** A follower has reported its log start. */
+  void followerStartsAt(int follower, long logStart) {
+    boolean isLater = logStart > view.log().logStartOffset();
+    if (isLater
+        ? laterStarts.getOrDefault(follower, -1L) != logStart
+        : laterStarts.containsKey(follower)) {
+      Map<Integer, Long> starts = new HashMap<>(laterStarts);
+      starts.compute(follower, (same, before) -> isLater ? logStart : null);
+      laterStarts = Map.copyOf(starts);
+    }
   }
 
   void moved(ReplicaDirectory to) {

@@ -4,10 +4,16 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import milena.common.FileErrors;
 import milena.common.config.BrokerConfig.Upkeep;
+import milena.log.Compaction;
 import milena.log.CompactionLimits;
 import milena.metrics.ReplicaCounters;
 import milena.record.BatchValidator;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the replicas of one node share.
@@ -38,6 +44,8 @@ public record ReplicaHost(
     ReplicationServices replication,
     ReplicaCounters counters,
     ThreadLocal<BatchValidator> validators) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
 
   /** The limit of an array's size. */
   private static final int MAX_KEYS = 40_000_000;
@@ -85,20 +93,50 @@ public record ReplicaHost(
         ThreadLocal.withInitial(BatchValidator::new));
   }
 
-  /** Runs disk work; an I/O error takes the directory offline. */
-  void onDisk(ReplicaDirectory directory, DiskWork work) {
+  /**
+   * Runs disk work that can be repeated later, at the next start at the latest.
+   *
+   * @return false after an I/O error, which is logged
+   */
+  boolean onDisk(ReplicaDirectory directory, DiskWork work) {
     try {
       work.run();
+      return true;
     } catch (IOException e) {
-      failed(directory, e);
+      if (!failIfDisk(directory, e)) {
+        LOG.warn("Could not change files in {}: {}.", directory, FileErrors.describe(e));
+      }
+      return false;
     }
   }
 
-  /** Takes a directory offline and reports it the first time. */
-  void failed(ReplicaDirectory directory, IOException cause) {
-    if (directory.fail(cause)) {
+  /**
+   * Takes the directory offline if the error means that its disk has failed, and reports that the
+   * first time.
+   *
+   * @return whether the directory is offline
+   */
+  boolean failIfDisk(ReplicaDirectory directory, IOException error) {
+    if (directory.isOnline() && directory.isDiskFailure(error) && directory.fail(error)) {
       directoryFailed.accept(directory);
     }
+    return !directory.isOnline();
+  }
+
+  /**
+   * Deletes the partition's folder if it is this topic's: frees its name now, and erases it later.
+   *
+   * @return false after an I/O error, which is logged
+   */
+  boolean delete(ReplicaDirectory directory, TopicPartition name, Uuid topicId) {
+    return onDisk(
+        directory,
+        () ->
+            directory
+                .markDeleted(name, topicId)
+                .ifPresent(
+                    marked ->
+                        blocking.execute(() -> onDisk(directory, () -> directory.erase(marked)))));
   }
 
   int producerIdExpirationMs() {
@@ -106,11 +144,12 @@ public record ReplicaHost(
   }
 
   /** The limits of a compaction that starts now. */
-  CompactionLimits compactionLimits() {
+  CompactionLimits compactionLimits(Compaction compaction) {
     Upkeep now = upkeep.current();
     double bytes = now.compactionBufferBytes() * now.compactionLoadFactor();
     double keys = bytes / Math.max(1, now.compactionThreads()) / CompactionLimits.KEY_BYTES;
-    return new CompactionLimits((int) Math.max(1, Math.min(MAX_KEYS, keys)), pace);
+    return new CompactionLimits(
+        (int) Math.max(1, Math.min(MAX_KEYS, keys)), pace.until(compaction::isCancelled));
   }
 
   long nowMs() {

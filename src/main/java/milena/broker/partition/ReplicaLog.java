@@ -2,12 +2,16 @@ package milena.broker.partition;
 
 import akka.actor.typed.javadsl.ActorContext;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.common.TopicIdPartition;
+import milena.log.DamagedLogException;
 import milena.log.LogDirectory.Checkpoint;
 import milena.log.PartitionLog;
+import milena.metadata.PartitionImage;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -29,6 +33,9 @@ final class ReplicaLog {
 
   /** Whether an earlier attempt to open the log was made. */
   private boolean tried;
+
+  /** The high watermark at which an error closed the log. */
+  private long committedEnd;
 
   /** Running flushes and compactions, including those of earlier openings. */
   private int running;
@@ -71,22 +78,36 @@ final class ReplicaLog {
    */
   long open(TopicPartition name, BecomeReplica decided) throws IOException {
     directory = decided.directory();
+    Path folder = directory.partitionPath(name);
+    // Files may vanish while the node runs. A replica that has lost records must not lead.
+    boolean needsAll = committedEnd > 0 && mayLead(decided.image());
+    if (needsAll && !Files.isDirectory(folder)) {
+      throw new NoSuchFileException(folder.toString());
+    }
     PartitionLog.OpenOptions options =
         tried
             ? directory.reopening(name, host.producerIdExpirationMs())
-            : directory.firstOpening(name, host.producerIdExpirationMs());
+            : directory.firstOpening(name, id.topicId(), host.producerIdExpirationMs());
     tried = true;
-    log =
-        PartitionLog.open(
-            directory.partitionPath(name),
-            name,
-            id.topicId(),
-            decided.config(),
-            options,
-            host.nowMs());
+    PartitionLog opened =
+        PartitionLog.open(folder, name, id.topicId(), decided.config(), options, host.nowMs());
+    if (needsAll && opened.logEndOffset() < committedEnd) {
+      opened.closeWithoutFlush();
+      throw new DamagedLogException(
+          "its records from offset %d to %d are missing in %s"
+              .formatted(opened.logEndOffset(), committedEnd - 1, folder));
+    }
+    log = opened;
+    committedEnd = 0;
+
     upkeep = new LogUpkeep(context, host, log, directory);
     return Math.min(
         log.logEndOffset(), Math.max(log.logStartOffset(), directory.highWatermark(name)));
+  }
+
+  private boolean mayLead(PartitionImage image) {
+    int self = host.brokerId();
+    return !image.hasLeader() || image.isr().contains(self) || image.elr().contains(self);
   }
 
   /**
@@ -105,13 +126,8 @@ final class ReplicaLog {
     upkeep = new LogUpkeep(context, host, copy, target);
     return () -> {
       closing.closeWithoutFlush();
-      host.onDisk(before, () -> erase(before, copy.name()));
+      delete(before, copy.name());
     };
-  }
-
-  private void erase(ReplicaDirectory from, TopicPartition name) throws IOException {
-    Path marked = from.markDeleted(name);
-    host.blocking().execute(() -> host.onDisk(from, () -> from.erase(marked)));
   }
 
   /** Starts a flush, unless one is running. */
@@ -136,6 +152,13 @@ final class ReplicaLog {
     return true;
   }
 
+  /** Makes a running compaction end soon and without a result. */
+  void cancelCompaction() {
+    if (log != null) {
+      log.cleanup().cancelCompaction();
+    }
+  }
+
   /** Flushes and closes the log. */
   void closeCleanly(long highWatermark) throws IOException {
     TopicPartition name = log.name();
@@ -154,6 +177,8 @@ final class ReplicaLog {
     if (log != null) {
       directory.note(Checkpoint.RECOVERY_POINT, log.name(), log.recoveryPoint());
       directory.note(Checkpoint.HIGH_WATERMARK, log.name(), highWatermark);
+      directory.note(Checkpoint.LOG_START, log.name(), log.logStartOffset());
+      committedEnd = highWatermark;
       PartitionLog closing = log;
       log = null;
       upkeep = null;
@@ -162,17 +187,11 @@ final class ReplicaLog {
   }
 
   /**
-   * Deletes the closed log.
+   * Deletes the closed log. What stays after an error is a stray at the next start.
    *
-   * @return false when the disk fails
+   * @return false after an error
    */
   boolean delete(ReplicaDirectory from, TopicPartition name) {
-    try {
-      erase(from, name);
-      return true;
-    } catch (IOException e) {
-      host.failed(from, e);
-      return false;
-    }
+    return host.delete(from, name, id.topicId());
   }
 }

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import milena.common.config.LogConfig;
+import milena.log.LogClosedException;
+import milena.log.OffsetOutOfLogException;
 import milena.log.PartitionLog;
 
 /**
@@ -113,6 +115,9 @@ final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
         return this;
       }
       copy.log().flush(plan.host().nowMs());
+    } catch (OffsetOutOfLogException | LogClosedException e) {
+      timers.startSingleTimer(Due.COPY, PAUSE); // the source was changed under the view
+      return this;
     } catch (IOException | RuntimeException e) {
       return failed(e.toString());
     }
@@ -124,7 +129,7 @@ final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
 
   private void open() throws IOException {
     PartitionView view = plan.source().view();
-    directory = plan.target().copyPath(view.name());
+    directory = plan.target().copyPath(view.name(), view.id().topicId());
     PartitionLog log =
         PartitionLog.open(
             directory,
@@ -156,7 +161,7 @@ final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
         return Behaviors.stopped();
       }
       case REFUSED -> {
-        return failed("the copy could not be opened");
+        return failed("the replica could not switch to the copy");
       }
     }
     return this;

@@ -88,6 +88,7 @@ final class ReplicaProgress {
   }
 
   void onFollowerFetched(FollowerFetched fetched) {
+    replica.followerFetched(fetched);
     if (role.onFollowerFetched(fetched)) {
       made();
     }

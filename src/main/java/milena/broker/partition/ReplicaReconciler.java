@@ -100,8 +100,9 @@ public final class ReplicaReconciler {
 
   private ReplicaReconciler() {}
 
-  /** Create one per node. */
+  /** Create one per node, before the broker registers. */
   public static Behavior<Command> create(Setup setup) {
+
     return Behaviors.setup(context -> new ReconcilerBehavior(context, setup));
   }
 }

@@ -7,9 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
 import milena.log.LogDirectory;
+import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.After;
@@ -28,6 +31,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
 
   private LogDirectory first;
   private LogDirectory second;
+  private boolean knewThisNode = true;
 
   @Before
   public void lock() throws IOException {
@@ -43,19 +47,56 @@ public class DirectoryChoiceTest extends JUnitSuite {
 
   /** Both have it after a disk fails while the moved replica is deleted there. */
   @Test
-  public void usesTheDirectoryThatTheControllerKnows() throws IOException {
+  public void usesTheDirectoryThatTheControllerKnowsAndSetsTheOtherFolderAside()
+      throws IOException {
     hold(first, TOPIC);
     hold(second, TOPIC);
-    for (Uuid known : List.of(FIRST, SECOND)) {
-      assertEquals(Optional.of(known), choice(bothDirectories(), known));
-    }
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), SECOND));
+    assertEquals(List.of("stray"), folders(first));
+    hold(first, TOPIC);
+    assertEquals(Optional.of(FIRST), choice(bothDirectories(), FIRST));
+    assertEquals(List.of("stray"), folders(second));
   }
 
   @Test
-  public void ignoresAnotherTopicsPartitionOfTheSameName() throws IOException {
+  public void deletesADeletedTopicsPartitionOfTheSameName() throws IOException {
     hold(first, new Uuid(8, 8));
     hold(second, TOPIC);
     assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
+    assertEquals(List.of(), folders(first));
+  }
+
+  @Test
+  public void keepsTheFoldersOfUnknownTopicsIfTheMetadataWereLost() throws IOException {
+    hold(first, new Uuid(8, 8));
+    knewThisNode = false;
+    choice(bothDirectories(), FIRST);
+    assertEquals(List.of("stray"), folders(first));
+  }
+
+  @Test
+  public void setsAFolderWithoutATopicIdAside() throws IOException {
+    Files.createDirectory(first.path().resolve("t-0"));
+    choice(bothDirectories(), FIRST);
+    assertEquals(List.of("stray"), folders(first));
+  }
+
+  @Test
+  public void aNewReplicaGoesWhereTheFewestAreWhateverTheControllerSays() throws IOException {
+    List<ReplicaDirectory> directories = bothDirectories();
+    assertEquals(Optional.of(SECOND), choice(directories, SECOND));
+    directories.get(1).replicaAdded();
+    assertEquals(Optional.of(FIRST), choice(directories, SECOND));
+  }
+
+  /** What stands after the last dash in the names of its folders. */
+  private static List<String> folders(LogDirectory directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory.path())) {
+      return files
+          .filter(Files::isDirectory)
+          .map(path -> path.toString().replaceAll(".*-", ""))
+          .toList();
+    }
   }
 
   /** A new, empty replica could lead, and the followers would truncate their logs. */
@@ -82,12 +123,18 @@ public class DirectoryChoiceTest extends JUnitSuite {
   }
 
   /** The id of the chosen directory. */
-  private static Optional<Uuid> choice(List<ReplicaDirectory> directories, Uuid known) {
+  private Optional<Uuid> choice(List<ReplicaDirectory> directories, Uuid known) {
     ReplicaHost host =
         new ReplicaHost(1, new PartitionRegistry(), () -> 0, Runnable::run, 1, failed -> {});
     PartitionImage image =
         new PartitionImage(List.of(1), List.of(known), List.of(1), List.of(), 1, 0, 0);
-    return new DirectoryChoice(directories, host)
+    DirectoryChoice choice = new DirectoryChoice(directories, host);
+    choice
+        .onDisk()
+        .sortOut(
+            ClusterImage.EMPTY.apply(new TopicEvent.TopicCreated(TOPIC, "t", List.of(image))),
+            knewThisNode);
+    return choice
         .of(new TopicIdPartition(TOPIC, 0), new TopicPartition("t", 0), image)
         .map(ReplicaDirectory::id);
   }

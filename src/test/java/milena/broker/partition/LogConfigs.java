@@ -13,6 +13,7 @@ final class LogConfigs {
   long fileDeleteDelayMs = DEFAULT.fileDeleteDelayMs();
   int maxMessageBytes = DEFAULT.maxMessageBytes();
   boolean compact;
+  boolean delete;
   int minInSyncReplicas = DEFAULT.minInSyncReplicas();
 
   private LogConfigs() {}
@@ -30,7 +31,7 @@ final class LogConfigs {
         DEFAULT.flushMs(),
         DEFAULT.retentionBytes(),
         settings.retentionMs,
-        !settings.compact,
+        settings.delete || !settings.compact,
         settings.compact,
         DEFAULT.deleteRetentionMs(),
         settings.fileDeleteDelayMs,

@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Adapter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,6 +45,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
+import org.junit.Assume;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
@@ -207,6 +209,19 @@ public class PartitionReplicaTest extends JUnitSuite {
     all.await();
     node.append(leader, 1, node.batch("for nobody")).await();
     assertFalse(node.view(0).awaited());
+  }
+
+  @Test
+  public void aLeaderPublishesWhichFollowerHasDeletedMore() {
+    ActorRef<Command> leader = node.leader(0, DEFAULT);
+    node.append(leader, 1, node.batch("a", "b", "c")).await();
+    leader.tell(become(Replicas.image(0, 1, Replicas.SELF, Replicas.SELF, 2, 3), DEFAULT));
+    leader.tell(new PartitionReplica.FollowerFetched(2, 1, 0, 3, 2));
+    leader.tell(new PartitionReplica.FollowerFetched(3, 1, 0, 3, 0));
+    node.append(leader, 1, node.batch("d")).await();
+    assertTrue(node.awaitHandle(0).isDeletedAt(2, 1));
+    assertFalse(node.awaitHandle(0).isDeletedAt(2, 2));
+    assertFalse(node.awaitHandle(0).isDeletedAt(3, 1));
   }
 
   @Test
@@ -527,13 +542,15 @@ public class PartitionReplicaTest extends JUnitSuite {
 
   @Test
   public void aFailingDiskTakesItsReplicasOffline() throws IOException {
+    Assume.assumeTrue(Files.exists(Path.of("/dev/full")));
     BootMark.replace(node.directory.path());
     LogConfig small = LogConfigs.with(c -> c.segmentBytes = 1024);
     ActorRef<Command> leader = node.leader(0, small);
     ActorRef<Command> neighbour = node.leader(1, small);
     node.append(leader, 1, node.batch("x".repeat(900))).await();
-    // Without the directory the next segment can't be created.
-    Files.move(node.directory.path().resolve("t-0"), node.directory.path().resolve("gone-0"));
+    // The next segment is on a device that is always full.
+    Files.createSymbolicLink(
+        node.directory.path().resolve("t-0/00000000000000000001.log"), Path.of("/dev/full"));
     Answer answer = node.append(leader, 1, node.batch("x".repeat(900)));
     assertEquals(Errors.KAFKA_STORAGE_ERROR, answer.await().error());
     assertEquals(List.of("released", "completed"), answer.calls());
@@ -551,7 +568,8 @@ public class PartitionReplicaTest extends JUnitSuite {
 
   @Test
   public void aReplicaWhoseLogCanNotBeOpenedIsOfflineButRegistered() throws IOException {
-    Files.writeString(node.directory.path().resolve("t-0"), "where the directory should be");
+    Files.move(node.directory.path(), node.directory.path().resolveSibling("unmounted"));
+    Files.writeString(node.directory.path(), "where the directory should be");
     ActorRef<Command> replica = node.spawn(0);
     replica.tell(
         new PartitionReplica.BecomeReplica(
