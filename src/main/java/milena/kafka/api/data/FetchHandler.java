@@ -23,6 +23,9 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
   private static final short RACKS_SINCE_VERSION = 11;
   private static final short TOPIC_IDS_SINCE_VERSION = 13;
 
+  /** An eighth of the heap: with 1 GiB, some 300,000 partitions. */
+  private static final long SESSION_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
   private final LocalPartitions partitions;
   private final ReplicationThrottle throttle;
   private final ReadAhead readAhead;
@@ -49,7 +52,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     this.readAhead = readAhead;
     this.maxBytes = maxBytes;
     this.rackAware = rackAware;
-    this.sessions = new FetchSessions(sessionSlots);
+    this.sessions = new FetchSessions(sessionSlots, SESSION_BYTES_MAX);
   }
 
   @Override
@@ -187,13 +190,13 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     if (session == null) {
       return failed(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
-    int sizeBefore = session.size();
+    long bytesBefore = session.bytes();
     Errors error = session.update(request, isByTopicId(params), params.client(), System.nanoTime());
     if (error != Errors.NONE) {
       return failed(error);
     }
     session.check(params.partitions().image().security().acls());
-    if (session.size() > sizeBefore && sessions.removeIfTooLarge(session)) {
+    if (session.bytes() > bytesBefore && sessions.removeIfTooLarge(session, System.nanoTime())) {
       return failed(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
     if (session.size() == 0) {

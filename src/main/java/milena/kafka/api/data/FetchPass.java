@@ -26,6 +26,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Reads the positions of a fetch once, from the partitions' published views, into an answer. */
 final class FetchPass {
+  private static final short STORAGE_ERRORS_SINCE_VERSION = 6;
   private static final short LEADER_HINTS_SINCE_VERSION = 12;
 
   /** A follower with this much to read is catching up, and is not delayed. */
@@ -203,7 +204,7 @@ final class FetchPass {
       outOfRange(position, view);
       return;
     }
-    if (redirects(position, view)) {
+    if (redirects(position, handle, view)) {
       return;
     }
     long end = params.client().end(view);
@@ -229,7 +230,7 @@ final class FetchPass {
   }
 
   /** Sends a consumer to the follower in its rack, if there is one. */
-  private boolean redirects(FetchPosition position, PartitionView view) {
+  private boolean redirects(FetchPosition position, PartitionHandle handle, PartitionView view) {
     if (params.client().rack().isEmpty() || !view.leading()) {
       return false;
     }
@@ -238,7 +239,8 @@ final class FetchPass {
             params.partitions().image(),
             view.id(),
             params.client().rack(),
-            params.context().listenerName());
+            params.context().listenerName(),
+            follower -> !handle.isDeletedAt(follower, position.fetchOffset()));
     if (nearer.isEmpty()) {
       return false;
     }
@@ -300,7 +302,11 @@ final class FetchPass {
     }
   }
 
-  private PartitionData fail(FetchPosition position, Errors error) {
+  private PartitionData fail(FetchPosition position, Errors cause) {
+    boolean isUnknownToClient =
+        cause == Errors.KAFKA_STORAGE_ERROR
+            && params.context().apiVersion() < STORAGE_ERRORS_SINCE_VERSION;
+    Errors error = isUnknownToClient ? Errors.NOT_LEADER_OR_FOLLOWER : cause;
     urgent = true;
     PartitionData data =
         new PartitionData()

@@ -13,7 +13,12 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
  */
 final class FetchPosition {
   /** How a request identifies the partition: by topic name below version 13, then by topic id. */
-  record Key(String topic, Uuid topicId, int partition) {}
+  record Key(String topic, Uuid topicId, int partition) {
+    /** The heap that a session needs for the position, with its watch. */
+    long bytes() {
+      return 400 + 2L * topic.length();
+    }
+  }
 
   private static final long UNSENT = -1;
 

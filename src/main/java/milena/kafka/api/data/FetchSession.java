@@ -41,6 +41,7 @@ final class FetchSession {
   private int epoch = 1; // of the next request
   private volatile long lastUsedNanos;
   private volatile int size;
+  private volatile long positionBytes;
 
   FetchSession(
       int id, boolean byTopicId, FetchClient client, List<FetchPosition> first, long nowNanos) {
@@ -48,9 +49,7 @@ final class FetchSession {
     this.client = client;
     this.byTopicId = byTopicId;
     this.lastUsedNanos = nowNanos;
-    for (FetchPosition position : first) {
-      positions.put(position.key, position);
-    }
+    first.forEach(this::add);
     this.active.addAll(positions.values());
     this.size = positions.size();
   }
@@ -71,7 +70,7 @@ final class FetchSession {
         FetchPosition position = positions.get(key);
         if (position == null) {
           position = new FetchPosition(key, wanted);
-          positions.put(key, position);
+          add(position);
         } else {
           position.moveTo(wanted);
         }
@@ -104,9 +103,16 @@ final class FetchSession {
     return epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
   }
 
+  private void add(FetchPosition position) {
+    if (positions.put(position.key, position) == null) {
+      positionBytes += position.key.bytes();
+    }
+  }
+
   private void remove(FetchPosition.Key key) {
     FetchPosition position = positions.remove(key);
     if (position != null) {
+      positionBytes -= key.bytes();
       active.remove(position);
       closeWatch(position);
     }
@@ -244,6 +250,11 @@ final class FetchSession {
   /** The number of positions; any thread. */
   int size() {
     return size;
+  }
+
+  /** The heap that it takes, roughly; any thread. */
+  long bytes() {
+    return positionBytes + 2L * client.rack().length();
   }
 
   long lastUsedNanos() {

@@ -1,5 +1,6 @@
 package milena.kafka.api.data;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -8,21 +9,25 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The fetch sessions of a node, bounded in number and in partitions. When every slot is taken, the
- * session unused for longest is evicted, if it was unused for {@link #EVICTABLE_NANOS}. Otherwise
- * the client gets no session and sends full requests.
+ * The fetch sessions of a node, bounded in number and in bytes. At a bound, sessions that were
+ * unused for {@link #EVICTABLE_NANOS} make room. For a follower, its own earlier session and those
+ * of consumers do so, too. A client that finds no room gets no session and sends full requests.
  */
 final class FetchSessions {
   static final long EVICTABLE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** Maximum partitions of all sessions: some hundred megabytes of memory. */
-  static final int POSITIONS_MAX = 1_000_000;
+  private record Evictable(int id, long bytes, long unusedNanos) {}
 
   private final int slots;
+  private final long bytesMax;
   private final ConcurrentHashMap<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
 
-  FetchSessions(int slots) {
+  /**
+   * @param bytesMax the heap that all sessions may take together
+   */
+  FetchSessions(int slots, long bytesMax) {
     this.slots = slots;
+    this.bytesMax = bytesMax;
   }
 
   FetchSession find(int id) {
@@ -36,52 +41,64 @@ final class FetchSessions {
     }
   }
 
-  private boolean remove(FetchSession session) {
-    boolean removed = sessions.remove(session.id, session);
-    if (removed) {
-      session.end();
+  /** Removes a session that has grown, if there is no room for it. */
+  synchronized boolean removeIfTooLarge(FetchSession session, long nowNanos) {
+    if (makeRoomFor(session, nowNanos)) {
+      return false;
     }
-    return removed;
-  }
-
-  /** Removes a session that has grown if all sessions together have too many partitions. */
-  boolean removeIfTooLarge(FetchSession session) {
-    return positionCount() > POSITIONS_MAX && remove(session);
-  }
-
-  private long positionCount() {
-    long count = 0;
-    for (FetchSession session : sessions.values()) {
-      count += session.size();
-    }
-    return count;
+    remove(session.id);
+    return true;
   }
 
   /** Creates a session; empty when there is no room. */
   synchronized Optional<FetchSession> create(
       boolean byTopicId, FetchClient client, List<FetchPosition> positions, long nowNanos) {
-    if (sessions.size() >= slots && !evictOldest(nowNanos)) {
-      return Optional.empty();
-    }
-    if (positions.size() > POSITIONS_MAX - positionCount()) {
-      return Optional.empty();
-    }
     int id;
     do {
       id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
     } while (sessions.containsKey(id));
     FetchSession session = new FetchSession(id, byTopicId, client, positions, nowNanos);
+    if (!makeRoomFor(session, nowNanos)) {
+      return Optional.empty();
+    }
     sessions.put(id, session);
     return Optional.of(session);
   }
 
-  private boolean evictOldest(long nowNanos) {
-    Optional<FetchSession> oldest =
-        sessions.values().stream()
-            .max(Comparator.comparingLong(session -> nowNanos - session.lastUsedNanos()));
-    if (oldest.isEmpty() || nowNanos - oldest.get().lastUsedNanos() < EVICTABLE_NANOS) {
-      return false;
+  /** Evicts as few others as needed; none if that wouldn't be enough. */
+  private boolean makeRoomFor(FetchSession wanted, long nowNanos) {
+    int count = 1;
+    long bytes = wanted.bytes();
+    List<Evictable> evictable = new ArrayList<>();
+    for (FetchSession other : sessions.values()) {
+      if (other != wanted) {
+        count++;
+        bytes += other.bytes();
+        long unusedNanos =
+            isEarlierOf(other, wanted) ? Long.MAX_VALUE : nowNanos - other.lastUsedNanos();
+        if (unusedNanos >= EVICTABLE_NANOS
+            || wanted.client().isFollower() && !other.client().isFollower()) {
+          evictable.add(new Evictable(other.id, other.bytes(), unusedNanos));
+        }
+      }
     }
-    return remove(oldest.get());
+    if (count <= slots && bytes <= bytesMax) {
+      return true;
+    }
+    evictable.sort(Comparator.comparingLong(Evictable::unusedNanos).reversed());
+    for (int i = 0; i < evictable.size(); i++) {
+      bytes -= evictable.get(i).bytes();
+      if (--count <= slots && bytes <= bytesMax) {
+        evictable.subList(0, i + 1).forEach(each -> remove(each.id()));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A follower has one connection to a leader, so it has given up any other session. */
+  private static boolean isEarlierOf(FetchSession other, FetchSession wanted) {
+    return wanted.client().isFollower()
+        && other.client().followerId() == wanted.client().followerId();
   }
 }

@@ -1,6 +1,7 @@
 package milena.kafka.api.data;
 
 import java.util.OptionalInt;
+import java.util.function.IntPredicate;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -10,8 +11,8 @@ import milena.metadata.PartitionImage;
  * Chooses a replica in the consumer's rack, as Kafka's {@code RackAwareReplicaSelector} does
  * (KIP-392).
  *
- * <p>Only in-sync replicas are chosen. A lagging one would send the consumer back to the leader,
- * which would choose it again.
+ * <p>Only in-sync replicas that still have the wanted record are chosen. Another would send the
+ * consumer back to the leader, which would choose it again.
  */
 final class NearestReplica {
   private NearestReplica() {}
@@ -20,7 +21,12 @@ final class NearestReplica {
    * The follower to read from. Empty if the leader is in the rack, or no follower there is
    * reachable through this listener.
    */
-  static OptionalInt of(ClusterImage image, TopicIdPartition id, String rack, String listener) {
+  static OptionalInt of(
+      ClusterImage image,
+      TopicIdPartition id,
+      String rack,
+      String listener,
+      IntPredicate hasRecord) {
     PartitionImage partition = image.partition(id);
     if (partition == null || isIn(image.brokers().get(partition.leader()), rack)) {
       return OptionalInt.empty();
@@ -33,6 +39,7 @@ final class NearestReplica {
               return replica != partition.leader()
                   && isIn(broker, rack)
                   && broker.active()
+                  && hasRecord.test(replica)
                   && broker.listeners().containsKey(listener);
             })
         .findFirst();

@@ -251,6 +251,17 @@ public class FetchHandlerTest extends JUnitSuite {
   }
 
   @Test
+  public void oldClientsGetAnErrorThatTheyKnowForAFailedDisk() {
+    first.fail();
+    assertEquals(
+        Errors.NOT_LEADER_OR_FOLLOWER.code(),
+        part(now(fetch(5, request(0, at(0, 0)))), 0).errorCode());
+    assertEquals(
+        Errors.KAFKA_STORAGE_ERROR.code(),
+        part(now(fetch(6, request(0, at(0, 0)))), 0).errorCode());
+  }
+
+  @Test
   public void reportsDivergenceToClientsThatNameTheirLastEpoch() {
     first.append("a").leads(true, 5).append("b");
     PartitionData part = part(now(fetch(12, request(500, at(0, 2).setLastFetchedEpoch(4)))), 0);

@@ -8,6 +8,7 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import milena.broker.partition.ReplicationThrottle;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -19,7 +20,8 @@ import org.scalatestplus.junit.JUnitSuite;
 public class FetchSessionsTest extends JUnitSuite {
   private static final FetchClient CLIENT =
       new FetchClient(-1, false, false, false, "", ReplicationThrottle.off());
-  private final FetchSessions sessions = new FetchSessions(2);
+  private static final int BYTES_MAX = 100_000;
+  private final FetchSessions sessions = new FetchSessions(2, BYTES_MAX);
 
   @Test
   public void evictsTheSessionThatWasUnusedForLongest() {
@@ -45,20 +47,46 @@ public class FetchSessionsTest extends JUnitSuite {
   }
 
   @Test
-  public void limitsThePartitionsOfAllSessions() {
-    create(0, FetchSessions.POSITIONS_MAX - 1);
-    assertTrue(sessions.create(false, CLIENT, positions(2), 0).isEmpty());
+  public void limitsTheBytesOfAllSessions() {
+    create(0, 150);
+    assertTrue(sessions.create(false, CLIENT, positions(150), 0).isEmpty());
     FetchSession last = create(0, 1);
-    assertFalse(sessions.removeIfTooLarge(last));
+    assertFalse(sessions.removeIfTooLarge(last, 0));
     FetchRequestData more = new FetchRequestData().setSessionEpoch(1);
     more.topics()
         .add(
             new FetchRequestData.FetchTopic()
-                .setTopic("u")
+                .setTopic("u".repeat(30_000))
                 .setPartitions(List.of(new FetchPartition().setPartition(7))));
     assertEquals(Errors.NONE, last.update(more, false, CLIENT, 0));
-    assertTrue(sessions.removeIfTooLarge(last));
+    assertTrue(sessions.removeIfTooLarge(last, 0));
     assertNull(sessions.find(last.id));
+  }
+
+  @Test
+  public void anAbandonedSessionGivesUpItsBytes() {
+    FetchSession abandoned = create(0, 150);
+    create(FetchSessions.EVICTABLE_NANOS, 150);
+    assertNull(sessions.find(abandoned.id));
+  }
+
+  @Test
+  public void aFollowerPushesOutAConsumerButNoOtherFollower() {
+    FetchSession consumer = create(0, 1);
+    FetchSession other = follow(2).orElseThrow();
+    FetchSession first = follow(3).orElseThrow();
+    assertNull(sessions.find(consumer.id));
+    assertTrue(follow(4).isEmpty());
+
+    assertTrue("after it has reconnected", follow(3).isPresent());
+    assertNull(sessions.find(first.id));
+    assertNotNull(sessions.find(other.id));
+  }
+
+  private Optional<FetchSession> follow(int broker) {
+    FetchClient follower =
+        new FetchClient(broker, false, false, false, "", ReplicationThrottle.off());
+    return sessions.create(true, follower, positions(1), 1);
   }
 
   private FetchSession create(long nowNanos, int partitions) {

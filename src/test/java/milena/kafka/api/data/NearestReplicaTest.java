@@ -48,12 +48,21 @@ public class NearestReplicaTest extends JUnitSuite {
   public void ignoresFollowersWithoutTheListener() {
     brokers("east", "west", "west");
     partition(List.of(1, 2, 3));
-    assertEquals(OptionalInt.empty(), NearestReplica.of(image, ID, "west", "OTHER"));
+    assertEquals(OptionalInt.empty(), NearestReplica.of(image, ID, "west", "OTHER", any -> true));
+  }
+
+  @Test
+  public void ignoresFollowersThatHaveDeletedTheRecord() {
+    brokers("east", "west", "west");
+    partition(List.of(1, 2, 3));
+    assertEquals(
+        OptionalInt.of(3),
+        NearestReplica.of(image, ID, "west", "PLAINTEXT", follower -> follower != 2));
   }
 
   private OptionalInt nearest(List<Integer> inSync, String rack) {
     partition(inSync);
-    return NearestReplica.of(image, ID, rack, "PLAINTEXT");
+    return NearestReplica.of(image, ID, rack, "PLAINTEXT", any -> true);
   }
 
   private void brokers(String... racks) {
