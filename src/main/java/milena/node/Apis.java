@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
@@ -20,6 +21,7 @@ import milena.kafka.api.admin.AdminApis;
 import milena.kafka.api.admin.AlterReplicaLogDirsHandler;
 import milena.kafka.api.admin.Certificates;
 import milena.kafka.api.admin.TopicReadiness;
+import milena.kafka.api.changes.ChangeLog;
 import milena.kafka.api.data.DeleteRecordsHandler;
 import milena.kafka.api.data.DescribeProducersHandler;
 import milena.kafka.api.data.FetchHandler;
@@ -204,12 +206,16 @@ final class Apis {
         .withApiVersions(() -> ServedFeatures.of(parts.images().current()));
   }
 
-  /** The same APIs for clients, who need permission. */
-  static ApiRegistry forClients(ApiRegistry apis, NodeParts parts, Authorizer authorizer) {
-    Permissions permissions =
-        new Permissions(
-            authorizer, parts.images(), () -> parts.settings().broker().topics().autoCreate());
-    return new ApiRegistry(permissions.around(apis.handlers()));
+  /** The same APIs for clients, who need permission, and whose changes are logged. */
+  static ApiRegistry forClients(
+      ApiRegistry apis, NodeParts parts, Optional<Authorizer> authorizer) {
+    List<ApiHandler<?>> logged =
+        apis.handlers().stream().<ApiHandler<?>>map(ChangeLog::around).toList();
+    BooleanSupplier autoCreates = () -> parts.settings().broker().topics().autoCreate();
+    return new ApiRegistry(
+        authorizer
+            .map(each -> new Permissions(each, parts.images(), autoCreates).around(logged))
+            .orElse(logged));
   }
 
   private static void addData(

@@ -137,7 +137,7 @@ final class BrokerNetwork {
     started = authorizer.start(parts, advertised, ownPrincipal());
     ApiRegistry apis =
         Apis.of(parts, connections, started, telemetry, new ServerCertificates(server.get()));
-    ApiRegistry forClients = started.map(each -> Apis.forClients(apis, parts, each)).orElse(apis);
+    ApiRegistry forClients = Apis.forClients(apis, parts, started);
     quotas.start(server.get(), parts.images());
     server.get().show(parts.metrics());
     server.get().serve(forClients);

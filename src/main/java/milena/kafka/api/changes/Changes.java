@@ -1,0 +1,71 @@
+package milena.kafka.api.changes;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Gathers in words what one request has changed. Each begins with a verb. */
+final class Changes {
+  private static final int LISTED_MAX = 20;
+  private static final int CHARS_MAX = 300;
+
+  /** Reads the changes from the messages of one API. */
+  @FunctionalInterface
+  interface Reader<Q, R> {
+    void read(Q request, R response, Changes changes);
+  }
+
+  private final List<String> lines = new ArrayList<>();
+
+  List<String> lines() {
+    return lines;
+  }
+
+  /** Adds a change unless it was refused. One that has timed out may still happen. */
+  void add(short errorCode, String format, Object... arguments) {
+    if (mayHaveHappened(errorCode)) {
+      String change = format.formatted(arguments);
+      lines.add(errorCode == 0 ? change : "may have " + change + "; the request timed out");
+    }
+  }
+
+  static boolean mayHaveHappened(short errorCode) {
+    return errorCode == Errors.NONE.code() || errorCode == Errors.REQUEST_TIMED_OUT.code();
+  }
+
+  /**
+   * Adds one change for all parts that have ended alike, such as a topic's partitions.
+   *
+   * @param words the list of the parts follows them
+   */
+  <P> void addParts(
+      String words, Collection<P> parts, Function<P, Short> errorCode, Function<P, ?> text) {
+    parts.stream()
+        .collect(Collectors.groupingBy(errorCode))
+        .forEach((code, alike) -> add(code, "%s %s", words, list(alike.stream().map(text))));
+  }
+
+  /** The first items with commas between them, and the number of the rest. */
+  static String list(Stream<?> items) {
+    List<?> all = items.toList();
+    return all.stream()
+            .limit(LISTED_MAX)
+            .map(item -> cut(String.valueOf(item)))
+            .collect(Collectors.joining(", "))
+        + (all.size() > LISTED_MAX ? " and " + (all.size() - LISTED_MAX) + " more" : "");
+  }
+
+  static String cut(String text) {
+    return text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
+  }
+
+  /** The name of a constant as a word in a sentence. */
+  static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+}
