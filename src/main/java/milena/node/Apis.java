@@ -195,7 +195,7 @@ final class Apis {
                 new ControllerClient(parts.controller(), parts.system().scheduler()),
                 authorizer,
                 parts.config().tokens(),
-                parts.blocking())
+                parts.forRequests())
             .handlers());
     if (telemetry.isTaken()) {
       handlers.addAll(telemetry.start(parts));
@@ -234,7 +234,7 @@ final class Apis {
             config.network().fetchMaxBytes(),
             config.network().fetchSessionSlots(),
             config.replication().rackAwareFetching()));
-    handlers.add(new ListOffsetsHandler(partitions, parts.blocking()));
+    handlers.add(new ListOffsetsHandler(partitions, parts.forRequests()));
     handlers.add(new OffsetForLeaderEpochHandler(partitions));
     handlers.add(new DeleteRecordsHandler(partitions, scheduler));
     handlers.add(new DescribeProducersHandler(partitions));
@@ -251,7 +251,7 @@ final class Apis {
         LogbackLevels.ofThisProcess(),
         certificates,
         parts.problems(),
-        parts.blocking());
+        parts.forRequests());
   }
 
   /** The topics that store the coordinators' states. */
@@ -314,7 +314,7 @@ final class Apis {
             groups,
             images,
             authorizer.map(Permissions::topicVisibility).orElse(TopicVisibility.ALL),
-            parts.blocking());
+            parts.forRequests());
     handlers.add(new ConsumerGroupHeartbeatHandler(groups, protocols, patterns));
     handlers.add(new ConsumerGroupDescribeHandler(groups, protocols, images));
   }

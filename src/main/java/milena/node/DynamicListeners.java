@@ -40,7 +40,7 @@ final class DynamicListeners {
         .subscribe(
             (old, now) -> {
               if (old.configs() != now.configs()) {
-                parts.blocking().execute(listeners::apply);
+                parts.forRequests().execute(listeners::apply);
               }
               if (old.security().quotas() != now.security().quotas()) {
                 server.limitClients(now.security().quotas());

@@ -41,7 +41,7 @@ final class InProcessApis implements BrokerApis {
         parts.registry(),
         new InProcessApis(apis, parts.config().listeners().interBroker(), eventLoop),
         parts.config().network().fetchMaxBytes(),
-        parts.blocking());
+        parts.forRequests());
   }
 
   @Override

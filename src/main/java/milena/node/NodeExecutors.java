@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import milena.kafka.api.RateLimitedLog;
+import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 
 /**
@@ -23,6 +25,7 @@ import scala.concurrent.ExecutionContext;
 public record NodeExecutors(
     List<Executor> network, List<Executor> inner, List<InetSocketAddress> ports) {
   private static final String REMOTING = "akka.remote.default-remote-dispatcher";
+  private static final String REQUESTS = "milena.request-dispatcher";
   private static final List<String> ACTORS =
       List.of(
           "akka.actor.default-dispatcher",
@@ -30,10 +33,14 @@ public record NodeExecutors(
           "milena.partition-dispatcher",
           "milena.coordinator-dispatcher",
           "milena.blocking-dispatcher",
+          REQUESTS,
           "milena.read-ahead-dispatcher",
           "milena.raft-dispatcher");
 
   private static final ExecutionContext AT_ONCE = ExecutionContexts.fromExecutor(Runnable::run);
+
+  private static final RateLimitedLog FAILURES =
+      new RateLimitedLog(LoggerFactory.getLogger("milena.node"));
 
   /** One tick of the timer. */
   private static final Duration SOON = Duration.ofMillis(1);
@@ -46,6 +53,20 @@ public record NodeExecutors(
     inner.add(command -> system.scheduler().scheduleOnce(SOON, command, AT_ONCE));
     ACTORS.forEach(name -> inner.add(dispatcher(system, name)));
     return new NodeExecutors(List.copyOf(network), List.copyOf(inner), List.copyOf(ports));
+  }
+
+  /** Runs slow work that clients cause. An Error ends only its task; Akka would end the node. */
+  static Executor forRequests(ActorSystem<?> system) {
+    Executor threads = dispatcher(system, REQUESTS);
+    return task ->
+        threads.execute(
+            () -> {
+              try {
+                task.run();
+              } catch (Throwable e) {
+                FAILURES.error("Work for a client has failed", e);
+              }
+            });
   }
 
   static Executor dispatcher(ActorSystem<?> system, String name) {

@@ -23,7 +23,7 @@ import milena.metrics.Metrics;
  * The parts of a running broker.
  *
  * @param throttle limits what followers fetch from this broker
- * @param blocking runs blocking tasks
+ * @param blocking runs the node's own blocking tasks, such as fsync
  * @param refusing the ids of the brokers whose port refuses connections
  * @param metrics where each part adds what it knows
  */
@@ -44,4 +44,10 @@ record NodeParts(
     ActorRef<BrokerLifecycle.Command> lifecycle,
     ActorRef<ReplicaReconciler.Command> reconciler,
     Metrics metrics,
-    Problems problems) {}
+    Problems problems) {
+
+  /** Runs the slow parts of clients' requests. */
+  Executor forRequests() {
+    return NodeExecutors.forRequests(system);
+  }
+}

@@ -103,7 +103,7 @@ final class NodeTelemetry implements AutoCloseable {
             receivers,
             config.network().telemetryMaxBytes(),
             NodeTelemetry::nowMs,
-            parts.blocking())
+            parts.forRequests())
         .handlers();
   }
 

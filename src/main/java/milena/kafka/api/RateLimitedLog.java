@@ -28,6 +28,12 @@ public final class RateLimitedLog {
     }
   }
 
+  public void error(String format, Object... arguments) {
+    if (mayLog()) {
+      log.error(format, arguments);
+    }
+  }
+
   private boolean mayLog() {
     long now = System.nanoTime();
     long started = secondStartedNanos.get();

@@ -2,8 +2,6 @@ package milena.kafka.server;
 
 import io.netty.channel.ChannelHandlerContext;
 import milena.kafka.api.ConnectionClosing;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes a connection's responses, and makes clients pause that exceed their quota.
@@ -11,29 +9,38 @@ import org.slf4j.LoggerFactory;
  * <p>Runs on the connection's event loop.
  */
 final class AnswerWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-
   private final ChannelHandlerContext context;
   private final ServerContext server;
   private final ClientIdentity client;
   private final ReadGate gate;
   private final IdleExpiry idleness;
   private final UnsentAnswers unsent;
+  private final Runnable closeUnread;
   private boolean unflushed;
 
+  /** The memory of the responses since the channel was last writable. */
+  private long unreadBytes;
+
+  private boolean holdsUnread;
+
+  /**
+   * @param closeUnread closes the connection when {@link UnreadResponses} needs room; any thread
+   */
   AnswerWriter(
       ChannelHandlerContext context,
       ServerContext server,
       ClientIdentity client,
       ReadGate gate,
       IdleExpiry idleness,
-      UnsentAnswers unsent) {
+      UnsentAnswers unsent,
+      Runnable closeUnread) {
     this.context = context;
     this.server = server;
     this.client = client;
     this.gate = gate;
     this.idleness = idleness;
     this.unsent = unsent;
+    this.closeUnread = closeUnread;
   }
 
   /**
@@ -43,7 +50,7 @@ final class AnswerWriter {
    */
   void write(PendingRequest request) {
     try {
-      Reply reply = Reply.to(request, client.id());
+      Reply reply = Reply.to(request, client.id(), server.clientLog());
       int pauseMs = request.countUse(reply.message() != null, server.nowMs());
       if (pauseMs > 0) {
         gate.pause(pauseMs);
@@ -53,13 +60,15 @@ final class AnswerWriter {
         if (pauseMs > 0) {
           Throttling.tell(reply.message(), pauseMs);
         }
-        ResponseEncoder.write(
-            context,
-            context.alloc(),
-            request.handler.api(),
-            reply.version(),
-            request.correlationId(),
-            reply.message());
+        unreadBytes +=
+            ResponseEncoder.write(
+                context,
+                context.alloc(),
+                request.handler.api(),
+                reply.version(),
+                request.correlationId(),
+                reply.message(),
+                server.unread().maxBytes());
         unflushed = true;
         unsent.written(timing);
         if (client.renewal() != null && client.renewal().hasFailed()) {
@@ -69,9 +78,11 @@ final class AnswerWriter {
     } catch (ConnectionClosing e) {
       throw e;
     } catch (RuntimeException e) {
-      LOG.error("The response to {} of {} can't be written", request.describe(), client.id(), e);
+      server
+          .clientLog()
+          .error("The response to {} of {} can't be written", request.describe(), client.id(), e);
       context.close();
-    } catch (OutOfMemoryError e) {
+    } catch (Error e) {
       ConnectionFailure.log(server, client.id(), e);
       context.close();
     }
@@ -83,6 +94,22 @@ final class AnswerWriter {
       idleness.hasWritten();
       context.flush();
       unsent.flushed(context);
+      forgetRead();
+      if (unreadBytes > UnreadResponses.LARGE_BYTES) {
+        holdsUnread = true;
+        server.unread().hold(closeUnread, unreadBytes);
+      }
+    }
+  }
+
+  /** Stops counting the responses if the client has read most of them, or is gone. */
+  void forgetRead() {
+    if (context.channel().isWritable() || !context.channel().isActive()) {
+      unreadBytes = 0;
+      if (holdsUnread) {
+        holdsUnread = false;
+        server.unread().release(closeUnread);
+      }
     }
   }
 }

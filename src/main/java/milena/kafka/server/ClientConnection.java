@@ -29,6 +29,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /** How long requests are served after their client is gone. */
   private static final long LAST_REQUESTS_MS = 30_000;
 
+  private static final long HEAP_RETRY_MS = 10;
+
   private final ServerContext server;
   private final ClientIdentity client;
   private final FrameReader reader;
@@ -45,6 +47,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private boolean open;
   private boolean inReadPass;
   private boolean advancing;
+  private boolean awaitsHeap;
   private volatile boolean evicted;
 
   /** Serves any client on this channel. */
@@ -108,7 +111,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     context = ctx;
     eventLoop = ctx.channel().eventLoop();
     gate.guard(ctx.channel());
-    answers = new AnswerWriter(ctx, server, client, gate, idleness, unsent);
+    answers = new AnswerWriter(ctx, server, client, gate, idleness, unsent, this::closeUnread);
   }
 
   @Override
@@ -149,6 +152,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+    answers.forgetRead();
     advance();
   }
 
@@ -165,6 +169,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
     open = false;
     gate.close();
+    answers.forgetRead();
     requests.abandonAnswers();
     advance();
     if (requests.size() > 0) {
@@ -255,8 +260,20 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       close("its login has expired");
       return false;
     }
-    next.start(client);
-    return true;
+    if (next.start(client)) {
+      return true;
+    }
+    requests.putBack();
+    if (!awaitsHeap) {
+      awaitsHeap = true;
+      eventLoop.schedule(this::tryHeapAgain, HEAP_RETRY_MS, TimeUnit.MILLISECONDS);
+    }
+    return false;
+  }
+
+  private void tryHeapAgain() {
+    awaitsHeap = false;
+    advance();
   }
 
   // Ends.
@@ -265,6 +282,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     server.clientLog().info("Closed the connection {}: {}", client.id(), reason);
     answers.flush();
     context.close();
+  }
+
+  /** Closes the connection to make room for the responses of others; any thread. */
+  private void closeUnread() {
+    eventLoop.execute(() -> close("it didn't read its responses while others needed memory"));
   }
 
   /** Closes the connection to make room for another; any thread. */

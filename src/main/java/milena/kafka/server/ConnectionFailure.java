@@ -24,7 +24,9 @@ final class ConnectionFailure {
           .clientLog()
           .info("Closed the connection {}: out of memory: {}", connection, reason.getMessage());
     } else {
-      LOG.error("Closing the connection {} after an internal error", connection, cause);
+      server
+          .clientLog()
+          .error("Closing the connection {} after an internal error", connection, cause);
     }
   }
 }

@@ -30,7 +30,7 @@ record LoginRequest(
   /**
    * Reads a request with a header.
    *
-   * @throws RuntimeException when it is malformed
+   * @throws RuntimeException when it is malformed or too large
    */
   static LoginRequest read(ApiKeys api, ByteBuf frame) {
     short version = frame.getShort(frame.readerIndex() + 2);
@@ -38,10 +38,13 @@ record LoginRequest(
     if (!api.isVersionSupported(version)) {
       return new LoginRequest(api, version, correlationId, null, null);
     }
-    RequestReader reader = new RequestReader(frame.nioBuffer());
-    RequestHeaderData header = new RequestHeaderData(reader, api.requestHeaderVersion(version));
+    RequestReader reader = new RequestReader(frame.nioBuffer(), Logins.BYTES_MAX);
+    RequestHeaderData header = reader.header(api, version);
     ApiMessage message = api.messageType.newRequest();
     message.read(reader, version);
+    if (reader.hasLongText()) {
+      LongNames.check(api, message);
+    }
     return new LoginRequest(api, version, correlationId, header.clientId(), message);
   }
 
@@ -66,7 +69,8 @@ record LoginRequest(
         ctx.writeAndFlush(frame.writeInt(token.length).writeBytes(token), ctx.voidPromise());
       }
     } else {
-      ResponseEncoder.write(ctx, ctx.alloc(), api, inVersion, correlationId, response);
+      ResponseEncoder.write(
+          ctx, ctx.alloc(), api, inVersion, correlationId, response, Logins.BYTES_MAX);
       ctx.flush();
     }
   }

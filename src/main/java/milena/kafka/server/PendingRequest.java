@@ -27,6 +27,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   /** Every header begins with API key, API version and correlation id. */
   private static final int HEADER_BYTES_MIN = 8;
 
+  /** How long a large request waits for room in the heap. Clients give up after 30 s. */
+  static final long HEAP_WAIT_MS = 10_000;
+
   private final ClientConnection connection;
   private final RequestBudget budget;
   private final ByteBuf buffer;
@@ -40,6 +43,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   final ApiHandler<?> handler;
 
   private int messageIndex;
+  private long wantedHeapBytes;
+  private long takenHeapBytes;
+  private long waitsSinceMs;
   private boolean answeredFirst;
   private RequestQuota quota = RequestQuota.NONE;
   private long workedNanos;
@@ -108,8 +114,12 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
         && (version() < handler.minVersion() || version() > handler.maxVersion());
   }
 
-  /** Calls the handler, or fails the request if there is none for it. */
-  void start(Connection client) {
+  /**
+   * Calls the handler, or fails the request if there is none for it.
+   *
+   * @return false if the heap has no room for the request yet; call again later
+   */
+  boolean start(Connection client) {
     if (handler == null) {
       fail(new ConnectionClosing(describe() + " is not served"));
     } else if (unsupportedVersion()) {
@@ -117,33 +127,73 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
           new ConnectionClosing(
               "%s is not served, only %d to %d, which clients speak from Kafka 2.1 on"
                   .formatted(describe(), handler.minVersion(), handler.maxVersion())));
+    } else if (wantedHeapBytes == 0 || takeHeap()) {
+      return parse(client, handler);
+    } else if (connection.server().nowMs() - waitsSinceMs < HEAP_WAIT_MS) {
+      return false;
     } else {
-      serve(client, handler);
+      fail(
+          new ConnectionClosing(
+              describe() + " found no room in the heap, which others have taken"));
     }
+    return true;
   }
 
-  private <Q extends ApiMessage> void serve(Connection client, ApiHandler<Q> served) {
+  private boolean takeHeap() {
+    if (takenHeapBytes == 0 && connection.server().heap().take(wantedHeapBytes)) {
+      takenHeapBytes = wantedHeapBytes;
+    }
+    return takenHeapBytes == wantedHeapBytes;
+  }
+
+  /** A request that must wait drops its objects, and is parsed again. */
+  private <Q extends ApiMessage> boolean parse(Connection client, ApiHandler<Q> served) {
+    RequestHeap heap = connection.server().heap();
+    RequestReader reader =
+        new RequestReader(buffer.nioBuffer(index, bytes), heap.requestMaxBytes());
+    @SuppressWarnings("unchecked") // the handler declares its request's type with its API
+    Q message = (Q) served.api().messageType.newRequest();
     RequestHeaderData header;
-    Q message;
     try {
-      RequestReader body = reader();
-      header = readHeader(body);
-      @SuppressWarnings("unchecked") // the handler declares its request's type with its API
-      Q read = (Q) served.api().messageType.newRequest();
-      read.read(body, version());
-      message = read;
+      header = reader.header(served.api(), version());
+      messageIndex = index + reader.buffer().position();
+      message.read(reader, version());
+      reader.count(LargeAnswers.heapBytes(message));
+    } catch (RequestReader.TooLarge e) {
+      fail(new ConnectionClosing(describe() + " is too large: " + e.getMessage()));
+      return true;
     } catch (RuntimeException e) {
       fail(new ConnectionClosing(describe() + " is malformed: " + e));
-      return;
+      return true;
     }
+    wantedHeapBytes = reader.heapBytes();
+    if (!takeHeap()) {
+      waitsSinceMs = connection.server().nowMs();
+      return false;
+    }
+    answeredFirst = heap.isFull();
+    serve(client, served, header, message, reader.hasLongText());
+    return true;
+  }
+
+  private <Q extends ApiMessage> void serve(
+      Connection client,
+      ApiHandler<Q> served,
+      RequestHeaderData header,
+      Q message,
+      boolean hasLongText) {
     timing.started(meter(message));
     try {
       quota =
           Throttling.quota(
               connection.server().quotas(), client, header.clientId(), message, version());
+      if (hasLongText) {
+        LongNames.check(served.api(), message);
+      }
+      LargeAnswers.dropRepetitions(served.api(), message);
       answer = served.handle(context(client, header), message).toCompletableFuture();
       answer.whenComplete(this);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) { // an Error too, such as that of a plug-in: it fails only this request
       fail(e);
     }
     if (!done) {
@@ -201,18 +251,6 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     RequestMeter api = connection.server().meters().of(handler.api());
     timing.count(api, reply.version(), bytes, reply.message(), pauseMs);
     return timing;
-  }
-
-  /** Reads the header and leaves the reader at the message. */
-  private RequestHeaderData readHeader(RequestReader reader) {
-    RequestHeaderData header =
-        new RequestHeaderData(reader, handler.api().requestHeaderVersion(version()));
-    messageIndex = index + reader.buffer().position();
-    return header;
-  }
-
-  private RequestReader reader() {
-    return new RequestReader(buffer.nioBuffer(index, bytes));
   }
 
   /** The message's bytes, once the header has been read. */
@@ -284,6 +322,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     } else if (left == 0) {
       buffer.release();
       budget.give(bytes);
+      connection.server().heap().give(takenHeapBytes);
     } else if (left < 0) {
       throw new IllegalStateException("Released more often than held");
     }

@@ -4,14 +4,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import milena.kafka.api.ApiVersionsHandler;
 import milena.kafka.api.ConnectionClosing;
+import milena.kafka.api.RateLimitedLog;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The response to a request.
@@ -19,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * @param message null for none
  */
 record Reply(short version, ApiMessage message) {
-  private static final Logger LOG = LoggerFactory.getLogger(Reply.class);
 
   /**
    * The response to a finished request. A failure becomes the API's error response; unexpected
@@ -27,7 +25,7 @@ record Reply(short version, ApiMessage message) {
    *
    * @throws ConnectionClosing if the protocol has no response for the failure
    */
-  static Reply to(PendingRequest request, String connectionId) {
+  static Reply to(PendingRequest request, String connectionId, RateLimitedLog log) {
     if (request.failure() == null) {
       return new Reply(request.version(), request.response());
     }
@@ -42,7 +40,7 @@ record Reply(short version, ApiMessage message) {
     if (failure instanceof java.util.concurrent.TimeoutException) {
       reported = new TimeoutException(failure.getMessage());
     } else if (!(failure instanceof ApiException)) {
-      LOG.error("{} of {} failed", request.describe(), connectionId, failure);
+      log.error("{} of {} failed", request.describe(), connectionId, failure);
     }
     ApiMessage response = errorResponse(request, reported);
     if (response == null) {
@@ -52,12 +50,18 @@ record Reply(short version, ApiMessage message) {
   }
 
   private static ApiMessage errorResponse(PendingRequest request, Throwable failure) {
-    AbstractRequest parsed =
-        AbstractRequest.parseRequest(
-                request.handler.api(), request.version(), new ByteBufferAccessor(request.message()))
-            .request;
-    AbstractResponse response = parsed.getErrorResponse(failure);
-    return response == null ? null : response.data();
+    try {
+      AbstractRequest parsed =
+          AbstractRequest.parseRequest(
+                  request.handler.api(),
+                  request.version(),
+                  new ByteBufferAccessor(request.message()))
+              .request;
+      AbstractResponse response = parsed.getErrorResponse(failure);
+      return response == null ? null : response.data();
+    } catch (RuntimeException e) { // Kafka's classes refuse some requests that the protocol allows
+      throw new ConnectionClosing(request.describe() + " is invalid: " + e);
+    }
   }
 
   /** The failure without the exceptions that futures wrap around it. */

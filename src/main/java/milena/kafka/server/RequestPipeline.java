@@ -37,6 +37,11 @@ final class RequestPipeline {
     return next;
   }
 
+  /** The request of the last {@link #startNext} couldn't start after all. */
+  void putBack() {
+    waiting.addFirst(started.removeLast());
+  }
+
   /** Removes the next request whose response may be written; null when there is none. */
   PendingRequest takeAnswered() {
     PendingRequest head = started.peek();

@@ -1,62 +1,144 @@
 package milena.kafka.server;
 
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import milena.common.ClientText;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * Parses a request, with a limit on its number of values: a frame full of empty collections would
- * become objects of a hundred times its size. No real client comes near the limits; a request
- * beyond them counts as malformed.
+ * Parses a request, and estimates the heap that serving it takes: an entry of one byte becomes
+ * objects of hundreds. It stops before it makes the objects that exceed the limit.
  */
 final class RequestReader extends ByteBufferAccessor {
-  static final int VALUES_MAX = 2_000_000;
-  static final int ELEMENTS_MAX = 500_000;
+  /** An entry of a list or a tagged field: its objects, its handler's and those of its answer. */
+  static final int ENTRY_BYTES = 512;
 
-  private int values;
+  /** Texts and byte arrays are copied into answers, records and messages. */
+  private static final int COPIES = 4;
 
-  RequestReader(ByteBuffer buffer) {
-    super(buffer);
+  /** Each entry may get copies of a name before it, as each partition does of its topic's. */
+  private static final int COPIES_PER_ENTRY = 2;
+
+  /** Kafka's keyed lists take the square of their length to read if their keys are equal. */
+  private static final long CPU_MS_MAX = 1_000;
+
+  private static final int READS_PER_CHECK = 4096;
+
+  /** The request is well-formed so far, but costs too much. */
+  static final class TooLarge extends RuntimeException {
+    TooLarge(String message) {
+      super(message, null, false, false);
+    }
   }
 
-  /** The generated classes refuse arrays that are longer than this. */
+  private final long heapBytesMax;
+  private long heapBytes;
+  private int longestChars;
+  private int lastCount;
+  private int reads;
+  private long begunCpuNanos;
+
+  RequestReader(ByteBuffer buffer, long heapBytesMax) {
+    super(buffer);
+    this.heapBytesMax = heapBytesMax;
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /** Reads the header, and stays before the message. */
+  RequestHeaderData header(ApiKeys api, short version) {
+    RequestHeaderData header = new RequestHeaderData(this, api.requestHeaderVersion(version));
+    if (hasLongText()) {
+      throw new TooLarge(
+          "its client id has %d characters, but a name may have %d"
+              .formatted(longestChars, ClientText.NAME_CHARS_MAX));
+    }
+    longestChars = 0;
+    return header;
+  }
+
+  /** Whether the message has a text that is too long for a name. */
+  boolean hasLongText() {
+    return longestChars > ClientText.NAME_CHARS_MAX;
+  }
+
+  /**
+   * Counts more heap for the request.
+   *
+   * @throws TooLarge beyond the limit
+   */
+  void count(long bytes) {
+    heapBytes += bytes;
+    if (heapBytes > heapBytesMax) {
+      throw new TooLarge(
+          "its lists and names would take more than %d MiB of the heap"
+              .formatted(heapBytesMax >> 20));
+    }
+  }
+
+  /** The generated classes call this once for each list, right after they have read its length. */
   @Override
   public int remaining() {
-    return Math.min(super.remaining(), ELEMENTS_MAX);
-  }
-
-  @Override
-  public byte readByte() {
-    count();
-    return super.readByte();
-  }
-
-  @Override
-  public short readShort() {
-    count();
-    return super.readShort();
+    int remaining = super.remaining();
+    if (lastCount <= remaining) { // or else the request is malformed
+      count(lastCount * (ENTRY_BYTES + (long) COPIES_PER_ENTRY * longestChars));
+    }
+    return remaining;
   }
 
   @Override
   public int readInt() {
-    count();
-    return super.readInt();
-  }
-
-  @Override
-  public long readLong() {
-    count();
-    return super.readLong();
+    checkTime();
+    lastCount = super.readInt();
+    return lastCount;
   }
 
   @Override
   public int readUnsignedVarint() {
-    count();
-    return super.readUnsignedVarint();
+    checkTime();
+    int value = super.readUnsignedVarint();
+    lastCount = value - 1;
+    return value;
   }
 
-  private void count() {
-    if (++values > VALUES_MAX) {
-      throw new IllegalArgumentException("more than " + VALUES_MAX + " values");
+  @Override
+  public byte[] readArray(int size) {
+    checkTime();
+    if (size <= super.remaining()) {
+      count((long) COPIES * size);
+    }
+    return super.readArray(size);
+  }
+
+  @Override
+  public String readString(int length) {
+    String text = super.readString(length);
+    longestChars = Math.max(longestChars, text.length());
+    return text;
+  }
+
+  @Override
+  public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> read, int tag, int size) {
+    count(ENTRY_BYTES);
+    return super.readUnknownTaggedField(read, tag, size);
+  }
+
+  /** Goes by the thread's own time, so that a busy machine fails no request. */
+  private void checkTime() {
+    if (++reads % READS_PER_CHECK == 0) {
+      long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+      if (reads == READS_PER_CHECK) {
+        begunCpuNanos = nanos;
+      } else if (TimeUnit.NANOSECONDS.toMillis(nanos - begunCpuNanos) > CPU_MS_MAX) {
+        throw new TooLarge("reading it takes more than " + CPU_MS_MAX + " ms");
+      }
     }
   }
 }

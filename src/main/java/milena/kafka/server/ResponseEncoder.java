@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.data.RecordsAnswer;
 import milena.kafka.api.data.RecordsSlice;
 import milena.log.LogSlice;
@@ -26,14 +27,21 @@ final class ResponseEncoder {
 
   private ResponseEncoder() {}
 
-  /** Writes the response without flushing, and closes it even if writing fails. */
-  static void write(
+  /**
+   * Writes the response without flushing, and closes it even if writing fails.
+   *
+   * @return the bytes of memory that it takes until it has left
+   * @throws ConnectionClosing if they would exceed {@code maxBytes}
+   */
+  static int write(
       ChannelOutboundInvoker out,
       ByteBufAllocator allocator,
       ApiKeys api,
       short version,
       int correlationId,
-      ApiMessage response) {
+      ApiMessage response,
+      long maxBytes) {
+    int bufferBytes;
     ObjectSerializationCache cache = new ObjectSerializationCache();
     ResponseWriter writer = null;
     try {
@@ -41,14 +49,20 @@ final class ResponseEncoder {
       response.addSize(size, cache, version);
       boolean tagged = api.responseHeaderVersion(version) > 0;
       int bytes = Integer.BYTES + (tagged ? 1 : 0) + size.totalSize();
-      ByteBuf buffer = allocator.directBuffer(Integer.BYTES + inBuffer(bytes, response));
+      bufferBytes = Integer.BYTES + inBuffer(bytes, response);
+      if (bufferBytes < 0 || bufferBytes > maxBytes) {
+        throw new ConnectionClosing(
+            "the response to its %s would take more than %d MiB"
+                .formatted(api.name, maxBytes >> 20));
+      }
+      ByteBuf buffer = allocator.directBuffer(bufferBytes);
       writer = new ResponseWriter(buffer);
       buffer.writeInt(bytes).writeInt(correlationId);
       if (tagged) {
         buffer.writeByte(0);
       }
       response.write(writer, cache, version);
-    } catch (RuntimeException | OutOfMemoryError e) {
+    } catch (RuntimeException | Error e) {
       if (writer != null) {
         writer.release();
       }
@@ -57,6 +71,7 @@ final class ResponseEncoder {
       close(response);
     }
     writer.send(out);
+    return bufferBytes;
   }
 
   /** Releases the files of a response. */

@@ -26,6 +26,8 @@ record ServerContext(
     ServerConfig config,
     AtomicReference<ApiRegistry> apis,
     RequestBudget budget,
+    RequestHeap heap,
+    UnreadResponses unread,
     ConnectionLimits limits,
     BlockedListeners blocked,
     ConnectionRates rates,
@@ -46,12 +48,23 @@ record ServerContext(
 
   static ServerContext of(
       ServerConfig config, ApiRegistry registry, LongSupplier nanos, Logins logins) {
+    return of(config, registry, nanos, logins, Runtime.getRuntime().maxMemory());
+  }
+
+  static ServerContext of(
+      ServerConfig config,
+      ApiRegistry registry,
+      LongSupplier nanos,
+      Logins logins,
+      long heapBytes) {
     ConnectionRates rates = new ConnectionRates(config.quotaWindows());
     rates.change(config.limits().rates());
     return new ServerContext(
         config,
         new AtomicReference<>(registry),
         new RequestBudget(config.queuedRequestMaxBytes(), nanos),
+        new RequestHeap(heapBytes),
+        new UnreadResponses(heapBytes),
         new ConnectionLimits(config.limits()),
         new BlockedListeners(),
         rates,

@@ -13,5 +13,10 @@
  * milena.kafka.server.RequestBudget}), the requests in flight of a connection, and its unsent
  * bytes. At a limit the connection is read no further, so TCP slows the client down. Malformed
  * bytes close the connection, with a rate-limited log line.
+ *
+ * <p>Before its handler, each request passes the limits for what clients choose: the heap that its
+ * lists take ({@link milena.kafka.server.RequestReader}, {@link milena.kafka.server.RequestHeap}),
+ * its names ({@link milena.kafka.server.LongNames}) and its answer ({@link
+ * milena.kafka.server.LargeAnswers}).
  */
 package milena.kafka.server;

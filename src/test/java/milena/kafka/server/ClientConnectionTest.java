@@ -13,7 +13,6 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -264,16 +263,6 @@ public class ClientConnectionTest extends JUnitSuite {
   public void malformedBytesCloseTheConnection() {
     channel.writeInbound(Frames.frame(new byte[] {0, 12, 0, 4, 0, 0, 0, 1, 99, 99, 3, 1}));
     assertFalse(channel.isOpen());
-  }
-
-  @Test
-  public void refusesHugeCountsOfEmptyElements() {
-    RequestReader reader = new RequestReader(ByteBuffer.allocate(3_000_000));
-    assertEquals(RequestReader.ELEMENTS_MAX, reader.remaining());
-    for (int i = 0; i < RequestReader.VALUES_MAX; i++) {
-      reader.readByte();
-    }
-    Assert.assertThrows(IllegalArgumentException.class, reader::readByte);
   }
 
   @Test

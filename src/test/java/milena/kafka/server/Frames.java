@@ -16,12 +16,17 @@ final class Frames {
 
   /** The request with its length. */
   static ByteBuf request(ApiKeys api, int version, int correlationId, ApiMessage message) {
+    return request(api, version, correlationId, "frames", message);
+  }
+
+  static ByteBuf request(
+      ApiKeys api, int version, int correlationId, String clientId, ApiMessage message) {
     RequestHeaderData header =
         new RequestHeaderData()
             .setRequestApiKey(api.id)
             .setRequestApiVersion((short) version)
             .setCorrelationId(correlationId)
-            .setClientId("frames");
+            .setClientId(clientId);
     ByteBuffer head =
         MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion((short) version))
             .buffer();

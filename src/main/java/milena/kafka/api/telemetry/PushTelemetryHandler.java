@@ -95,7 +95,7 @@ public final class PushTelemetryHandler implements ApiHandler<PushTelemetryReque
           new Payload(request.clientInstanceId(), request.terminating(), OTLP, metrics);
       receivers.forEach(receiver -> receiver.exportMetrics(sender, payload));
       return Errors.NONE;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       log.warn(
           "Could not use the metrics of client {} at {}, which will send no more: {}",
           sender.authorizableRequestContext().clientId(),

@@ -1,0 +1,131 @@
+package milena.kafka.server;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+import milena.common.ClientText;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Message;
+
+/**
+ * Refuses requests of any API with a name that is longer than {@link ClientText#NAME_CHARS_MAX}.
+ * Earlier releases have stored longer names, so requests may still read and delete by them.
+ */
+final class LongNames {
+  /** A member's id is its client's or its instance's, with a dash and a UUID. */
+  private static final int MEMBER_ID_CHARS_MAX = ClientText.NAME_CHARS_MAX + 37;
+
+  /** The fields of requests that are no names. The protocol limits them to 32,767 bytes. */
+  private static final Set<String> VALUES =
+      Set.of(
+          "value",
+          "committedMetadata",
+          "reason",
+          "subscribedTopicRegex",
+          "sourceTopicRegex",
+          "transactionalIdPattern");
+
+  private static final Set<ApiKeys> STORING_NO_NAME =
+      EnumSet.of(
+          ApiKeys.FIND_COORDINATOR,
+          ApiKeys.DESCRIBE_GROUPS,
+          ApiKeys.CONSUMER_GROUP_DESCRIBE,
+          ApiKeys.SHARE_GROUP_DESCRIBE,
+          ApiKeys.STREAMS_GROUP_DESCRIBE,
+          ApiKeys.LEAVE_GROUP,
+          ApiKeys.DELETE_GROUPS,
+          ApiKeys.OFFSET_FETCH,
+          ApiKeys.OFFSET_DELETE,
+          ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+          ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+          ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
+          ApiKeys.DELETE_SHARE_GROUP_STATE,
+          ApiKeys.DESCRIBE_TRANSACTIONS,
+          ApiKeys.END_TXN,
+          ApiKeys.DESCRIBE_CONFIGS,
+          ApiKeys.DESCRIBE_ACLS,
+          ApiKeys.DELETE_ACLS,
+          ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+          ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+          ApiKeys.DESCRIBE_DELEGATION_TOKEN);
+
+  private LongNames() {}
+
+  /**
+   * Checks a request that has a long text. It is slow, since the generated messages have no common
+   * way to their fields.
+   *
+   * @throws ApiException for the first name that is too long
+   */
+  static void check(ApiKeys api, ApiMessage request) {
+    // Clients ignore an answer to Metadata without brokers, so its handler refuses single topics.
+    if (api != ApiKeys.METADATA) {
+      checkFields(request, STORING_NO_NAME.contains(api));
+    }
+  }
+
+  private static void checkFields(Message part, boolean mayBeStored) {
+    boolean isOld = mayBeStored || onlyDeletes(part);
+    for (Field field : part.getClass().getDeclaredFields()) {
+      String name = field.getName();
+      if (!Modifier.isStatic(field.getModifiers())
+          && !Modifier.isPrivate(field.getModifiers())
+          && !VALUES.contains(name)) {
+        try {
+          check(part, name, part.getClass().getMethod(name).invoke(part), isOld);
+        } catch (ReflectiveOperationException e) {
+          throw new IllegalStateException(e);
+        }
+      }
+    }
+  }
+
+  private static void check(Message part, String field, Object value, boolean mayBeStored) {
+    if (value instanceof Message inner) {
+      checkFields(inner, mayBeStored);
+    } else if (value instanceof Collection<?> list) {
+      list.forEach(each -> check(part, field, each, mayBeStored));
+    } else if (value instanceof String name
+        && name.length()
+            > (field.equals("memberId") ? MEMBER_ID_CHARS_MAX : ClientText.NAME_CHARS_MAX)) {
+      Errors error = error(part, field);
+      if (!mayBeStored || error == Errors.INVALID_TOPIC_EXCEPTION) {
+        throw error.exception(
+            "The request's %s has %d characters, but a name may have %d."
+                .formatted(field, name.length(), ClientText.NAME_CHARS_MAX));
+      }
+    }
+  }
+
+  private static Errors error(Message part, String field) {
+    String type = part.getClass().getSimpleName();
+    if (field.equals("groupId")) {
+      return Errors.INVALID_GROUP_ID;
+    } else if (field.toLowerCase(Locale.ROOT).contains("topic")
+        || field.equals("name") && type.contains("Topic") && !type.contains("Config")) {
+      return Errors.INVALID_TOPIC_EXCEPTION;
+    }
+    return Errors.INVALID_REQUEST;
+  }
+
+  private static boolean onlyDeletes(Message part) {
+    return part instanceof AlterUserScramCredentialsRequestData.ScramCredentialDeletion
+        || part instanceof AlterClientQuotasRequestData.EntryData quotas
+            && quotas.ops().stream().allMatch(op -> op.remove())
+        || part instanceof AlterConfigsRequestData.AlterConfigsResource all
+            && all.configs().isEmpty()
+        || part instanceof IncrementalAlterConfigsRequestData.AlterConfigsResource some
+            && some.configs().stream().allMatch(op -> op.configOperation() == OpType.DELETE.id());
+  }
+}

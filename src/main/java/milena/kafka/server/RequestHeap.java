@@ -1,0 +1,66 @@
+package milena.kafka.server;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the heap of all requests that are being served, as {@link RequestReader} estimates it. A
+ * large request waits until it leaves room for smaller ones beside it. Small requests always start,
+ * but their connections serve one at a time while there is no room.
+ *
+ * <p>Thread-safe.
+ */
+final class RequestHeap {
+  /** Most requests take less, and don't touch the shared counter. */
+  private static final int UNCOUNTED_BYTES = 8 << 10;
+
+  private static final int SMALL_BYTES = 64 << 10;
+
+  private final long maxBytes;
+  private final AtomicLong takenBytes = new AtomicLong();
+
+  /**
+   * @param heapBytes the JVM's largest heap, of which requests get a third
+   */
+  RequestHeap(long heapBytes) {
+    this.maxBytes = heapBytes / 3;
+  }
+
+  /** A request that takes more never finds room. */
+  long requestMaxBytes() {
+    return maxBytes / 2;
+  }
+
+  /** Whether even small requests find no room. */
+  boolean isFull() {
+    return !fits(SMALL_BYTES, takenBytes.get());
+  }
+
+  private boolean fits(long bytes, long taken) {
+    return bytes <= (maxBytes - taken) / 2;
+  }
+
+  /** Takes a request's bytes; false if it must wait. */
+  boolean take(long bytes) {
+    while (bytes > UNCOUNTED_BYTES) {
+      long taken = takenBytes.get();
+      // Other requests are always under way, and must not keep the largest one out for ever.
+      if (bytes > SMALL_BYTES && !fits(bytes, taken) && taken > maxBytes / 4) {
+        return false;
+      } else if (takenBytes.compareAndSet(taken, taken + bytes)) {
+        break;
+      }
+    }
+    return true;
+  }
+
+  /** Gives back what a request has taken. */
+  void give(long bytes) {
+    if (bytes > UNCOUNTED_BYTES) {
+      takenBytes.addAndGet(-bytes);
+    }
+  }
+
+  long takenBytes() {
+    return takenBytes.get();
+  }
+}

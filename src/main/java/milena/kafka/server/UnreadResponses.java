@@ -1,0 +1,57 @@
+package milena.kafka.server;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Limits the memory of large responses that their clients haven't read yet. At the limit, the
+ * connections that have waited longest are closed. Thread-safe.
+ */
+final class UnreadResponses {
+  /** A connection with less than this isn't counted. */
+  static final int LARGE_BYTES = 64 << 10;
+
+  private final long maxBytes;
+
+  /** Each connection, as the action that closes it; the oldest first. */
+  private final Map<Runnable, Long> byConnection = new LinkedHashMap<>();
+
+  private long heldBytes;
+
+  /**
+   * @param heapBytes the JVM's largest heap. Buffers may take as much beside it, and responses get
+   *     half of that
+   */
+  UnreadResponses(long heapBytes) {
+    this.maxBytes = heapBytes / 2;
+  }
+
+  /** The limit, for one response too. Records that the kernel sends from files don't count. */
+  long maxBytes() {
+    return maxBytes;
+  }
+
+  /**
+   * Sets a connection's unread bytes.
+   *
+   * @param close closes it later; the same object in each call
+   */
+  synchronized void hold(Runnable close, long bytes) {
+    Long before = byConnection.put(close, bytes);
+    heldBytes += bytes - (before == null ? 0 : before);
+    Iterator<Map.Entry<Runnable, Long>> oldest = byConnection.entrySet().iterator();
+    while (heldBytes > maxBytes) {
+      Map.Entry<Runnable, Long> closed = oldest.next();
+      heldBytes -= closed.getValue();
+      closed.getKey().run();
+      oldest.remove();
+    }
+  }
+
+  /** The client has read its responses, or is gone. */
+  synchronized void release(Runnable close) {
+    Long bytes = byConnection.remove(close);
+    heldBytes -= bytes == null ? 0 : bytes;
+  }
+}
