@@ -1,22 +1,29 @@
 # Alerts for a Milena cluster. Name this file in rule_files of prometheus.yml, and scrape /metrics of
-# all nodes in one job, here "milena".
+# all nodes in one job, here "milena". In Kubernetes, the other labels tell several clusters apart.
 groups:
   - name: milena
     rules:
       - alert: MilenaNodeDown
-        expr: up{job="milena"} == 0
+        expr: up{job="milena"} == 0 or up{app_kubernetes_io_name="milena"} == 0
         for: 3m
         labels: {severity: critical}
         annotations:
           summary: "Node {{ $labels.instance }} has not answered for 3 minutes."
+      # A pod that waits for a machine is no target of Prometheus, so only the controllers miss it.
+      - alert: MilenaBrokerFenced
+        expr: max by (job, namespace, service, app_kubernetes_io_instance) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} brokers of the cluster have not served for 5 minutes."
       - alert: MilenaNoActiveController
-        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) != 1
+        expr: sum by (job, namespace, service, app_kubernetes_io_instance) (kafka_controller_kafkacontroller_activecontrollercount) != 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "The cluster has {{ $value }} active controllers instead of one."
       - alert: MilenaOfflinePartitions
-        expr: max by (job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        expr: max by (job, namespace, service, app_kubernetes_io_instance) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -61,7 +68,7 @@ groups:
         annotations:
           summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
       - alert: MilenaConsumerGroupBehind
-        expr: max by (job, consumergroup, topic) (kafka_consumergroup_lag_seconds) > 300
+        expr: max by (job, namespace, service, app_kubernetes_io_instance, consumergroup, topic) (kafka_consumergroup_lag_seconds) > 300
         for: 10m
         labels: {severity: warning}
         annotations:

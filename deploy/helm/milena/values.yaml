@@ -28,6 +28,9 @@ listeners:
     port: 9094
     protocol: SSL
     type: LoadBalancer # or NodePort, with nodePorts
+    # Cluster: any machine leads to the node, wherever its pod runs. Local: only the pod's own machine
+    # does, but the node sees its clients' addresses. Choose that only with a LoadBalancer.
+    trafficPolicy: Cluster
     hosts: []
     nodePorts: []
     annotations: {}

@@ -21,9 +21,7 @@ data:
     share.coordinator.state.topic.min.isr={{ max 1 (sub $replicas 1) }}
     milena.http.listener=0.0.0.0:{{ .Values.http.port }}
     milena.remote.port={{ .Values.listeners.controller.port }}
-    {{- range $name, $value := .Values.config }}
-    {{ $name }}={{ $value }}
-    {{- end }}
+    {{- include "milena.settings" (dict "prefix" "" "values" .Values.config) | trim | nindent 4 }}
   # Runs in each pod, whose name ends in its node's id.
   start.sh: |
     set -eu

@@ -9,6 +9,8 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
+  # The job is "milena" whatever the release is called: the alerts ask for that.
+  jobLabel: app.kubernetes.io/name
   selector:
     matchLabels:
       {{- include "milena.selector" . | nindent 6 }}

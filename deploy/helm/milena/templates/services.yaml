@@ -54,7 +54,11 @@ metadata:
   {{- end }}
 spec:
   type: {{ $.Values.listeners.external.type }}
-  externalTrafficPolicy: Local
+  {{- if ne $.Values.listeners.external.type "ClusterIP" }}
+  externalTrafficPolicy: {{ $.Values.listeners.external.trafficPolicy | default "Cluster" }}
+  {{- end }}
+  # A node leads partitions while others of its replicas still catch up, and clients must reach it then.
+  publishNotReadyAddresses: true
   selector:
     {{- include "milena.selector" $ | nindent 4 }}
     statefulset.kubernetes.io/pod-name: {{ include "milena.name" $ }}-{{ $id }}

@@ -81,12 +81,12 @@ spec:
       {{- end }}
       containers:
         - name: milena
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          image: "{{ .Values.image.repository }}:{{ include "milena.text" (.Values.image.tag | default .Chart.AppVersion) }}"
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: ["sh", "/etc/milena/start.sh"]
           env:
             - name: MILENA_HEAP
-              value: {{ .Values.heap | quote }}
+              value: {{ include "milena.text" .Values.heap | quote }}
             # A pod's address changes with each restart, so names must not be kept for long.
             - name: MILENA_OPTS
               value: "-Dsun.net.inetaddr.ttl=5"
@@ -172,4 +172,4 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.persistence.size }}
+            storage: {{ include "milena.text" .Values.persistence.size }}

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import milena.node.MilenaNode;
@@ -119,6 +120,50 @@ public class HelmChartTest extends JUnitSuite {
     Properties only = settingsOf(0, settings);
     assertEquals("1", only.getProperty("min.insync.replicas"));
     assertEquals("1", only.getProperty("offsets.topic.replication.factor"));
+  }
+
+  @Test
+  public void valuesArriveAsTheyWereWritten() throws Exception {
+    HelmChart chart =
+        HelmChart.render(
+            "heap: 1073741824",
+            "config:",
+            "  log.segment.bytes: 536870912",
+            "  log.flush.interval.messages: 9223372036854775807",
+            "  log.retention.bytes: -1",
+            "  log.cleaner.min.cleanable.ratio: 0.25",
+            "  log.cleanup.policy: [compact, delete]",
+            "  auto.create.topics.enable: false",
+            "  num: {partitions: 3}");
+    Path settings = folder.newFolder().toPath();
+    chart.writeFiles(settings);
+    Properties given = settingsOf(0, settings);
+    Map.of(
+            "log.segment.bytes", "536870912",
+            "log.flush.interval.messages", "9223372036854775807",
+            "log.retention.bytes", "-1",
+            "log.cleaner.min.cleanable.ratio", "0.25",
+            "log.cleanup.policy", "compact,delete",
+            "auto.create.topics.enable", "false",
+            "num.partitions", "3")
+        .forEach((name, value) -> assertEquals(name, value, given.getProperty(name)));
+    assertEquals("1073741824", chart.environment("MILENA_HEAP"));
+  }
+
+  @Test
+  public void clientsOutsideReachANodeThatCatchesUpOrHasMoved() {
+    JsonNode service = HelmChart.render(EVERYTHING).object("Service test-milena-external-4");
+    assertTrue(service.at("/spec/publishNotReadyAddresses").asBoolean());
+    assertEquals("Cluster", service.at("/spec/externalTrafficPolicy").asText());
+  }
+
+  @Test
+  public void theAlertsKnowTheJobOfAnyRelease() throws IOException {
+    HelmChart chart = HelmChart.render(EVERYTHING);
+    String label = chart.object("ServiceMonitor test-milena").at("/spec/jobLabel").asText();
+    String job = chart.object("Service test-milena").at("/metadata/labels").path(label).asText();
+    Path alerts = NodeProcess.PROJECT.resolve("deploy/prometheus/milena.rules.yml");
+    assertTrue(Files.readString(alerts).contains("up{job=\"" + job + "\"} == 0"));
   }
 
   @Test

@@ -1,0 +1,24 @@
+{{/*
+A value as Kafka reads it. Helm holds all numbers as floats, and would print 1000000 as 1e+06. The
+largest long is no float, and arrives as one more.
+*/}}
+{{- define "milena.text" -}}
+{{- if kindIs "slice" . }}
+{{- range $i, $item := . }}{{ if $i }},{{ end }}{{ include "milena.text" $item }}{{ end }}
+{{- else if kindIs "float64" . }}
+{{- if eq . (floor .) }}{{ printf "%.0f" . | replace "9223372036854775808" "9223372036854775807" }}
+{{- else }}{{ . }}{{ end }}
+{{- else if not (kindIs "invalid" .) }}{{ toString . | trim | replace "\n" " " }}
+{{- end }}
+{{- end }}
+
+{{/* The lines of some settings. `--set config.a.b=1` makes a map within the map. */}}
+{{- define "milena.settings" -}}
+{{- range $name, $value := .values }}
+{{- if kindIs "map" $value }}
+{{- include "milena.settings" (dict "prefix" (print $.prefix $name ".") "values" $value) }}
+{{- else if not (kindIs "invalid" $value) }}
+{{ $.prefix }}{{ $name }}={{ include "milena.text" $value }}
+{{- end }}
+{{- end }}
+{{- end }}
