@@ -11,7 +11,11 @@ import org.slf4j.LoggerFactory;
 /** Shows a node's metrics by JMX until its actor system ends. */
 final class JmxMetrics {
   static final String SETTING = "milena.jmx";
-  private static final Duration REFRESH_EVERY = Duration.ofSeconds(10);
+  private static final Duration REFRESH_EVERY = Duration.ofSeconds(2);
+
+  /** An MBean takes about 700 bytes, so all of them take less than a fifth of the heap. */
+  private static final int HEAP_BYTES_PER_BEAN = 4_096;
+
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
   private JmxMetrics() {}
@@ -22,14 +26,15 @@ final class JmxMetrics {
           MetricBeans.register(
               core.metrics(),
               ManagementFactory.getPlatformMBeanServer(),
-              System::currentTimeMillis);
+              System::currentTimeMillis,
+              (int) (Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BEAN));
       var refreshing =
           core.system()
               .scheduler()
               .scheduleWithFixedDelay(
                   REFRESH_EVERY,
                   REFRESH_EVERY,
-                  () -> core.blocking().execute(() -> tryTo(beans::refresh)),
+                  () -> core.blocking().execute(() -> tryTo(beans::refreshIfOld)),
                   core.system().executionContext());
       core.system()
           .getWhenTerminated()

@@ -6,8 +6,10 @@ import javax.management.Attribute;
 import javax.management.AttributeList;
 import javax.management.AttributeNotFoundException;
 import javax.management.DynamicMBean;
+import javax.management.JMException;
 import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanInfo;
+import javax.management.ObjectName;
 import milena.metrics.Family.Kind;
 import milena.metrics.Recent;
 
@@ -23,30 +25,41 @@ final class MetricBean implements DynamicMBean {
           "999thPercentile", 0.999);
 
   private final MetricBeans all;
-  private final Map<String, Object> attributes = new ConcurrentSkipListMap<>();
-  private final GrowthRates rates = new GrowthRates();
-  private boolean registered;
+
+  /** Most MBeans are gauges of partitions, so a single attribute must take little memory. */
+  private volatile Map<String, Object> attributes = Map.of();
+
+  /** Null unless this is a counter. */
+  private GrowthRates rates;
+
+  /** Null until it is registered. Guarded by {@link #all}, like the next. */
+  ObjectName name;
+
+  /** The number of the last reading that had a value for it. */
+  long reading;
 
   MetricBean(MetricBeans all) {
     this.all = all;
   }
 
-  boolean isRegistered() {
-    return registered;
-  }
-
-  void registered() {
-    registered = true;
-  }
-
   void show(String attribute, Object value) {
-    attributes.put(attribute, value);
+    Map<String, Object> known = attributes;
+    if (known instanceof ConcurrentSkipListMap) {
+      known.put(attribute, value);
+    } else if (known.isEmpty() || known.containsKey(attribute)) {
+      attributes = Map.of(attribute, value);
+    } else {
+      Map<String, Object> several = new ConcurrentSkipListMap<>(known);
+      several.put(attribute, value);
+      attributes = several;
+    }
   }
 
   void show(Kind kind, double value, long nowMs) {
     switch (kind) {
       case COUNTER -> {
         show("Count", (long) value);
+        rates = rates == null ? new GrowthRates() : rates;
         rates.grown(value, nowMs);
         rates.show(this);
       }
@@ -64,9 +77,17 @@ final class MetricBean implements DynamicMBean {
     QUANTILES.forEach((name, share) -> show(name, values.quantile(share)));
   }
 
+  private void refreshIfOld() {
+    try {
+      all.refreshIfOld();
+    } catch (JMException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   @Override
   public Object getAttribute(String attribute) throws AttributeNotFoundException {
-    all.refreshIfOld();
+    refreshIfOld();
     Object value = attributes.get(attribute);
     if (value == null) {
       throw new AttributeNotFoundException("There is no attribute " + attribute);
@@ -76,7 +97,7 @@ final class MetricBean implements DynamicMBean {
 
   @Override
   public AttributeList getAttributes(String[] names) {
-    all.refreshIfOld();
+    refreshIfOld();
     AttributeList list = new AttributeList();
     for (String name : names) {
       Object value = attributes.get(name);

@@ -1,10 +1,9 @@
 package milena.metrics.jmx;
 
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import javax.management.InstanceAlreadyExistsException;
 import javax.management.InstanceNotFoundException;
@@ -17,39 +16,65 @@ import milena.metrics.Metrics;
 import milena.metrics.Recent;
 import milena.metrics.Samples;
 import org.apache.kafka.common.utils.Sanitizer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The MBeans of a node's metrics. All are read at once, when somebody reads one and the last time
- * is more than a second ago. Call {@link #refresh} from time to time, too: it registers MBeans for
- * new topics and listeners, and removes those of old ones. Thread-safe.
+ * The MBeans of a node's metrics. All are read at once, when somebody reads one and the values are
+ * old. Call {@link #refreshIfOld} from time to time, too: it registers MBeans for new partitions
+ * and listeners, and removes those of old ones. Thread-safe.
  */
 public final class MetricBeans implements AutoCloseable {
+  /**
+   * Values count as fresh for a second, or longer where there are many: reading them takes time.
+   */
   private static final long FRESH_MS = 1_000;
+
+  private static final int BEANS_PER_FRESH_MS = 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(MetricBeans.class);
 
   private final Metrics metrics;
   private final MBeanServer server;
   private final LongSupplier clockMs;
-  private final Map<ObjectName, MetricBean> beans = new HashMap<>();
-  private final Map<Key, ObjectName> names = new HashMap<>();
+  private final int beansMax;
+  private final Map<Key, MetricBean> beans = new HashMap<>();
   private long readMs;
+  private long readings;
+  private boolean isFull;
+  private boolean isClosed;
 
   /** What names an MBean; the names themselves take long to make. */
-  private record Key(Family family, List<String> labels) {}
+  private record Key(
+      String group, String type, String name, List<String> tags, List<String> labels) {
+    static Key of(Family family, String[] labels) {
+      Bean bean = family.bean();
+      List<String> tags = family.labels();
+      return new Key(
+          bean.group(),
+          bean.type(),
+          bean.isAttribute() ? null : bean.name(),
+          labels.length == tags.size() ? tags : tags.subList(0, labels.length),
+          List.of(labels));
+    }
+  }
 
-  private MetricBeans(Metrics metrics, MBeanServer server, LongSupplier clockMs) {
+  private MetricBeans(Metrics metrics, MBeanServer server, LongSupplier clockMs, int beansMax) {
     this.metrics = metrics;
     this.server = server;
     this.clockMs = clockMs;
+    this.beansMax = beansMax;
   }
 
   /**
    * Registers the MBeans.
    *
+   * @param beansMax with so many MBeans, further partitions get none, and a warning says so
    * @throws InstanceAlreadyExistsException when another node of this JVM has the same ones
    */
-  public static MetricBeans register(Metrics metrics, MBeanServer server, LongSupplier clockMs)
-      throws JMException {
-    MetricBeans registered = new MetricBeans(metrics, server, clockMs);
+  public static MetricBeans register(
+      Metrics metrics, MBeanServer server, LongSupplier clockMs, int beansMax) throws JMException {
+    MetricBeans registered = new MetricBeans(metrics, server, clockMs, beansMax);
     try {
       registered.refresh();
       return registered;
@@ -59,75 +84,65 @@ public final class MetricBeans implements AutoCloseable {
     }
   }
 
-  /** Reads all metrics again. */
-  public synchronized void refresh() throws JMException {
-    readMs = clockMs.getAsLong();
-    Reading reading = new Reading();
-    metrics.read(reading);
-    for (ObjectName name : Set.copyOf(beans.keySet())) {
-      if (!reading.seen.contains(name)) {
-        remove(name);
-      }
-    }
-    names.values().retainAll(reading.seen);
-    for (ObjectName name : reading.seen) {
-      MetricBean bean = beans.get(name);
-      if (!bean.isRegistered()) {
-        server.registerMBean(bean, name);
-        bean.registered();
-      }
+  /** Reads all metrics again, unless their values are fresh. */
+  public synchronized void refreshIfOld() throws JMException {
+    long freshMs = Math.max(FRESH_MS, beans.size() / BEANS_PER_FRESH_MS);
+    if (!isClosed && clockMs.getAsLong() - readMs >= freshMs) {
+      refresh();
     }
   }
 
-  /** Somebody reads an MBean. */
-  synchronized void refreshIfOld() {
-    if (clockMs.getAsLong() - readMs >= FRESH_MS) {
-      try {
-        refresh();
-      } catch (JMException e) {
-        throw new IllegalStateException(e);
+  private void refresh() throws JMException {
+    readMs = clockMs.getAsLong();
+    readings++;
+    metrics.read(new Reading());
+    removeUnread();
+    for (Map.Entry<Key, MetricBean> each : beans.entrySet()) {
+      MetricBean bean = each.getValue();
+      if (bean.name == null) {
+        bean.name = server.registerMBean(bean, name(each.getKey())).getObjectName();
       }
     }
+    readMs = clockMs.getAsLong();
   }
 
   @Override
   public synchronized void close() throws JMException {
-    for (ObjectName name : Set.copyOf(beans.keySet())) {
-      remove(name);
-    }
+    isClosed = true;
+    readings++;
+    removeUnread();
   }
 
-  private void remove(ObjectName name) throws JMException {
-    if (beans.remove(name).isRegistered()) {
-      try {
-        server.unregisterMBean(name);
-      } catch (InstanceNotFoundException e) {
-        // Somebody else has removed it.
+  private void removeUnread() throws JMException {
+    for (Iterator<MetricBean> all = beans.values().iterator(); all.hasNext(); ) {
+      MetricBean bean = all.next();
+      if (bean.reading != readings) {
+        all.remove();
+        try {
+          if (bean.name != null) {
+            server.unregisterMBean(bean.name);
+          }
+        } catch (InstanceNotFoundException e) {
+          // Somebody else has removed it.
+        }
       }
     }
   }
 
-  private static ObjectName name(Key key) {
-    Bean bean = key.family().bean();
-    StringBuilder name = new StringBuilder(bean.group()).append(":type=").append(bean.type());
-    if (!bean.isAttribute()) {
-      name.append(",name=").append(bean.name());
+  private static ObjectName name(Key key) throws JMException {
+    StringBuilder name = new StringBuilder(key.group()).append(":type=").append(key.type());
+    if (key.name() != null) {
+      name.append(",name=").append(key.name());
     }
     for (int i = 0; i < key.labels().size(); i++) {
-      name.append(',').append(key.family().labels().get(i)).append('=');
+      name.append(',').append(key.tags().get(i)).append('=');
       name.append(Sanitizer.jmxSanitize(key.labels().get(i)));
     }
-    try {
-      return new ObjectName(name.toString());
-    } catch (JMException e) {
-      throw new IllegalArgumentException(e);
-    }
+    return new ObjectName(name.toString());
   }
 
   /** Passes present values to the MBeans. */
   private final class Reading implements Samples {
-    private final Set<ObjectName> seen = new HashSet<>();
-
     @Override
     public boolean shows(Family family) {
       return family.bean() != null;
@@ -135,12 +150,12 @@ public final class MetricBeans implements AutoCloseable {
 
     @Override
     public boolean wantsPartitionsOf(String topic) {
-      return false;
+      return true;
     }
 
     @Override
     public void add(Family family, double value, String... labels) {
-      if (!shows(family)) {
+      if (!shows(family) || lacksRoom(family, labels)) {
         return;
       }
       if (family.isState()) {
@@ -159,10 +174,27 @@ public final class MetricBeans implements AutoCloseable {
       }
     }
 
+    private boolean lacksRoom(Family family, String[] labels) {
+      if (beans.size() < beansMax
+          || !family.labels().contains("partition")
+          || beans.containsKey(Key.of(family, labels))) {
+        return false;
+      }
+      if (!isFull) {
+        isFull = true;
+        LOG.warn(
+            "JMX leaves out some partitions: the heap has room for {} MBeans. Raise the heap, or"
+                + " read /metrics?partitions=true at milena.http.listener.",
+            beansMax);
+      }
+      return true;
+    }
+
     private MetricBean bean(Family family, String... labels) {
-      ObjectName name = names.computeIfAbsent(new Key(family, List.of(labels)), MetricBeans::name);
-      seen.add(name);
-      return beans.computeIfAbsent(name, any -> new MetricBean(MetricBeans.this));
+      MetricBean bean =
+          beans.computeIfAbsent(Key.of(family, labels), any -> new MetricBean(MetricBeans.this));
+      bean.reading = readings;
+      return bean;
     }
   }
 }

@@ -22,6 +22,8 @@ public class MetricBeansTest extends JUnitSuite {
   private static final String MESSAGES =
       "kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec";
 
+  private static final int BEANS_MAX = 10;
+
   private final MBeanServer server = MBeanServerFactory.newMBeanServer();
   private final AtomicLong nowMs = new AtomicLong(1);
   private final Metrics metrics = new Metrics();
@@ -63,7 +65,7 @@ public class MetricBeansTest extends JUnitSuite {
                 Family.state("state", "kafka.server", "raft-metrics", "current-state", ""),
                 1,
                 "leader"));
-    MetricBeans beans = MetricBeans.register(metrics, server, nowMs::get);
+    MetricBeans beans = MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX);
     for (int i = 1; i <= 10; i++) {
       sizes.record(i);
     }
@@ -98,24 +100,42 @@ public class MetricBeansTest extends JUnitSuite {
     Family size = Family.gauge("kafka.server", "Log", "Size", "", "topic");
     Set<String> topics = new TreeSet<>(Set.of("old"));
     metrics.add(samples -> topics.forEach(topic -> samples.add(size, 1, topic)));
-    MetricBeans beans = MetricBeans.register(metrics, server, nowMs::get);
+    MetricBeans beans = MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX);
     assertEquals(Set.of("kafka.server:type=Log,name=Size,topic=old"), names());
     topics.clear();
     topics.add("new");
-    beans.refresh();
+    nowMs.addAndGet(1_000);
+    beans.refreshIfOld();
     assertEquals(Set.of("kafka.server:type=Log,name=Size,topic=new"), names());
+  }
+
+  @Test
+  public void partitionsHaveMBeansWhileThereIsRoom() throws Exception {
+    Family size = Family.gauge("kafka.server", "Log", "Size", "", "topic", "partition");
+    metrics.add(
+        samples -> {
+          for (int i = 0; i < 2 * BEANS_MAX && samples.wantsPartitionsOf("t"); i++) {
+            samples.add(size, nowMs.get(), "t", Integer.toString(i));
+          }
+        });
+    metrics.gauge(Family.gauge("kafka.server", "ReplicaManager", "LeaderCount", ""), () -> 3);
+    MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX);
+    nowMs.set(5_000);
+    assertEquals(5_000L, read("kafka.server:type=Log,name=Size,topic=t,partition=0", "Value"));
+    assertEquals(3L, read("kafka.server:type=ReplicaManager,name=LeaderCount", "Value"));
+    assertEquals(BEANS_MAX + 1, names().size());
   }
 
   @Test
   public void theSecondNodeOfAProcessLeavesTheFirstAlone() throws Exception {
     metrics.gauge(Family.gauge("kafka.server", "KafkaServer", "BrokerState", ""), () -> 3);
-    MetricBeans.register(metrics, server, nowMs::get);
+    MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX);
     Metrics others = new Metrics();
     others.gauge(Family.gauge("kafka.server", "A", "B", ""), () -> 3);
     others.gauge(Family.gauge("kafka.server", "KafkaServer", "BrokerState", ""), () -> 1);
     Assert.assertThrows(
         InstanceAlreadyExistsException.class,
-        () -> MetricBeans.register(others, server, nowMs::get));
+        () -> MetricBeans.register(others, server, nowMs::get, BEANS_MAX));
     assertEquals(Set.of("kafka.server:type=KafkaServer,name=BrokerState"), names());
     assertEquals(3L, read("kafka.server:type=KafkaServer,name=BrokerState", "Value"));
   }
