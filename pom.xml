@@ -38,7 +38,11 @@
     <skipITs>false</skipITs>
     <skipAlone>${skipITs}</skipAlone>
     <!-- Leaves out the archive and the Debian package. -->
-    <skipPackages>false</skipPackages>
+    <skipPackages>${installOnly}</skipPackages>
+    <!-- `mvn install -DskipTests` makes only what other projects need: see the execution install-only. -->
+    <maven.test.skip>${installOnly}</maven.test.skip>
+    <spotless.skip>${installOnly}</spotless.skip>
+    <japicmp.skip>${installOnly}</japicmp.skip>
     <kafka.version>4.3.1</kafka.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <junit-platform.version>1.13.4</junit-platform.version>
@@ -443,6 +447,27 @@
     </resources>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <!-- A profile can't depend on the goals. Any value but "true" counts as false. -->
+            <id>install-only</id>
+            <goals>
+              <goal>regex-property</goal>
+            </goals>
+            <configuration>
+              <name>installOnly</name>
+              <value>${session.userProperties(skipTests)} ${session.userProperties(maven.test.skip)} ${session.goals}</value>
+              <regex>.*true.*[\[ ]install[,\]].*</regex>
+              <replacement>true</replacement>
+              <failIfNoMatch>false</failIfNoMatch>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <version>3.5.0</version>
@@ -545,17 +570,82 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.0</version>
         <configuration>
           <archive>
             <manifest>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
-              <mainClass>milena.cli.Launch</mainClass>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <!-- Other projects depend on this jar. Compilers and servers would warn of a Class-Path. -->
+            <id>default-jar</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/artifacts</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- target/milena.jar runs, with lib/ beside it. -->
+            <id>runnable</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <attach>false</attach>
+              <archive>
+                <manifest>
+                  <addClasspath>true</addClasspath>
+                  <classpathPrefix>lib/</classpathPrefix>
+                  <mainClass>milena.cli.Launch</mainClass>
+                </manifest>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.3.1</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/artifacts</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.11.3</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <jarOutputDirectory>${project.build.directory}/artifacts</jarOutputDirectory>
+              <!-- The public API. -->
+              <sourceFileIncludes>
+                <include>milena/node/MilenaNode.java</include>
+                <include>milena/node/CannotStart.java</include>
+                <include>milena/streams/*.java</include>
+                <include>milena/testkit/**/*.java</include>
+              </sourceFileIncludes>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -574,9 +664,8 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Apache Kafka's tools, for bin/kafka-*.sh. They share Milena's libraries, but a node never
-                 loads them. -->
-            <id>kafka-tools</id>
+            <!-- What bin/kafka-*.sh and bin/connect-*.sh need besides Kafka's own libraries. -->
+            <id>beside-kafka</id>
             <phase>package</phase>
             <goals>
               <goal>copy</goal>
@@ -585,119 +674,44 @@
               <outputDirectory>${project.build.directory}/lib/tools</outputDirectory>
               <artifactItems>
                 <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka_2.13</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-tools</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-tools-api</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server-common</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-metadata</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-raft</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-storage</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-storage-api</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator-api</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-coordinator-common</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-transaction-coordinator</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-share-coordinator</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>net.sourceforge.argparse4j</groupId>
-                  <artifactId>argparse4j</artifactId>
-                  <version>0.7.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>net.sf.jopt-simple</groupId>
-                  <artifactId>jopt-simple</artifactId>
-                  <version>5.0.4</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.yammer.metrics</groupId>
-                  <artifactId>metrics-core</artifactId>
-                  <version>2.2.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.typesafe.scala-logging</groupId>
-                  <artifactId>scala-logging_2.13</artifactId>
-                  <version>3.9.6</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>commons-validator</groupId>
-                  <artifactId>commons-validator</artifactId>
-                  <version>1.10.1</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.dataformat</groupId>
-                  <artifactId>jackson-dataformat-csv</artifactId>
-                  <version>${jackson.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.logging.log4j</groupId>
-                  <artifactId>log4j-api</artifactId>
-                  <version>${log4j.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.logging.log4j</groupId>
-                  <artifactId>log4j-to-slf4j</artifactId>
-                  <version>${log4j.version}</version>
-                </artifactItem>
-                <artifactItem>
                   <groupId>org.slf4j</groupId>
                   <artifactId>slf4j-simple</artifactId>
                   <version>${slf4j.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.logging.log4j</groupId>
+                  <artifactId>log4j-slf4j2-impl</artifactId>
+                  <version>${log4j.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>connect-file</artifactId>
+                  <version>${kafka.version}</version>
+                  <outputDirectory>${project.build.directory}/libs</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- What Kafka's users add to their brokers. Tests add it to a node in the same way. -->
+            <id>test-plugins</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <outputDirectory>${project.build.directory}/test-plugins</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-quotas-plugin</artifactId>
+                  <version>0.4.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.prometheus.jmx</groupId>
+                  <artifactId>jmx_prometheus_javaagent</artifactId>
+                  <version>1.0.1</version>
                 </artifactItem>
               </artifactItems>
             </configuration>
@@ -759,12 +773,6 @@
                 </data>
                 <data>
                   <type>file</type>
-                  <src>config/server.properties</src>
-                  <dst>/etc/milena/server.properties</dst>
-                  <conffile>true</conffile>
-                </data>
-                <data>
-                  <type>file</type>
                   <src>deploy/systemd/milena.service</src>
                   <dst>/usr/lib/systemd/system/milena.service</dst>
                 </data>
@@ -785,10 +793,10 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The stock Kafka tools, and the Apache Kafka broker that the integration tests can be run
-             against for comparison (-Dbroker=kafka). They are this plugin's dependencies because they must
-             never meet ours: both bring a Scala library, Jackson and PCollections of their own. Every
-             tool then runs as a process. -->
+        <!-- The stock Kafka tools, Connect, and the Apache Kafka broker that the integration tests can be
+             run against for comparison (-Dbroker=kafka). They are this plugin's dependencies because they
+             must never meet ours: they bring a Scala library, Jackson and PCollections of their own.
+             Every tool then runs as a process. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
@@ -804,12 +812,45 @@
             <version>${kafka.version}</version>
           </dependency>
           <dependency>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>connect-mirror</artifactId>
+            <version>${kafka.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>connect-basic-auth-extension</artifactId>
+            <version>${kafka.version}</version>
+          </dependency>
+          <dependency>
             <groupId>org.apache.logging.log4j</groupId>
             <artifactId>log4j-slf4j-impl</artifactId>
             <version>${log4j.version}</version>
           </dependency>
         </dependencies>
         <executions>
+          <execution>
+            <!-- Kafka's tools and Connect, for bin/. They share the libraries that Milena has, too. -->
+            <id>shipped-tools</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <sync todir="${project.build.directory}/lib/tools">
+                  <mappedresources>
+                    <restrict>
+                      <path refid="maven.plugin.classpath"/>
+                      <not>
+                        <name regex="(^|/)(ant|ant-launcher|maven-antrun-plugin|log4j-slf4j-impl|HdrHistogram|jackson-(annotations|core|databind|datatype-jdk8)|jose4j|kafka-clients|lz4-java|pcollections|re2j|scala-(library|reflect)|slf4j-api|snappy-java|zstd-jni)-\d[^/]*$"/>
+                      </not>
+                    </restrict>
+                    <flattenmapper/>
+                  </mappedresources>
+                </sync>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>kafka-tools</id>
             <phase>pre-integration-test</phase>

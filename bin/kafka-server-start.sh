@@ -2,28 +2,46 @@
 # Starts a node with the options and variables of Apache Kafka's script.
 set -euo pipefail
 
-usage() {
-  echo "Usage: $0 [-daemon] server.properties [--override name=value]..." >&2
+usage="Usage: $0 [-daemon] server.properties [--override name=value]..."
+refuse() {
+  echo "$usage" >&2
   exit 1
 }
 
 home=$(dirname "$(dirname "$(readlink -f "$0")")")
+for option; do
+  case $option in
+    -h | --help)
+      echo "$usage"
+      exit
+      ;;
+    # Scripts ask in order to know what the broker can do, so Kafka's version is the answer.
+    --version) exec "$home/bin/kafka-topics.sh" --version ;;
+  esac
+done
+
 daemon=
 if [ "${1-}" = -daemon ]; then
   daemon=1
   shift
 fi
-case ${1--} in -*) usage ;; esac
+case ${1--} in -*) refuse ;; esac
 # kafka-server-stop.sh looks into this file, so its path must be absolute.
 start=("$home/bin/milena" start --config "$(readlink -f "$1" || echo "$1")")
 shift
 while [ $# -gt 0 ]; do
-  if [ "$1" != --override ] || [ $# -lt 2 ]; then usage; fi
-  start+=(--set "$2")
-  shift 2
+  case $1 in
+    --override=*) start+=(--set "${1#*=}") ;;
+    --override)
+      shift
+      [ $# -gt 0 ] || refuse
+      start+=(--set "$1")
+      ;;
+    *) refuse ;;
+  esac
+  shift
 done
 
-export MILENA_OPTS="${KAFKA_HEAP_OPTS-} ${KAFKA_OPTS-} ${MILENA_OPTS-}"
 [ -n "$daemon" ] || exec "${start[@]}"
 logs=${LOG_DIR:-$home/logs}
 mkdir -p "$logs"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Stops the nodes that were started from this folder, as SIGTERM does: cleanly.
+# Stops the nodes that were started from this folder. They get SIGTERM, or the signal in SIGNAL.
 set -euo pipefail
 
 home=$(dirname "$(dirname "$(readlink -f "$0")")")
@@ -16,9 +16,13 @@ for option; do
   esac
 done
 
-# has FILE NAME PATTERN: whether the setting's value matches
+# has FILE COMMAND NAME PATTERN: whether the setting's value matches; the command overrides the file
 has() {
-  sed -n "s/^ *$2 *[=:] *//p" "$1" 2>/dev/null | tail -n 1 | grep -Eq "^(.*,)? *$3 *(,.*)?$"
+  {
+    cat "$1" 2>/dev/null || :
+    echo
+    echo "${2// --set /$'\n'}"
+  } | sed -n "s/^ *$3 *[=:] *//p" | tail -n 1 | grep -Eq "^(.*,)? *$4[[:space:]]*(,.*)?$"
 }
 
 found=
@@ -33,9 +37,9 @@ while read -r pid command; do
       ;;
     *) continue ;;
   esac
-  if [ -n "$id" ] && ! has "$file" 'node\.id' "$id"; then continue; fi
-  if [ -n "$role" ] && ! has "$file" 'process\.roles' "$role"; then continue; fi
-  kill "$pid"
+  if [ -n "$id" ] && ! has "$file" "$command" 'node\.id' "$id"; then continue; fi
+  if [ -n "$role" ] && ! has "$file" "$command" 'process\.roles' "$role"; then continue; fi
+  kill -s "${SIGNAL:-TERM}" "$pid"
   found=1
 done < <(ps -A -ww -o pid= -o args=)
 if [ -z "$found" ]; then

@@ -37,6 +37,7 @@
       <includes>
         <include>milena.jar</include>
         <include>lib/**</include>
+        <include>libs/connect-file-*.jar</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -1,6 +1,7 @@
 package milena.cli;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +24,15 @@ final class ClassArchive {
 
   /** By then clients have used the node, so that the classes for them are listed as well. */
   private static final long LISTED_WITHIN_S = 10;
+
+  /** The JVM takes options from these, too. */
+  private static final List<String> JVM_VARIABLES =
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+  /** The options that decide how objects lie in memory. An archive fits only one such layout. */
+  private static final String LAYOUT =
+      "-Xmx.*|-XX:[+-]?(Use\\w+GC|UseComp\\w+|UnlockExperimentalVMOptions"
+          + "|(MaxHeapSize|MaxRAM\\w*|ObjectAlignmentInBytes)=.*)";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClassArchive.class);
 
@@ -82,10 +93,11 @@ final class ClassArchive {
   /** Runs bin/milena, which knows the JVM's options. That process survives the end of this one. */
   private void make() throws IOException, InterruptedException {
     String script = Path.of(System.getProperty("milena.home"), "bin", "milena").toString();
-    Process process =
-        new ProcessBuilder(List.of(script, "class-archive", classes.toString()))
-            .redirectErrorStream(true)
-            .start();
+    ProcessBuilder command =
+        new ProcessBuilder(script, "class-archive", classes.toString()).redirectErrorStream(true);
+    command.environment().keySet().removeAll(JVM_VARIABLES);
+    command.environment().put("MILENA_OPTS", layoutOptions());
+    Process process = command.start();
     process.getOutputStream().close();
     List<String> said = process.inputReader().lines().toList();
     if (process.waitFor() == 0) {
@@ -96,5 +108,12 @@ final class ClassArchive {
           file,
           said.isEmpty() ? "the JVM doesn't say why" : said.get(said.size() - 1));
     }
+  }
+
+  /** Leaves out all other options: agents and logs would take this node's ports and files. */
+  private static String layoutOptions() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.matches(LAYOUT))
+        .collect(Collectors.joining(" "));
   }
 }

@@ -7,16 +7,20 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDomainDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainSocketAddress;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tells systemd that the node serves, if it runs as a service of {@code Type=notify}. Java has no
- * datagrams on Unix sockets; Netty has.
+ * datagrams on Unix sockets. Netty has them on x86-64 and arm64; elsewhere, systemd's own program
+ * sends the notice.
  */
 final class ReadyNotice {
   private static final Logger LOG = LoggerFactory.getLogger(ReadyNotice.class);
@@ -27,13 +31,30 @@ final class ReadyNotice {
    * @param socket the value of {@code NOTIFY_SOCKET}, or null
    */
   static void send(String socket) {
-    if (socket != null) {
-      try {
+    if (socket == null) {
+      return;
+    }
+    try {
+      if (Epoll.isAvailable()) {
         // An @ stands for the zero byte of an abstract socket.
         write("READY=1", socket.startsWith("@") ? "\0" + socket.substring(1) : socket);
-      } catch (Exception | LinkageError e) {
-        LOG.warn("Can't tell systemd that the node serves: {}", e.toString());
+      } else {
+        runSystemdNotify(socket);
       }
+    } catch (Exception | LinkageError e) {
+      LOG.warn("Can't tell systemd that the node serves: {}", e.toString());
+    }
+  }
+
+  /** The unit needs {@code NotifyAccess=all} for this, since the notice comes from a child. */
+  private static void runSystemdNotify(String socket) throws IOException, InterruptedException {
+    ProcessBuilder command =
+        new ProcessBuilder("systemd-notify", "--ready").redirectErrorStream(true);
+    command.environment().put("NOTIFY_SOCKET", socket);
+    Process process = command.start();
+    String said = process.inputReader().lines().collect(Collectors.joining(" "));
+    if (process.waitFor() != 0) {
+      throw new IOException("systemd-notify failed: " + said);
     }
   }
 

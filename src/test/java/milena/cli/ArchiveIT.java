@@ -1,15 +1,27 @@
 package milena.cli;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
-import java.nio.file.DirectoryStream;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import milena.node.FreePorts;
+import org.apache.kafka.common.utils.AppInfoParser;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
@@ -20,8 +32,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** The archive, unpacked into a folder of its own and used through Apache Kafka's scripts. */
 public class ArchiveIT extends JUnitSuite {
-  private static final Path TARGET =
-      Path.of(System.getProperty("basedir", System.getProperty("user.dir")), "target");
   private static final String ID = "5L6g3nShT-eMCtK--X86sw";
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
@@ -34,10 +44,8 @@ public class ArchiveIT extends JUnitSuite {
   @Before
   public void unpack() throws Exception {
     home = folder.newFolder("opt milena").toPath();
-    try (DirectoryStream<Path> archives = Files.newDirectoryStream(TARGET, "milena-*.tar.gz")) {
-      String archive = archives.iterator().next().toString();
-      run("", List.of("tar", "xzf", archive, "--strip-components=1", "-C", home.toString()));
-    }
+    String archive = Shell.built("", "milena-*.tar.gz").toString();
+    run("", List.of("tar", "xzf", archive, "--strip-components=1", "-C", home.toString()));
     int port = FreePorts.withOffsets(0, 1);
     server = "127.0.0.1:" + port;
     Path settings = home.resolve("config/server.properties");
@@ -50,7 +58,9 @@ public class ArchiveIT extends JUnitSuite {
 
   @After
   public void stopWhatIsLeft() throws Exception {
-    new ProcessBuilder(home.resolve("bin/kafka-server-stop.sh").toString()).start().waitFor();
+    ProcessBuilder stop = new ProcessBuilder(home.resolve("bin/kafka-server-stop.sh").toString());
+    stop.environment().put("SIGNAL", "KILL");
+    stop.start().waitFor();
   }
 
   @Test
@@ -70,6 +80,15 @@ public class ArchiveIT extends JUnitSuite {
     awaitLine("Made " + home);
     script("server-stop", "", "--node-id=1");
     awaitLine("has stopped");
+    String loaded =
+        Shell.run(
+            Map.of("MILENA_OPTS", "-Xlog:class+load"),
+            home.resolve("bin/milena"),
+            "start",
+            "--check");
+    assertTrue(
+        "the archive of classes is used, though its folder's name has a space",
+        loaded.contains("milena.cli.Launch source: shared objects file"));
     home = Files.move(home, home.resolveSibling("moved"));
     Process node =
         new ProcessBuilder(home.resolve("bin/milena").toString(), "start")
@@ -80,6 +99,94 @@ public class ArchiveIT extends JUnitSuite {
     awaitLine(" is up ");
     script("server-stop", "");
     assertEquals(0, node.waitFor());
+  }
+
+  @Test
+  public void connectCopiesAFileAndPrometheusAgentShowsIt() throws Exception {
+    int port = FreePorts.withOffsets(0);
+    Path rules = Shell.PROJECT.resolve("src/test/resources/milena/cli/jmx-exporter.yml");
+    Path agent = Shell.built("test-plugins", "jmx_prometheus_javaagent-*.jar");
+    Shell.run(
+        Map.of(
+            "KAFKA_OPTS",
+            "-XX:+UseG1GC -javaagent:%s=127.0.0.1:%d:%s".formatted(agent, port, rules)),
+        home.resolve("bin/kafka-server-start.sh"),
+        "-daemon",
+        settings(),
+        "--override=log.dirs=" + home.resolve("data"),
+        "--override",
+        "node.id=7");
+    awaitLine(" is up ");
+    Files.writeString(home.resolve("test.txt"), "a\nb\n");
+    Files.writeString(
+        home.resolve("config/connect-standalone.properties"),
+        "bootstrap.servers=%s\nlisteners=http://127.0.0.1:0\noffset.storage.file.filename=offsets\n"
+            .formatted(server),
+        StandardOpenOption.APPEND);
+    Process worker =
+        new ProcessBuilder(
+                home.resolve("bin/connect-standalone.sh").toString(),
+                "config/connect-standalone.properties",
+                "config/connect-file-source.properties",
+                "config/connect-file-sink.properties")
+            .directory(home.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(home.resolve("logs/connect.out").toFile())
+            .start();
+    try {
+      await(home.resolve("test.sink.txt"), "a\nb\n");
+    } finally {
+      worker.destroyForcibly().waitFor();
+    }
+    URL metrics = URI.create("http://127.0.0.1:" + port + "/metrics").toURL();
+    String page = "";
+    while (!page.contains(
+        "kafka_log_log_logendoffset{partition=\"0\",topic=\"connect-test\"} 2.0")) {
+      TimeUnit.MILLISECONDS.sleep(200);
+      try (InputStream in = metrics.openStream()) {
+        page = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    }
+    assertTrue(page, page.contains("kafka_server_replicamanager_leadercount "));
+
+    Shell.run(Map.of("SIGNAL", "QUIT"), home.resolve("bin/kafka-server-stop.sh"), "--node-id=7");
+    awaitLine("Full thread dump");
+  }
+
+  @Test
+  public void theStartScriptExplainsItself() throws Exception {
+    assertTrue(script("server-start", "", "--help").startsWith("Usage: "));
+    assertEquals(AppInfoParser.getVersion() + "\n", script("server-start", "", "--version"));
+  }
+
+  @Test
+  public void everyScriptFindsItsClass() throws Exception {
+    List<URL> jars = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
+      for (Path jar : files.filter(Files::isRegularFile).toList()) {
+        jars.add(jar.toUri().toURL());
+      }
+    }
+    try (URLClassLoader libraries =
+            new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        Stream<Path> scripts = Files.list(home.resolve("bin"))) {
+      for (Path script : scripts.toList()) {
+        Matcher named =
+            Pattern.compile("(\\S+\\.[A-Z]\\w+) \"\\$@\"").matcher(Files.readString(script));
+        if (named.find()) {
+          libraries.loadClass(named.group(1)).getMethod("main", String[].class);
+        }
+      }
+    }
+  }
+
+  @Test
+  public void onlyTheJarThatRunsNamesItsLibraries() throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    assertTrue(run("", List.of(java, "-jar", "milena.jar", "version")).startsWith("Milena "));
+    try (JarFile forProjects = new JarFile(Shell.built("artifacts", "milena.jar").toFile())) {
+      assertNull(forProjects.getManifest().getMainAttributes().getValue("Class-Path"));
+    }
   }
 
   private String settings() {
@@ -110,7 +217,10 @@ public class ArchiveIT extends JUnitSuite {
 
   /** Waits for a line in the log of the node. */
   private void awaitLine(String holding) throws Exception {
-    Path log = home.resolve("logs/kafkaServer.out");
+    await(home.resolve("logs/kafkaServer.out"), holding);
+  }
+
+  private static void await(Path log, String holding) throws Exception {
     while (!Files.exists(log) || !Files.readString(log).contains(holding)) {
       TimeUnit.MILLISECONDS.sleep(50);
     }

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertEquals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
@@ -49,6 +50,27 @@ public class ImageSettingsTest extends JUnitSuite {
     write("mnt/shared/config/server.properties", "node.id=1");
     assertSettings(List.of(), "node.id=1");
     assertSettings(List.of("KAFKA_NODE_ID=7"), "node.id=1", "node.id=7");
+  }
+
+  @Test
+  public void listsMayHaveSpaces() throws Exception {
+    Path root = folder.getRoot().toPath();
+    Files.createDirectories(root.resolve("opt/kafka/config"));
+    Files.createDirectories(root.resolve("etc/kafka"));
+    Shell.run(Map.of(), "cp", "-Rp", "deploy/image", root.resolve("etc/kafka/docker"));
+    Shell.script(root.resolve("opt/kafka/bin/kafka-server-start.sh"), "true");
+    Shell.run(
+        Map.of("CLUSTER_ID", "id", "KAFKA_LOG_DIRS", "%1$s/a , %1$s/b c ".formatted(root)),
+        root.resolve("etc/kafka/docker/run"));
+    for (String directory : List.of("a", "b c")) {
+      assertEquals(
+          "version=1\ncluster.id=id\n",
+          Files.readString(root.resolve(directory).resolve("meta.properties")));
+    }
+    assertSettings(
+        List.of("KAFKA_ADVERTISED_LISTENERS=A://[::1]:1, B://other:2"),
+        "advertised.listeners=A://[::1]:1, B://other:2",
+        "listeners=A://0.0.0.0:1, B://0.0.0.0:2");
   }
 
   private void write(String file, String text) throws Exception {

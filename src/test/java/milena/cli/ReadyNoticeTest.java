@@ -13,7 +13,11 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainDatagramPacket;
 import io.netty.channel.unix.DomainSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.Assume;
 import org.junit.Rule;
@@ -34,7 +38,36 @@ public class ReadyNoticeTest extends JUnitSuite {
     ReadyNotice.send(file + "-missing");
   }
 
+  @Test
+  public void systemdIsToldWithoutANativeLibrary() throws Exception {
+    Assume.assumeTrue("systemd is installed", Files.exists(Path.of("/usr/bin/systemd-notify")));
+    String file = folder.getRoot().toPath().resolve("notify").toString();
+    String withoutLibrary = "-Dio.netty.transport.noNative=true";
+    ProcessBuilder sender =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            withoutLibrary,
+            "-cp",
+            System.getProperty("java.class.path"),
+            Sender.class.getName(),
+            file);
+    assertEquals("READY=1", receivedAt(file, () -> sender.start().waitFor()));
+  }
+
+  /** Sends the notice from a JVM of its own. */
+  public static final class Sender {
+    private Sender() {}
+
+    public static void main(String[] arguments) {
+      ReadyNotice.send(arguments[0]);
+    }
+  }
+
   private static String sentTo(String variable, String path) throws Exception {
+    return receivedAt(path, Executors.callable(() -> ReadyNotice.send(variable)));
+  }
+
+  private static String receivedAt(String path, Callable<?> sending) throws Exception {
     CompletableFuture<String> received = new CompletableFuture<>();
     EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     try {
@@ -50,7 +83,7 @@ public class ReadyNoticeTest extends JUnitSuite {
               })
           .bind(new DomainSocketAddress(path))
           .sync();
-      ReadyNotice.send(variable);
+      sending.call();
       return received.get(1, TimeUnit.MINUTES);
     } finally {
       loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);

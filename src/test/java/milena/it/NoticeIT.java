@@ -15,7 +15,7 @@ public class NoticeIT extends JUnitSuite {
   @Test
   public void allLibrariesThatAreHandedOnAreNamed() throws IOException {
     String notice = Files.readString(TestBroker.PROJECT.resolve("NOTICE"));
-    List<String> named = List.of(notice.split("[^\\w-]+"));
+    List<String> named = List.of(notice.split("[^\\w.-]+"));
     try (Stream<Path> jars = Files.walk(TestBroker.PROJECT.resolve("target/lib"))) {
       assertEquals(
           List.of(),

@@ -1,0 +1,13 @@
+# The log of Kafka Connect and MirrorMaker. For a file of your own:
+#   KAFKA_LOG4J_OPTS=-Dlog4j2.configurationFile=FILE
+Configuration:
+  Appenders:
+    Console:
+      name: out
+      PatternLayout:
+        pattern: "[%d] %p %X{connector.context}%m (%c)%n"
+  Loggers:
+    Root:
+      level: INFO
+      AppenderRef:
+        ref: out

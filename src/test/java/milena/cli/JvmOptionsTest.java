@@ -1,0 +1,108 @@
+package milena.cli;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.junit.Before;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/**
+ * The JVM that the scripts start. It prints its flags and properties in place of running a node.
+ */
+public class JvmOptionsTest extends JUnitSuite {
+  private static final String SHOW = " -XX:+PrintFlagsFinal -XshowSettings:properties -version";
+  private static final String GIB = Long.toString(1L << 30);
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+
+  private Path home;
+
+  @Before
+  public void install() throws Exception {
+    home = folder.getRoot().toPath().toRealPath();
+    Shell.run(Map.of(), "cp", "-Rp", Shell.PROJECT.resolve("bin"), home);
+    Files.createDirectories(home.resolve("lib/tools"));
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+    new JarOutputStream(Files.newOutputStream(home.resolve("milena.jar")), manifest).close();
+  }
+
+  @Test
+  public void aCollectorOfTheUserReplacesOurs() throws Exception {
+    assertEquals("true", flag(node(Map.of()), "UseSerialGC"));
+    for (String variable :
+        List.of(
+            "KAFKA_OPTS",
+            "KAFKA_HEAP_OPTS",
+            "KAFKA_JVM_PERFORMANCE_OPTS",
+            "MILENA_OPTS",
+            "JAVA_TOOL_OPTIONS")) {
+      assertEquals(variable, "true", flag(node(Map.of(variable, "-XX:+UseG1GC")), "UseG1GC"));
+    }
+    Path file = Files.writeString(home.resolve("options"), "# ours\n-XX:+UseParallelGC\n");
+    assertEquals("true", flag(node(Map.of("KAFKA_OPTS", "@" + file)), "UseParallelGC"));
+    Map<String, String> forTools = Map.of("KAFKA_OPTS", "-XX:+UseG1GC" + SHOW);
+    assertEquals("true", flag(Shell.run(forTools, home.resolve("bin/kafka-topics.sh")), "UseG1GC"));
+  }
+
+  @Test
+  public void aHeapOfTheUserReplacesOurs() throws Exception {
+    assertEquals(GIB, flag(node(Map.of()), "MaxHeapSize"));
+    String share = "-XX:MaxRAM=4g -XX:MaxRAMPercentage=75";
+    assertEquals(
+        Long.toString(3L << 30),
+        flag(node(Map.of("KAFKA_HEAP_OPTS", share, "MILENA_HEAP", "1g")), "MaxHeapSize"));
+    assertEquals(
+        Long.toString(2L << 30), flag(node(Map.of("MILENA_OPTS", "-Xms2g")), "InitialHeapSize"));
+  }
+
+  @Test
+  public void kafkasVariablesReachTheJvm() throws Exception {
+    String shown =
+        node(
+            Map.of(
+                "KAFKA_JVM_PERFORMANCE_OPTS", "-Dperformance=1",
+                "KAFKA_GC_LOG_OPTS", "-Xlog:gc:file=" + home.resolve("gc.log"),
+                "KAFKA_JMX_OPTS", "-Djmx=1"));
+    assertTrue(shown, shown.contains("performance = 1") && shown.contains(" jmx = 1"));
+    assertTrue(Files.exists(home.resolve("gc.log")));
+    assertFalse("nobody could read MBeans", shown.contains("milena.jmx"));
+  }
+
+  @Test
+  public void plugInsGetTheLibrariesOfKafkasBroker() throws Exception {
+    Files.createDirectory(home.resolve("libs"));
+    for (String jar :
+        List.of("libs/connect-file-1", "lib/tools/metrics-core-1", "lib/tools/connect-api-1")) {
+      Files.createFile(home.resolve(jar + ".jar"));
+    }
+    Shell.script(home.resolve("jdk/bin/java"), "echo \"$@\"");
+    Map<String, String> echo = Map.of("JAVA_HOME", home.resolve("jdk").toString());
+    String alone = node(echo).replace(home + "/", "");
+    assertTrue(alone, alone.contains(" -jar milena.jar start "));
+    Files.createFile(home.resolve("libs/mine.jar"));
+    String with = node(echo).replace(home + "/", "");
+    assertTrue(with, with.contains(" -cp milena.jar:libs/mine.jar:lib/tools/metrics-core-1.jar "));
+  }
+
+  private String node(Map<String, String> given) throws Exception {
+    Map<String, String> variables = new HashMap<>(given);
+    variables.merge("MILENA_OPTS", SHOW, String::concat);
+    return Shell.run(variables, home.resolve("bin/kafka-server-start.sh"), "server.properties");
+  }
+
+  private static String flag(String shown, String name) {
+    return shown.replaceFirst("(?s).* " + name + " +:?= (\\S+).*", "$1");
+  }
+}
