@@ -34,7 +34,7 @@ final class ChaosMain {
         Duration.ofSeconds(seconds),
         4,
         Integer.getInteger("chaos.rate", 100),
-        2,
+        ChaosRun.PROTOCOLS.size(),
         Namespaces.possible() && !Boolean.getBoolean("chaos.loopback"),
         wanted(),
         Path.of(System.getProperty("chaos.home", "target/chaos"))

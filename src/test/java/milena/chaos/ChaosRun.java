@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.chaos.Clients.Protocol;
 import milena.chaos.Finding.Kind;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -28,6 +29,10 @@ import org.apache.kafka.common.TopicPartition;
  * <p>The seed decides the faults and what clients send; when exactly each happens is the machine's.
  */
 final class ChaosRun {
+  /** Of the groups, in turn. Those with classic members get different assignors by their names. */
+  static final List<Protocol> PROTOCOLS =
+      List.of(Protocol.CLASSIC, Protocol.EITHER, Protocol.CONSUMER);
+
   private static final int TOPICS = 3;
   private static final int PARTITIONS = 4;
   private static final int CALM_EVERY = 6;
@@ -63,6 +68,10 @@ final class ChaosRun {
   private final Options options;
   private final History history = new History();
   private final List<TopicPartition> partitions = new ArrayList<>();
+
+  /** Those whose replicas have the same bytes; each replica compacts by itself. */
+  private final List<TopicPartition> uncompacted;
+
   private final List<TopicPartition> allPartitions;
   private final PrintStream diary;
   private Faults faults;
@@ -77,8 +86,10 @@ final class ChaosRun {
         partitions.add(new TopicPartition("chaos-" + topic, partition));
       }
     }
-    this.allPartitions =
+    this.uncompacted =
         Stream.concat(partitions.stream(), TransactionClients.partitions().stream()).toList();
+    this.allPartitions =
+        Stream.concat(uncompacted.stream(), ChangelogClients.PARTITIONS.stream()).toList();
   }
 
   /** Runs it all; nothing of it is left but what is in the home directory. */
@@ -89,15 +100,21 @@ final class ChaosRun {
                 ? Namespaces.create(options.nodes(), options.home(), 192)
                 : new Loopback(options.home());
         ProcessCluster cluster =
-            new ProcessCluster(
-                options.nodes(),
-                place,
-                options.home(),
-                Map.of("log.segment.bytes", Integer.toString(1 << 20)))) {
+            new ProcessCluster(options.nodes(), place, options.home(), nodeSettings())) {
       return run.in(place, cluster);
     } finally {
       run.diary.close();
     }
+  }
+
+  private static Map<String, String> nodeSettings() {
+    Map<String, String> settings = new HashMap<>(ChangelogClients.NODE_SETTINGS);
+    settings.put("log.segment.bytes", Integer.toString(1 << 20));
+    settings.put("group.consumer.min.session.timeout.ms", "10000");
+    settings.put("group.consumer.session.timeout.ms", "10000");
+    settings.put("group.consumer.min.heartbeat.interval.ms", "1000");
+    settings.put("group.consumer.heartbeat.interval.ms", "1000");
+    return settings;
   }
 
   /** As {@link ProcessCluster#await}; a node that gave up its start is started again meanwhile. */
@@ -127,11 +144,16 @@ final class ChaosRun {
       for (int group = 0; group < options.groups(); group++) {
         for (int member = 0; member < 2; member++) {
           clients.startMember(
-              "group-" + group, "member-" + group + "-" + member, random.nextLong());
+              "group-" + group,
+              "member-" + group + "-" + member,
+              PROTOCOLS.get(group % PROTOCOLS.size()),
+              random.nextLong());
         }
       }
       transactions = new TransactionClients(cluster.bootstrapServers(), history);
       transactions.start(new Random(random.nextLong()));
+      ChangelogClients changelog = new ChangelogClients(cluster.bootstrapServers(), history);
+      changelog.start(new Random(random.nextLong()));
       Topics topics = new Topics(admin, history, new Random(random.nextLong()), this::tell);
       PartitionChanges changes =
           new PartitionChanges(
@@ -162,6 +184,7 @@ final class ChaosRun {
       topics.check();
       Replicas replicas = new Replicas(admin, allPartitions);
       awaitTogether(replicas);
+      finish(changelog);
       clients.stopProducers();
       awaitAllDelivered(clients);
       clients.stopMembers();
@@ -181,7 +204,7 @@ final class ChaosRun {
         keepDisks(place, cluster);
       }
       String story =
-          "%d acknowledged, %d there, %d read by groups, %d commits, %d batches compared, %s, %s, %s"
+          "%d acknowledged, %d there, %d read by groups, %d commits, %d batches compared, %s, %s, %s, %s"
               .formatted(
                   history.acknowledgements(),
                   there,
@@ -189,6 +212,7 @@ final class ChaosRun {
                   history.commits(),
                   batches,
                   transactions.told(),
+                  changelog.told(),
                   topics.told(),
                   changes.told());
       Map<String, Integer> errors = clients.errors();
@@ -200,7 +224,8 @@ final class ChaosRun {
 
   private void createTopics(Admin admin) throws Exception {
     Map<String, Integer> topics = new TreeMap<>();
-    allPartitions.forEach(p -> topics.merge(p.topic(), 1, Integer::sum));
+    admin.createTopics(List.of(ChangelogClients.topic())).all().get();
+    uncompacted.forEach(p -> topics.merge(p.topic(), 1, Integer::sum));
     for (Map.Entry<String, Integer> topic : topics.entrySet()) {
       admin
           .createTopics(List.of(new NewTopic(topic.getKey(), topic.getValue(), (short) 3)))
@@ -284,6 +309,15 @@ final class ChaosRun {
     }
   }
 
+  /** The changelog was compacted and has expired, and each partition is read once more. */
+  private void finish(ChangelogClients changelog) {
+    int enough = changelog.scans() + ChangelogClients.PARTITIONS.size();
+    if (!await(PROGRESS_SECONDS, () -> changelog.scans() >= enough && changelog.wasCleaned())) {
+      history.found(Kind.NO_PROGRESS, "in the end, " + changelog.told());
+    }
+    changelog.stop();
+  }
+
   /** All replicas come in sync again. */
   private void awaitTogether(Replicas replicas) {
     if (!await(TOGETHER_SECONDS, replicas::areTogether)) {
@@ -305,7 +339,7 @@ final class ChaosRun {
   }
 
   private long compareReplicas(ProcessCluster cluster, Map<TopicPartition, List<Integer>> holders) {
-    return allPartitions.stream()
+    return uncompacted.stream()
         .mapToLong(
             partition -> {
               Map<Integer, Path> directories = new TreeMap<>();

@@ -41,6 +41,14 @@ final class Clients {
 
   private static final String PRODUCER = "producer";
 
+  /** The protocol of a group's members. */
+  enum Protocol {
+    CLASSIC,
+    CONSUMER,
+    /** A member draws one each time it comes back, so the group changes its kind. */
+    EITHER
+  }
+
   private final String servers;
   private final History history;
   private final List<TopicPartition> partitions;
@@ -138,17 +146,26 @@ final class Clients {
    * leaves and comes back.
    */
   void startMember(String group, String member, long seed) {
-    consuming.add(
-        start(history, "chaos-" + member, () -> consume(group, member, new Random(seed))));
+    startMember(group, member, Protocol.CLASSIC, seed);
   }
 
-  private void consume(String group, String member, Random random) {
+  void startMember(String group, String member, Protocol protocol, long seed) {
+    consuming.add(
+        start(
+            history, "chaos-" + member, () -> consume(group, member, protocol, new Random(seed))));
+  }
+
+  private void consume(String group, String member, Protocol protocol, Random random) {
     int life = 0;
     while (consume) {
       String name = member + "-" + ++life;
+      boolean classic =
+          protocol == Protocol.EITHER ? random.nextBoolean() : protocol == Protocol.CLASSIC;
       try (KafkaConsumer<byte[], byte[]> consumer =
           new KafkaConsumer<>(
-              consumerConfig(group), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+              consumerConfig(group, classic),
+              new ByteArrayDeserializer(),
+              new ByteArrayDeserializer())) {
         consumer.subscribe(
             partitions.stream().map(TopicPartition::topic).distinct().toList(),
             new ConsumerRebalanceListener() {
@@ -170,16 +187,21 @@ final class Clients {
     }
   }
 
-  private Map<String, Object> consumerConfig(String group) {
+  private Map<String, Object> consumerConfig(String group, boolean classic) {
     Map<String, Object> config = new HashMap<>();
     config.put("bootstrap.servers", servers);
     config.put("group.id", group);
     config.put("auto.offset.reset", "earliest");
     config.put("enable.auto.commit", false);
-    config.put("session.timeout.ms", 10_000);
-    config.put("heartbeat.interval.ms", 1_000);
+
     config.put("reconnect.backoff.max.ms", 500);
     config.put("default.api.timeout.ms", 20_000);
+    if (!classic) {
+      config.put("group.protocol", "consumer");
+      return config;
+    }
+    config.put("session.timeout.ms", 10_000);
+    config.put("heartbeat.interval.ms", 1_000);
     config.put(
         "partition.assignment.strategy",
         ASSIGNORS.get(Math.floorMod(group.hashCode(), ASSIGNORS.size())));
