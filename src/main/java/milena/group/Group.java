@@ -1,9 +1,14 @@
 package milena.group;
 
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import milena.group.classic.ClassicGroup;
 import milena.group.consumer.Upgrade;
+import milena.group.message.CommittedOffset;
 import milena.group.message.ConsumerEvent;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupMembers;
@@ -20,15 +25,21 @@ import milena.group.message.GroupResponse.Deleted;
 import milena.group.message.GroupResponse.Described;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsDeleted;
+import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupType;
 import milena.group.message.Turn;
 import milena.group.offsets.CommittedOffsets;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One group: its members and its committed offsets. It decides requests in turns. Stored state
- * changes only in {@link #apply}, both live and during recovery.
+ * One group: its members and its committed offsets. It decides requests in turns. The caller tells
+ * it what becomes of a turn's events: {@link #writing}, and later {@link #written} or {@link
+ * #notWritten}. Further turns may follow meanwhile.
+ *
+ * <p>Changes of members count at once, so that the next turn builds on them. Offsets count when
+ * they are written, so that nobody reads an offset that may still be lost.
  *
  * <p>Groups are not created explicitly. A group without any state answers as Kafka does for a group
  * that does not exist; {@link #exists} tells the difference.
@@ -43,6 +54,12 @@ public final class Group<A> {
   private final GroupConfig config;
   private GroupMembers<A> members;
   private final CommittedOffsets offsets;
+
+  /** The written events of members, as a compacted log has them: the newest of each key. */
+  private final Map<ByteBuffer, GroupEvent> journal = new LinkedHashMap<>();
+
+  /** The turns whose events are being written, in order. */
+  private final Set<Turn<A>> unwritten = new LinkedHashSet<>();
 
   /**
    * Members of another kind that take over with the events of this turn; null when there are none.
@@ -72,6 +89,24 @@ public final class Group<A> {
     return members.isStored() || !offsets.isEmpty();
   }
 
+  /** Whether the group exists, or will once its first commit is written. */
+  private boolean isKnown() {
+    return exists() || !decidedOffsets().isEmpty();
+  }
+
+  public boolean hasMembers() {
+    return !members.isEmpty();
+  }
+
+  /** The offsets with the commits that are being written. */
+  private CommittedOffsets decidedOffsets() {
+    return offsets.with(
+        unwritten.stream()
+            .flatMap(turn -> turn.events().stream())
+            .filter(event -> event.type() == null && !event.isRemoval())
+            .toList());
+  }
+
   /** The producers with open transactions in which offsets were committed. */
   public Set<Long> openTransactions() {
     return offsets.openTransactions();
@@ -99,7 +134,7 @@ public final class Group<A> {
       turn.reply(from, error == Errors.NONE ? offsets.commit(pending, turn) : refused(error));
     } else if (request instanceof FetchOffsets fetch) {
       Errors error = members.checkFetch(fetch);
-      turn.reply(from, error == Errors.NONE ? offsets.fetch(fetch) : new Refused(error));
+      turn.reply(from, error == Errors.NONE ? fetch(fetch) : new Refused(error));
     } else if (request instanceof Describe && !isClassic()) {
       turn.reply(from, NOT_FOUND);
     } else if (request instanceof DeleteOffsets delete) {
@@ -107,7 +142,7 @@ public final class Group<A> {
     } else if (request instanceof Delete) {
       turn.reply(from, delete(turn));
     } else if (request instanceof TopicsDeleted deleted) {
-      offsets.removeTopics(deleted.isDeleted(), turn);
+      decidedOffsets().remove((topic, offset) -> isGone(topic, offset, deleted, turn), turn);
       turn.reply(from, new Acknowledged());
     } else if (mayBecome(request.joins())) {
       change(request, from, turn);
@@ -119,6 +154,19 @@ public final class Group<A> {
     }
   }
 
+  /** The offsets that are written by now. */
+  public OffsetsFetched fetch(FetchOffsets fetch) {
+    return offsets.fetch(fetch);
+  }
+
+  /** A new topic of the same name keeps its offsets. */
+  private static boolean isGone(
+      String topic, CommittedOffset offset, TopicsDeleted deleted, Turn<?> turn) {
+    return offset.topicId().equals(Uuid.ZERO_UUID)
+        ? deleted.isDeleted().test(topic)
+        : turn.topics().find(offset.topicId()) == null;
+  }
+
   private void begin(Turn<A> turn) {
     lastTurnMs = turn.nowMs();
     if (isChanged) {
@@ -127,14 +175,14 @@ public final class Group<A> {
   }
 
   private boolean isClassic() {
-    return exists() && members.type() == GroupType.CLASSIC;
+    return isKnown() && members.type() == GroupType.CLASSIC;
   }
 
   private boolean mayBecome(GroupType type) {
     return type != null
         && type != members.type()
         && members.isVacant()
-        && (!exists() || members.type().givesWayTo(type));
+        && (members.type().givesWayTo(type) || !isKnown());
   }
 
   /** Lets an empty group become one of another kind, with its offsets. */
@@ -167,7 +215,7 @@ public final class Group<A> {
   }
 
   private Errors check(CommitOffsets commit, boolean inTransaction, Turn<A> turn) {
-    if (!exists() && commit.generation() >= 0) {
+    if (commit.generation() >= 0 && !isKnown()) {
       return commit.understandsGroupNotFound()
           ? Errors.GROUP_ID_NOT_FOUND
           : Errors.ILLEGAL_GENERATION;
@@ -180,23 +228,23 @@ public final class Group<A> {
   }
 
   private OffsetsDeleted deleteOffsets(DeleteOffsets delete, Turn<A> turn) {
-    if (!exists()) {
+    if (!isKnown()) {
       return new OffsetsDeleted(Errors.GROUP_ID_NOT_FOUND, List.of());
     }
     if (!members.allowsOffsetDeletion()) {
       return new OffsetsDeleted(Errors.NON_EMPTY_GROUP, List.of());
     }
-    return offsets.delete(delete, members::isSubscribedTo, turn);
+    return decidedOffsets().delete(delete, members::isSubscribedTo, turn);
   }
 
   private Deleted delete(Turn<A> turn) {
-    if (!exists()) {
+    if (!isKnown()) {
       return new Deleted(Errors.GROUP_ID_NOT_FOUND);
     }
     if (!members.isEmpty()) {
       return new Deleted(Errors.NON_EMPTY_GROUP);
     }
-    offsets.removeTopics(topic -> true, turn);
+    decidedOffsets().remove((topic, offset) -> true, turn);
     members.removal().forEach(turn::write);
     return new Deleted(Errors.NONE);
   }
@@ -213,11 +261,12 @@ public final class Group<A> {
   }
 
   private void expire(Turn<A> turn) {
+    CommittedOffsets decided = decidedOffsets();
     boolean noneLeft =
-        offsets.isEmpty()
+        decided.isEmpty()
             || members
                 .retentionStart()
-                .map(start -> offsets.expire(members::isSubscribedTo, start, turn))
+                .map(start -> decided.expire(members::isSubscribedTo, start, turn))
                 .orElse(false);
     if (noneLeft && members.isVacant() && members.isStored()) {
       members.removal().forEach(turn::write);
@@ -229,8 +278,32 @@ public final class Group<A> {
     members.prolongSessions(byMs);
   }
 
+  /** The turn's events are being written. */
+  public void writing(Turn<A> turn) {
+    applyToMembers(turn);
+    unwritten.add(turn);
+  }
+
   /**
-   * Applies a stored event.
+   * The turn's events are stored.
+   *
+   * @param firstOffset the first event's place in the log
+   */
+  public void written(Turn<A> turn, long firstOffset) {
+    unwritten.remove(turn);
+    long recordOffset = firstOffset;
+    for (GroupEvent event : turn.events()) {
+      keep(event, recordOffset++);
+    }
+  }
+
+  /** The turn's events won't be stored. If any is about members, {@link #restored} must follow. */
+  public void notWritten(Turn<A> turn) {
+    unwritten.remove(turn);
+  }
+
+  /**
+   * Applies a stored event that is no turn's: one that is loaded, or a transaction's marker.
    *
    * @param recordOffset the event's place in the log
    */
@@ -238,7 +311,27 @@ public final class Group<A> {
     if (event.type() != null) {
       applyToMembers(event);
     }
-    offsets.apply(event, recordOffset);
+    keep(event, recordOffset);
+  }
+
+  private void keep(GroupEvent event, long recordOffset) {
+    if (event.type() == null) {
+      offsets.apply(event, recordOffset);
+      return;
+    }
+    ByteBuffer key = GroupRecords.key("", event);
+    journal.remove(key);
+    if (!event.isRemoval()) {
+      journal.put(key, event);
+    }
+  }
+
+  private void applyToMembers(Turn<A> turn) {
+    for (GroupEvent event : turn.events()) {
+      if (event.type() != null) {
+        applyToMembers(event);
+      }
+    }
   }
 
   /** An event of another kind changes the group's kind, unless it only removes what was left. */
@@ -267,12 +360,14 @@ public final class Group<A> {
   }
 
   /**
-   * Returns to the stored state after a turn's events could not be stored. Parked requests are
-   * forgotten, and the caller answers them.
+   * Builds the members anew from the events that are written or being written, after a turn has
+   * failed or wasn't stored. Parked requests are forgotten, and the caller answers them.
    */
   public void restored(Turn<A> turn) {
     successors = null;
-    members = members.restored();
+    members = config.newMembers(GroupType.CLASSIC);
+    journal.values().forEach(this::applyToMembers);
+    unwritten.forEach(this::applyToMembers);
     recovered(turn);
   }
 }

@@ -30,8 +30,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides on the requests to one transactional id. A request sees only stored states: the next one
- * waits until the last decision is stored.
+ * Decides on the requests to one transactional id. A request sees the last decided state, and its
+ * answer waits until that is stored.
  */
 public final class TransactionDecisions {
   /** From this level of {@code transaction.version} on, the epoch grows with each transaction. */

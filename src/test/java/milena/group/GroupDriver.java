@@ -130,7 +130,7 @@ final class GroupDriver {
     Turn<Integer> turn = newTurn();
     group.decide(request, nextTicket++, turn);
     assertFalse("Nothing to store: " + request, turn.events().isEmpty());
-    restore();
+    refuse(turn);
   }
 
   /** The answer to a request; null if {@link #refuseNext} has kept its events from being stored. */
@@ -140,7 +140,7 @@ final class GroupDriver {
     group.decide(request, ticket, turn);
     if (refuseNext && !turn.events().isEmpty()) {
       refuseNext = false;
-      restore();
+      refuse(turn);
       return null;
     }
     finish(turn);
@@ -162,6 +162,12 @@ final class GroupDriver {
     journal.addAll(kept);
   }
 
+  private void refuse(Turn<Integer> turn) {
+    group.writing(turn);
+    group.notWritten(turn);
+    restore();
+  }
+
   /** Returns to the stored state, as after a refused write. */
   void restore() {
     group.restored(newTurn());
@@ -178,7 +184,9 @@ final class GroupDriver {
   }
 
   private void finish(Turn<Integer> turn) {
-    turn.events().forEach(this::store);
+    group.writing(turn);
+    group.written(turn, journal.size());
+    journal.addAll(turn.events());
     for (Turn.Reply<Integer> reply : turn.replies()) {
       if (answers.putIfAbsent(reply.to(), reply.response()) != null) {
         throw new AssertionError("Answered twice: " + reply);

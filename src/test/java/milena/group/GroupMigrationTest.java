@@ -7,8 +7,12 @@ import java.util.List;
 import java.util.Random;
 import milena.group.consumer.ConsumerConfig;
 import milena.group.consumer.ConsumerConfig.MigrationPolicy;
+import milena.group.message.GroupRequest.Join;
+import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupType;
+import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -102,6 +106,27 @@ public class GroupMigrationTest extends JUnitSuite {
     settle();
     script.play("n leaves -> -1");
     assertEquals(Errors.REBALANCE_IN_PROGRESS, classic.get(0).heartbeat());
+  }
+
+  @Test
+  public void aDowngradeDoesWithoutTheMetadataOfASecondProtocol() {
+    script.act("n joins t u");
+    byte[] subscription =
+        MessageUtil.toVersionPrefixedBytes(
+            (short) 0, new ConsumerProtocolSubscription().setTopics(List.of("t")));
+    join("a", new Protocol("range", subscription), new Protocol("other", new byte[0]));
+    join("b", new Protocol("other", subscription));
+
+    script.play("n leaves -> -1");
+
+    assertEquals(GroupType.CLASSIC, type());
+  }
+
+  private void join(String name, Protocol... protocols) {
+    Join join =
+        new Join(
+            "", null, name, "h", 10_000, 10_000, "consumer", List.of(protocols), name, false, true);
+    assertEquals(Errors.NONE, driver.joined(driver.send(join)).error());
   }
 
   @Test

@@ -4,36 +4,41 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A consumer group or transactional id: its pure core, and how it is stored. Loading builds it from
- * the records of its partition; afterwards only its coordinator's actor uses it.
+ * A group, a transactional id or a share group's state: its pure core, and how it is stored.
+ * Loading builds it from the records of its partition; afterwards only its coordinator uses it.
  *
  * @param <Q> requests
  * @param <R> responses
  * @param <V> what other threads see of it
  */
 public interface Coordinated<Q, R, V> {
-
-  /** Decides a request. Stored state changes only when the decision is applied. */
+  /** Decides a request. The decision counts at once for the next one. */
   Decision<R> decide(Q request, PendingReply<R> from);
 
-  /**
-   * Whether the request may be decided while earlier ones of this kind are being written. All
-   * others wait until those are applied, and nothing is decided while they are written themselves.
-   */
-  boolean overlaps(Q request);
-
   /** When {@link #tick} must run next, by the monotonic clock; Long.MAX_VALUE for never. */
-  long nextDeadlineMs();
+  default long nextDeadlineMs() {
+    return Long.MAX_VALUE;
+  }
 
   /**
    * Handles all deadlines that have passed.
    *
    * @param pausedMs for how long the coordinator could receive no requests
    */
-  Decision<R> tick(long pausedMs);
+  default Decision<R> tick(long pausedMs) {
+    return Decision.answer(List.of());
+  }
 
-  /** Returns to what is stored, after a decision was refused that was not {@link #overlaps}. */
-  void restore();
+  /**
+   * Returns to the decisions that are stored or being written, after a binding one was undone or
+   * deciding has failed. It forgets parked requests, which the coordinator refuses.
+   */
+  default void restore() {}
+
+  /** Whether it has members, and so gets an actor of its own. */
+  default boolean hasMembers() {
+    return false;
+  }
 
   /** The producers in whose open transactions records are stored, after loading. */
   default Collection<Long> openTransactions() {
@@ -47,6 +52,6 @@ public interface Coordinated<Q, R, V> {
    */
   default void transactionEnded(long producerId, boolean committed, long offset) {}
 
-  /** Null while there is nothing to keep. */
+  /** Shows nothing that is still being written. Null while there is nothing to keep. */
   V view();
 }

@@ -1,281 +1,243 @@
 package milena.broker.coordinator;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.AbstractBehavior;
-import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.TimerScheduler;
-import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongSupplier;
-import milena.broker.coordinator.CoordinatorHandle.Ask;
+import milena.broker.coordinator.Decision.Reply;
+import milena.broker.coordinator.PartitionWriter.Chain;
+import milena.broker.coordinator.PartitionWriter.Write;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor of one group or transactional id. It passes requests to its {@link Coordinated}, has
- * the decisions written, applies them once they are committed, and then replies. Requests without
- * anything to store are answered at once. One timer covers all deadlines.
+ * Carries out the decisions of one group or transactional id while it is busy. It has them written,
+ * decides further requests meanwhile, and replies in order as the writes are committed. Only one
+ * turn of its {@link CoordinatorHandle} uses it at a time.
+ *
+ * <table>
+ *   <caption>What becomes of a write</caption>
+ *   <tr><td>committed<td>its replies leave, and those that waited for it
+ *   <tr><td>overdue<td>its clients are told to ask again; it stays in force, since it is on its way
+ *   <tr><td>refused<td>it is undone, with all that was built on it
+ * </table>
  */
-final class Coordinator<Q, R, V> extends AbstractBehavior<Coordinator.Command> {
+final class Coordinator<Q, R, V> {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
-
-  /** The actor stops when nothing was left to keep for this time: requests often follow soon. */
-  private static final Duration PASSIVATION = Duration.ofSeconds(10);
 
   /** A deadline that is handled later than this shows a pause, in which no requests arrived. */
   private static final long PAUSE_MS = 100;
 
-  /** Maximum requests per turn, so that the timer and other actors get to run. */
-  private static final int TURN = 200;
+  /** The pause after a tick that has failed, since the next may fail, too. */
+  private static final long BACKOFF_MS = 1_000;
 
-  sealed interface Command {}
+  private static final Errors ASK_AGAIN = Errors.COORDINATOR_NOT_AVAILABLE;
 
-  enum Signal implements Command {
-    /** Requests are waiting in the handle. */
-    CALLED,
-    DEADLINE,
-    /** The actor stops if nothing is left to keep. */
-    PASSIVATE
-  }
-
-  /** The decisions are committed, without gaps between their records' offsets. */
-  record Written<R>(List<Decision<R>> decisions, long firstOffset) implements Command {}
-
-  /** Nothing of the decisions is stored. */
-  record NotWritten<R>(List<Decision<R>> decisions, Errors error) implements Command {}
-
-  /**
-   * A marker has ended a transaction with records of this coordinator.
-   *
-   * @param offset the marker's place in the log
-   * @param noted to be run when this is applied
-   */
-  record TransactionEnded(long producerId, boolean committed, long offset, Runnable noted)
-      implements Command {}
-
-  /** Hears of the coordinator's changes, on the actor's thread. */
-  interface Listener<V> {
-    /** The state is stored; the view is null if nothing is left to keep. */
-    void changed(V view);
-
-    /** The handle is closed because nothing is left, and the actor stops. */
-    void retired();
-  }
-
+  private final CoordinatorHandle<Q, R, V> handle;
   private final Coordinated<Q, R, V> state;
-  private final CoordinatorHandle<Q, R> handle;
   private final PartitionWriter writer;
-  private final Listener<V> listener;
-  private final ActorRef<Command> self;
-  private final TimerScheduler<Command> timers;
-  private final LongSupplier nowMs;
+  private final Shell shell;
 
-  /** The decisions that are being written. */
-  private int unwritten;
+  /** Writes whose clients have been told to ask again. They are older than all that wait. */
+  private final Deque<Pending> overdue = new ArrayDeque<>(0);
 
-  /** Whether one of them is not {@link Coordinated#overlaps}. */
-  private boolean isExclusive;
+  /** Decisions whose replies wait for a commit, in order. */
+  private final Deque<Pending> waiting = new ArrayDeque<>(2);
 
-  /** Producers whose markers will come to this actor, which must not stop before. */
-  private final Set<Long> awaitedMarkers;
+  /** Requests that a later decision will answer. */
+  private final Set<PendingReply<R>> parked = new LinkedHashSet<>();
 
-  private long timerAtMs = Long.MAX_VALUE;
+  /** How many of both are binding. */
+  private int binding;
 
-  /** Whether a deadline has passed while decisions were being written. */
-  private boolean isDue;
+  private Chain chain = new Chain();
+  private long noTickBeforeMs = Long.MIN_VALUE;
 
-  /**
-   * @param nowMs the clock of the deadlines
-   */
-  static <Q, R, V> Behavior<Command> create(
-      Coordinated<Q, R, V> state,
-      CoordinatorHandle<Q, R> handle,
-      PartitionWriter writer,
-      Listener<V> listener,
-      LongSupplier nowMs) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new Coordinator<>(context, timers, state, handle, writer, listener, nowMs)));
+  private final class Pending implements PartitionWriter.Outcome {
+    private final Decision<R> decision;
+    private final long untilMs = shell.steadyMs() + shell.writeTimeoutMs();
+    private boolean isReady;
+    private boolean isUndone;
+    private long firstOffset = -1;
+
+    Pending(Decision<R> decision) {
+      this.decision = decision;
+      this.isReady = decision.records().isEmpty();
+    }
+
+    @Override
+    public void committed(long offset) {
+      handle.report(() -> onCommitted(this, offset));
+    }
+
+    @Override
+    public void refused(Errors error) {
+      handle.report(() -> onRefused(this, error));
+    }
   }
 
-  private Coordinator(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+  Coordinator(
+      CoordinatorHandle<Q, R, V> handle,
       Coordinated<Q, R, V> state,
-      CoordinatorHandle<Q, R> handle,
       PartitionWriter writer,
-      Listener<V> listener,
-      LongSupplier nowMs) {
-    super(context);
-    this.timers = timers;
-    this.state = state;
+      Shell shell) {
     this.handle = handle;
+    this.state = state;
     this.writer = writer;
-    this.listener = listener;
-    this.nowMs = nowMs;
-    this.self = context.getSelf();
-    this.awaitedMarkers = new HashSet<>(state.openTransactions());
-    settled();
-    handle.attach(self);
+    this.shell = shell;
   }
 
-  @Override
-  @SuppressWarnings("unchecked") // what comes back is what this actor has sent
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onMessageEquals(Signal.CALLED, this::onCalled)
-        .onMessageEquals(Signal.DEADLINE, this::onDeadline)
-        .onMessageEquals(Signal.PASSIVATE, this::onPassivate)
-        .onMessage(Written.class, written -> onWritten((Written<R>) written))
-        .onMessage(NotWritten.class, refused -> onNotWritten((NotWritten<R>) refused))
-        .onMessage(TransactionEnded.class, this::onTransactionEnded)
-        .build();
+  /** Whether the state alone holds all that must be kept. */
+  boolean isIdle() {
+    return overdue.isEmpty()
+        && waiting.isEmpty()
+        && parked.isEmpty()
+        && noTickBeforeMs <= shell.steadyMs();
   }
 
-  private Behavior<Command> onCalled() {
-    handle.called();
-    takeRequests();
-    return this;
+  /** When {@link #tick} has something to do; Long.MAX_VALUE for never. */
+  long nextDeadlineMs() {
+    return Math.min(tickMs(), waiting.isEmpty() ? Long.MAX_VALUE : waiting.element().untilMs);
   }
 
-  private void takeRequests() {
-    boolean isChanged = false;
-    for (int i = 0; i < TURN; i++) {
-      Ask<Q, R> ask = handle.next();
-      if (ask == null) {
-        break;
-      }
-      boolean overlaps = state.overlaps(ask.request());
-      if (isExclusive || unwritten > 0 && !overlaps) {
-        break; // goes on when the decisions before are written
-      }
-      handle.taken();
-      decide(ask, overlaps);
-      isChanged |= !overlaps;
-    }
-    if (isChanged) {
-      settled();
-    }
-    if (!isExclusive && unwritten == 0) {
-      handle.callAgain();
-    }
+  private long tickMs() {
+    return Math.max(state.nextDeadlineMs(), noTickBeforeMs);
   }
 
-  private void decide(Ask<Q, R> ask, boolean overlaps) {
+  void decide(Q request, PendingReply<R> from) {
+    parked.add(from);
     Decision<R> decision;
     try {
-      decision = state.decide(ask.request(), ask.reply());
-    } catch (RuntimeException e) {
-      LOG.error("Could not decide {}", ask.request(), e);
-      state.restore();
-      handle.refuseTaken(Errors.UNKNOWN_SERVER_ERROR);
+      decision = state.decide(request, from);
+    } catch (Throwable failure) { // also an Error, which would end the node
+      LOG.error("{} could not decide a {}.", handle, request.getClass().getSimpleName(), failure);
+      handle.refuse(from, Errors.UNKNOWN_SERVER_ERROR);
+      restore();
       return;
     }
-    carryOut(decision, overlaps);
+    carryOut(decision);
   }
 
-  private void carryOut(Decision<R> decision, boolean overlaps) {
-    if (decision.records().isEmpty()) {
-      decision.apply().accept(-1);
-      decision.reply();
-    } else {
-      if (decision.transaction() != null) {
-        awaitedMarkers.add(decision.transaction().producer().producerId());
+  /** Handles the deadlines that have passed. */
+  void tick() {
+    long nowMs = shell.steadyMs();
+    while (!waiting.isEmpty() && waiting.element().untilMs <= nowMs) {
+      Pending late = waiting.remove();
+      if (!late.isReady) {
+        overdue.add(late);
       }
-      unwritten++;
-      isExclusive = !overlaps;
-      writer.write(self, decision);
+      refuseReplies(late.decision, ASK_AGAIN);
+      release();
+    }
+    long dueMs = tickMs();
+    if (dueMs > nowMs) {
+      return;
+    }
+    Decision<R> decision;
+    try {
+      decision = state.tick(nowMs - dueMs > PAUSE_MS ? nowMs - dueMs : 0);
+    } catch (Throwable failure) {
+      LOG.error("{} could not handle its deadlines.", handle, failure);
+      noTickBeforeMs = nowMs + BACKOFF_MS;
+      restore();
+      return;
+    }
+    carryOut(decision);
+  }
+
+  private void carryOut(Decision<R> decision) {
+    decision.replies().forEach(reply -> parked.remove(reply.to()));
+    boolean isWritten = !decision.records().isEmpty();
+    if (!isWritten && (decision.isRead() ? waiting.isEmpty() : binding == 0)) {
+      finish(decision, -1);
+      return;
+    }
+    Pending pending = new Pending(decision);
+    waiting.add(pending);
+    binding += decision.binds() ? 1 : 0;
+    if (isWritten) {
+      writer.write(new Write(handle.id(), decision, chain, pending));
     }
   }
 
-  private Behavior<Command> onDeadline() {
-    isDue = unwritten > 0;
-    if (isDue) {
-      return this;
-    }
-    long lateMs = nowMs.getAsLong() - timerAtMs;
-    timerAtMs = Long.MAX_VALUE;
-    carryOut(state.tick(lateMs > PAUSE_MS ? lateMs : 0), false);
-    settled();
-    return this;
+  private void onCommitted(Pending pending, long firstOffset) {
+    pending.isReady = true;
+    pending.firstOffset = firstOffset;
+    release();
   }
 
-  private Behavior<Command> onWritten(Written<R> written) {
-    long offset = written.firstOffset();
-    for (Decision<R> decision : written.decisions()) {
-      decision.apply().accept(offset);
-      offset += decision.records().size();
+  /** Finishes the decisions that wait for nothing any more. */
+  private void release() {
+    while (!overdue.isEmpty() && overdue.element().isReady) {
+      finish(overdue.remove());
     }
-    onEnded(written.decisions());
-    written.decisions().forEach(Decision::reply);
-    return goOn();
+    while (!waiting.isEmpty() && mayFinish(waiting.element())) {
+      finish(waiting.remove());
+    }
   }
 
-  private Behavior<Command> onNotWritten(NotWritten<R> refused) {
-    if (isExclusive) {
-      state.restore();
-      handle.refuseTaken(refused.error());
-    }
-    for (Decision<R> decision : refused.decisions()) {
-      decision.replies().forEach(reply -> handle.refuse(reply.to(), refused.error()));
-    }
-    onEnded(refused.decisions());
-    return goOn();
+  private boolean mayFinish(Pending next) {
+    return next.isReady && (overdue.isEmpty() || next.isUndone || next.decision.isRead());
   }
 
-  private Behavior<Command> onTransactionEnded(TransactionEnded ended) {
-    awaitedMarkers.remove(ended.producerId());
-    state.transactionEnded(ended.producerId(), ended.committed(), ended.offset());
-    settled();
-    ended.noted().run();
-    return this;
+  private void finish(Pending pending) {
+    if (!pending.isUndone) {
+      binding -= pending.decision.binds() ? 1 : 0;
+      finish(pending.decision, pending.firstOffset);
+    }
   }
 
-  private void onEnded(List<Decision<R>> decisions) {
-    unwritten -= decisions.size();
-    isExclusive = false;
-    settled();
+  private void finish(Decision<R> decision, long firstOffset) {
+    decision.committed().accept(firstOffset);
+    handle.publish();
+    for (Reply<R> reply : decision.replies()) {
+      handle.answer(reply.to(), reply.read() == null ? reply.response() : reply.read().get());
+    }
   }
 
-  private Behavior<Command> goOn() {
-    takeRequests();
-    return isDue ? onDeadline() : this;
+  private void onRefused(Pending refused, Errors error) {
+    if (refused.isUndone) {
+      return;
+    }
+    if (refused.decision.binds()) {
+      List<Pending> all = new ArrayList<>(overdue);
+      all.addAll(waiting);
+      for (int i = all.size() - 1; all.get(i) != refused; i--) {
+        if (!all.get(i).decision.isRead()) {
+          undo(all.get(i), ASK_AGAIN);
+        }
+      }
+      undo(refused, error);
+      chain = new Chain();
+      restore();
+    } else {
+      undo(refused, error);
+    }
+    release();
   }
 
-  private Behavior<Command> onPassivate() {
-    if (state.view() != null) {
-      return this;
+  private void undo(Pending pending, Errors error) {
+    if (pending.isUndone) {
+      return;
     }
-    if (unwritten > 0 || !awaitedMarkers.isEmpty() || !handle.retire()) {
-      timers.startSingleTimer(Signal.PASSIVATE, Signal.PASSIVATE, PASSIVATION);
-      return this;
-    }
-    listener.retired();
-    return Behaviors.stopped();
+    pending.isUndone = true;
+    pending.isReady = true;
+    binding -= pending.decision.binds() ? 1 : 0;
+    pending.decision.undo().run();
+    refuseReplies(pending.decision, error);
   }
 
-  /** Publishes the state and sets the timer. */
-  private void settled() {
-    V view = state.view();
-    listener.changed(view);
-    if (view == null && !timers.isTimerActive(Signal.PASSIVATE)) {
-      timers.startSingleTimer(Signal.PASSIVATE, Signal.PASSIVATE, PASSIVATION);
-    }
-    // Heartbeats move deadlines all the time. When a deadline moves back, the timer stays and finds
-    // nothing to do.
-    long next = state.nextDeadlineMs();
-    if (next < timerAtMs) {
-      timerAtMs = next;
-      long delayMs = Math.max(0, next - nowMs.getAsLong());
-      timers.startSingleTimer(Signal.DEADLINE, Signal.DEADLINE, Duration.ofMillis(delayMs));
-    }
+  private void refuseReplies(Decision<R> decision, Errors error) {
+    decision.replies().forEach(reply -> handle.refuse(reply.to(), error));
+  }
+
+  private void restore() {
+    state.restore();
+    handle.publish();
+    parked.forEach(reply -> handle.refuse(reply, ASK_AGAIN));
+    parked.clear();
   }
 }

@@ -1,148 +1,246 @@
 package milena.broker.coordinator;
 
-import akka.actor.typed.ActorRef;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Thread-safe access to one coordinator on this node. Requests wait here in order until the actor
- * takes them. The actor gets one call for all waiting requests, so its mailbox stays small while it
- * starts or writes. Unanswered requests are kept here, and {@link #close} answers all of them.
+ * One group or transactional id on this node. At rest it is a small value. While it is busy it has
+ * a mailbox and a {@link Coordinator}, which works in turns, one at a time. A group with members
+ * has an actor of its own for them, and all others share one. Thread-safe.
  */
-final class CoordinatorHandle<Q, R> {
-  /** Maximum number of waiting requests. */
-  static final int MAX_QUEUED = 2_048;
+final class CoordinatorHandle<Q, R, V> {
+  /** Maximum number of unanswered requests. Further ones are told to ask again. */
+  static final int MAX_UNANSWERED = 100_000;
 
-  private final Function<Errors, R> refused;
-  private final Set<PendingReply<R>> outstanding = new HashSet<>();
-  private final Queue<Ask<Q, R>> queue = new ArrayDeque<>();
-  private ActorRef<Coordinator.Command> coordinator;
-  private boolean isCalled;
-  private Errors closedWith;
+  /** Maximum requests per turn, so that deadlines and other coordinators get to run. */
+  private static final int TURN = 200;
 
-  record Ask<Q, R>(Q request, PendingReply<R> reply) {}
+  /** Longer timers are set again, since the scheduler has a limit. */
+  private static final long TIMER_MAX_MS = 3_600_000;
 
-  CoordinatorHandle(Function<Errors, R> refused) {
-    this.refused = refused;
-  }
+  private final ServedPartition<Q, R, V> partition;
+  private final String id;
+  private final Coordinated<Q, R, V> state;
+  private volatile V view;
 
-  CompletionStage<R> ask(Q request) {
-    return ask(request, MAX_QUEUED);
-  }
+  /** Null at rest. */
+  private Mailbox mailbox;
 
-  /** For requests of this node, which nobody else would repeat: the queue has no limit. */
-  CompletionStage<R> askWithoutLimit(Q request) {
-    return ask(request, Integer.MAX_VALUE);
-  }
+  private boolean isClosed;
+  private long timerAtMs = Long.MAX_VALUE;
+  private Runnable cancelTimer;
 
-  private CompletionStage<R> ask(Q request, int maxQueued) {
-    Errors refusal;
-    synchronized (this) {
-      if (closedWith != null) {
-        refusal = closedWith;
-      } else if (queue.size() >= maxQueued) {
-        refusal = Errors.COORDINATOR_NOT_AVAILABLE;
-      } else {
-        PendingReply<R> reply = new PendingReply<>(this);
-        outstanding.add(reply);
-        queue.add(new Ask<>(request, reply));
-        call();
-        return reply;
+  private record Ask<Q, R>(Q request, PendingReply<R> reply) {}
+
+  /** Guarded by the handle, but for the coordinator, which only turns use. */
+  private final class Mailbox implements Runnable {
+    private final Coordinator<Q, R, V> coordinator =
+        new Coordinator<>(CoordinatorHandle.this, state, partition.writer(), partition.shell());
+    private final Queue<Runnable> reports = new ArrayDeque<>(2);
+    private final Queue<Ask<Q, R>> requests = new ArrayDeque<>(2);
+    private final Set<PendingReply<R>> unanswered = new LinkedHashSet<>();
+    private Shell.Actor actor;
+
+    /** Whether a turn is waiting or running. */
+    private boolean hasTurn;
+
+    @Override
+    public void run() {
+      try {
+        turn(this);
+      } catch (Throwable failure) {
+        close(Errors.COORDINATOR_NOT_AVAILABLE);
+        partition.failed(CoordinatorHandle.this, failure);
       }
     }
-    return CompletableFuture.completedFuture(refused.apply(refusal));
   }
 
-  /** Calls the actor if requests are waiting and no call is under way. */
-  private void call() {
-    if (coordinator != null && !isCalled && !queue.isEmpty()) {
-      isCalled = true;
-      coordinator.tell(Coordinator.Signal.CALLED);
+  CoordinatorHandle(ServedPartition<Q, R, V> partition, String id, Coordinated<Q, R, V> state) {
+    this.partition = partition;
+    this.id = id;
+    this.state = state;
+  }
+
+  String id() {
+    return id;
+  }
+
+  /** Null while nothing exists with this id. */
+  V view() {
+    return view;
+  }
+
+  /** False if the handle is closed and has not taken the request. */
+  boolean ask(Q request, PendingReply<R> reply) {
+    synchronized (this) {
+      if (!wake()) {
+        return false;
+      }
+      if (mailbox.unanswered.size() < MAX_UNANSWERED) {
+        mailbox.unanswered.add(reply);
+        mailbox.requests.add(new Ask<>(request, reply));
+        return true;
+      }
     }
-  }
-
-  /** The actor has started and may be called. */
-  synchronized void attach(ActorRef<Coordinator.Command> started) {
-    coordinator = started;
-    call();
-  }
-
-  /** The actor received the call. */
-  synchronized void called() {
-    isCalled = false;
-  }
-
-  /** The actor's turn is over, though requests may still wait. */
-  synchronized void callAgain() {
-    call();
-  }
-
-  /** The oldest waiting request, or null. */
-  synchronized Ask<Q, R> next() {
-    return queue.peek();
-  }
-
-  /** Removes the oldest waiting request, unless {@link #close} has answered it. */
-  synchronized void taken() {
-    queue.poll();
-  }
-
-  /**
-   * Closes the handle if nobody uses it.
-   *
-   * @return false if there are unanswered requests
-   */
-  synchronized boolean retire() {
-    if (!outstanding.isEmpty()) {
-      return false;
-    }
-    closedWith = Errors.COORDINATOR_NOT_AVAILABLE;
+    reply.complete(partition.refused(Errors.COORDINATOR_NOT_AVAILABLE));
     return true;
   }
 
-  void refuse(PendingReply<R> reply, Errors error) {
-    reply.answer(refused.apply(error));
+  /**
+   * Runs news from the log in the next turn, in order and before any request.
+   *
+   * @return false if the handle is closed
+   */
+  synchronized boolean report(Runnable news) {
+    return wake() && mailbox.reports.add(news);
   }
 
-  /** Refuses what the actor has taken but not answered. Waiting requests stay. */
-  void refuseTaken(Errors error) {
-    Set<PendingReply<R>> taken;
-    synchronized (this) {
-      taken = new HashSet<>(outstanding);
-      queue.forEach(waiting -> taken.remove(waiting.reply()));
-      outstanding.removeAll(taken);
+  /** A marker is committed. Runs {@code noted} when reads show that, or if nothing is left. */
+  void transactionEnded(long producerId, boolean committed, long offset, Runnable noted) {
+    Runnable news =
+        () -> {
+          state.transactionEnded(producerId, committed, offset);
+          publish();
+          noted.run();
+        };
+    if (!report(news)) {
+      noted.run();
     }
-    taken.forEach(reply -> reply.complete(refused.apply(error)));
   }
 
-  /** Answers all unanswered and all later requests with this error. */
+  /** Has a turn follow; false if the handle is closed. */
+  synchronized boolean wake() {
+    if (isClosed) {
+      return false;
+    }
+    if (mailbox == null) {
+      mailbox = new Mailbox();
+    }
+    if (!mailbox.hasTurn) {
+      mailbox.hasTurn = true;
+      Executor turns = mailbox.actor == null ? partition.shell()::execute : mailbox.actor;
+      turns.execute(mailbox);
+    }
+    return true;
+  }
+
+  // A turn ----------------------------------------------------------------------------------
+
+  private void turn(Mailbox mine) {
+    Coordinator<Q, R, V> coordinator = mine.coordinator;
+    for (Runnable news = next(mine.reports); news != null; news = next(mine.reports)) {
+      news.run();
+    }
+    coordinator.tick();
+    for (int i = 0; i < TURN; i++) {
+      Ask<Q, R> ask = next(mine.requests);
+      if (ask == null) {
+        break;
+      }
+      coordinator.decide(ask.request(), ask.reply());
+    }
+    publish();
+    endTurn(coordinator.nextDeadlineMs(), coordinator.isIdle(), state.hasMembers());
+  }
+
+  private synchronized <T> T next(Queue<T> queue) {
+    return isClosed ? null : queue.poll();
+  }
+
+  private synchronized void endTurn(long deadlineMs, boolean isIdle, boolean hasMembers) {
+    if (isClosed) {
+      return;
+    }
+    mailbox.hasTurn = false;
+    if (hasMembers && mailbox.actor == null) {
+      mailbox.actor = partition.shell().startActor();
+    } else if (!hasMembers && mailbox.actor != null) {
+      mailbox.actor.stop();
+      mailbox.actor = null;
+    }
+    if (!mailbox.reports.isEmpty() || !mailbox.requests.isEmpty()) {
+      wake();
+    } else if (isIdle && !hasMembers) {
+      rest(deadlineMs);
+    } else if (deadlineMs < timerAtMs) {
+      // Heartbeats move deadlines back all the time. The timer then stays, and finds nothing to do.
+      setTimer(deadlineMs);
+    }
+  }
+
+  private void rest(long deadlineMs) {
+    mailbox = null;
+    if (view == null) {
+      isClosed = true;
+      setTimer(Long.MAX_VALUE);
+      partition.remove(this);
+    } else if (deadlineMs < timerAtMs || deadlineMs == Long.MAX_VALUE) {
+      setTimer(deadlineMs);
+    }
+  }
+
+  private void setTimer(long atMs) {
+    if (cancelTimer != null) {
+      cancelTimer.run();
+      cancelTimer = null;
+    }
+    timerAtMs = atMs;
+    if (atMs != Long.MAX_VALUE) {
+      long delayMs = Math.min(Math.max(0, atMs - partition.shell().steadyMs()), TIMER_MAX_MS);
+      cancelTimer = partition.shell().schedule(delayMs, this::onTimer);
+    }
+  }
+
+  private synchronized void onTimer() {
+    setTimer(Long.MAX_VALUE);
+    wake();
+  }
+
+  /** Shows the state to other threads, if it has changed. */
+  void publish() {
+    V now = state.view();
+    if (!Objects.equals(now, view)) {
+      view = now;
+      if (now != null) {
+        partition.changed(now);
+      }
+    }
+  }
+
+  /** Does nothing if the request is answered already. */
+  void answer(PendingReply<R> reply, R response) {
+    synchronized (this) {
+      if (isClosed || !mailbox.unanswered.remove(reply)) {
+        return;
+      }
+    }
+    reply.complete(response);
+  }
+
+  void refuse(PendingReply<R> reply, Errors error) {
+    answer(reply, partition.refused(error));
+  }
+
+  /** Answers all unanswered requests with this error, and takes no further ones. */
   void close(Errors error) {
     List<PendingReply<R>> left;
     synchronized (this) {
-      if (closedWith != null) {
-        return;
-      }
-      closedWith = error;
-      left = new ArrayList<>(outstanding);
-      outstanding.clear();
-      queue.clear();
+      isClosed = true;
+      setTimer(Long.MAX_VALUE);
+      left = mailbox == null ? List.of() : List.copyOf(mailbox.unanswered);
+      mailbox = null;
     }
-    left.forEach(reply -> reply.complete(refused.apply(error)));
+    left.forEach(reply -> reply.complete(partition.refused(error)));
   }
 
-  synchronized boolean isClosed() {
-    return closedWith != null;
-  }
-
-  synchronized void forget(PendingReply<R> reply) {
-    outstanding.remove(reply);
+  @Override
+  public String toString() {
+    return "The coordinator of " + id + " in " + partition;
   }
 }

@@ -39,7 +39,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
    * The dependencies of coordinators.
    *
    * @param readBytes read size of loading
-   * @param writeTimeout how long a write waits for the in-sync replicas
+   * @param writeTimeout how long an answer waits for its write
    * @param steadyMs monotonic time, for deadlines
    * @param wallMs milliseconds since 1970, for stored timestamps
    * @param dispatcher runs the coordinators
@@ -55,8 +55,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
       LongSupplier wallMs,
       DispatcherSelector dispatcher) {}
 
-  private record Hosted(
-      TopicIdPartition id, int leaderEpoch, ActorRef<HostedPartition.Command> partition) {}
+  private record Hosted(TopicIdPartition id, ActorRef<HostedPartition.Command> partition) {}
 
   private final Setup<Q, R, V> setup;
   private final Map<Integer, Hosted> hosted = new HashMap<>();
@@ -135,18 +134,12 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
 
   private boolean isStillLed(Hosted each, TopicImage topic) {
     PartitionImage now = topic.partition(each.id().partition());
-    return topic.id().equals(each.id().topicId())
-        && now != null
-        && now.leader() == setup.nodeId()
-        && now.leaderEpoch() == each.leaderEpoch();
+    return topic.id().equals(each.id().topicId()) && now != null && now.leader() == setup.nodeId();
   }
 
   private void host(TopicIdPartition id, int leaderEpoch) {
     Hosted fresh =
-        new Hosted(
-            id,
-            leaderEpoch,
-            getContext().spawnAnonymous(HostedPartition.create(id, leaderEpoch, setup)));
+        new Hosted(id, getContext().spawnAnonymous(HostedPartition.create(id, leaderEpoch, setup)));
     hosted.put(id.partition(), fresh);
     getContext().watchWith(fresh.partition(), new Stopped(fresh));
   }
@@ -154,7 +147,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   private Behavior<Command> onReplicaStarted(ReplicaStarted started) {
     Hosted each = hosted.get(started.id().partition());
     if (each != null && each.id().equals(started.id())) {
-      each.partition().tell(HostedPartition.Signal.REPLICA_CHANGED);
+      each.partition().tell(HostedPartition.Signal.REPLICA_STARTED);
     }
     return this;
   }

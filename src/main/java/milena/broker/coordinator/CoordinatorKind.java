@@ -30,9 +30,6 @@ public interface CoordinatorKind<Q, R, V> {
    */
   Loading<Q, R, V> load(int leaderEpoch);
 
-  /** Whether the request may be about something that does not exist yet. */
-  boolean mayCreate(Q request);
-
   R refused(Errors error);
 
   boolean isRefused(R response);
@@ -40,7 +37,7 @@ public interface CoordinatorKind<Q, R, V> {
   /**
    * The request that removes what is stored about deleted topics; null if there is nothing to do.
    *
-   * @param isDeleted by topic name
+   * @param isDeleted by topic name, for what is stored without the topic's id
    */
   Q topicsDeleted(Predicate<String> isDeleted);
 

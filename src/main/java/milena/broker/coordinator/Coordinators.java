@@ -43,22 +43,9 @@ public class Coordinators<Q, R, V> {
   public CompletionStage<R> ask(String id, Q request) {
     int count = partitionCount;
     ServedPartition<Q, R, V> served = count == 0 ? null : partitions.get(partitionFor(id, count));
-    if (served == null) {
-      return CompletableFuture.completedFuture(kind.refused(Errors.NOT_COORDINATOR));
-    }
-    if (served.writer() == null) {
-      return CompletableFuture.completedFuture(kind.refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
-    }
-    CoordinatorHandle<Q, R> handle =
-        kind.mayCreate(request) ? served.findOrStart(id) : served.find(id);
-    return handle == null
-        ? CompletableFuture.completedFuture(answerNonexistent(id, request))
-        : handle.ask(request);
-  }
-
-  /** Answers without starting an actor. */
-  private R answerNonexistent(String id, Q request) {
-    return kind.create(id, -1).decide(request, null).replies().get(0).response();
+    return served == null
+        ? CompletableFuture.completedFuture(kind.refused(Errors.NOT_COORDINATOR))
+        : served.ask(id, request);
   }
 
   /** All that exist on this node. */
@@ -71,12 +58,12 @@ public class Coordinators<Q, R, V> {
   /** All that exist in one partition; null if this node doesn't serve it, or not yet. */
   public Collection<V> list(int partition) {
     ServedPartition<Q, R, V> served = partitions.get(partition);
-    return served == null || served.writer() == null ? null : List.copyOf(served.views());
+    return served == null || !served.isServing() ? null : served.views();
   }
 
   /** Whether this node is still loading a partition. */
   public boolean isLoading() {
-    return partitions.values().stream().anyMatch(served -> served.writer() == null);
+    return partitions.values().stream().anyMatch(served -> !served.isServing());
   }
 
   /**
@@ -97,10 +84,9 @@ public class Coordinators<Q, R, V> {
   public CompletionStage<Errors> writeMarker(
       int partition, ControlRecord marker, ProducerIdAndEpoch producer, int transactionVersion) {
     ServedPartition<Q, R, V> served = partitions.get(partition);
-    PartitionWriter writer = served == null ? null : served.writer();
-    return writer == null
+    return served == null
         ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER)
-        : writer.markers().write(marker, producer, transactionVersion);
+        : served.writeMarker(marker, producer, transactionVersion);
   }
 
   // Called by the host ----------------------------------------------------------------------
@@ -114,13 +100,16 @@ public class Coordinators<Q, R, V> {
   }
 
   void serve(int partition, ServedPartition<Q, R, V> served) {
-    partitions.put(partition, served);
+    ServedPartition<Q, R, V> before = partitions.put(partition, served);
+    if (before != null) {
+      before.close(); // its actor is still stopping
+    }
   }
 
   /** Closes a partition. Waiting clients are told to look for the new coordinator. */
   void resign(int partition, ServedPartition<Q, R, V> served) {
     partitions.remove(partition, served);
-    served.close(Errors.NOT_COORDINATOR);
+    served.close();
   }
 
   void changed(V view) {

@@ -3,21 +3,26 @@ package milena.broker.coordinator;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import milena.common.ProducerIdAndEpoch;
 import milena.record.VerificationGuard;
 import org.apache.kafka.common.header.Header;
 
 /**
- * A coordinator's decision. The records are stored together or not at all. Once they are committed,
- * the decision is applied and its replies leave.
+ * A coordinator's decision. The records are stored together or not at all. The replies leave when
+ * the records and all earlier binding decisions are committed.
  *
  * @param transaction in which the records are stored; null for none
- * @param apply changes the state; gets the offset of the first record
+ * @param binds whether later decisions build on this one, so that they are refused with it
+ * @param committed gets the offset of the first record, before the replies leave
+ * @param undo takes back a decision that is refused; later decisions were taken back before
  */
 public record Decision<R>(
     List<StoredRecord> records,
     Transaction transaction,
-    LongConsumer apply,
+    boolean binds,
+    LongConsumer committed,
+    Runnable undo,
     List<Reply<R>> replies) {
 
   /** A record of an internal topic; a null value removes what the key names. */
@@ -35,22 +40,32 @@ public record Decision<R>(
    */
   public record Transaction(ProducerIdAndEpoch producer, VerificationGuard guard) {}
 
-  public record Reply<R>(PendingReply<R> to, R response) {}
-
-  /** Replies that leave at once. */
-  public static <R> Decision<R> answer(List<Reply<R>> replies) {
-    return new Decision<>(List.of(), null, offset -> {}, replies);
-  }
-
-  /** Replies that leave when the records are committed. */
-  public static <R> Decision<R> store(
-      List<StoredRecord> records, LongConsumer apply, List<Reply<R>> replies) {
-    return new Decision<>(records, null, apply, replies);
-  }
-
-  void reply() {
-    for (Reply<R> reply : replies) {
-      reply.to().answer(reply.response());
+  /**
+   * An answer to a request.
+   *
+   * @param response null for a read
+   * @param read finds the response in what is committed; null unless this is a read
+   */
+  public record Reply<R>(PendingReply<R> to, R response, Supplier<R> read) {
+    public Reply(PendingReply<R> to, R response) {
+      this(to, response, null);
     }
+  }
+
+  /** Replies without anything to store. */
+  public static <R> Decision<R> answer(List<Reply<R>> replies) {
+    return new Decision<>(List.of(), null, false, offset -> {}, () -> {}, replies);
+  }
+
+  /**
+   * A reply from what is committed. It waits until all earlier writes are committed, refused or
+   * overdue, so that a client reads its own writes and no failed write fails a read.
+   */
+  public static <R> Decision<R> read(PendingReply<R> to, Supplier<R> read) {
+    return answer(List.of(new Reply<>(to, null, read)));
+  }
+
+  boolean isRead() {
+    return replies.size() == 1 && replies.get(0).read() != null;
   }
 }

@@ -1,91 +1,68 @@
 package milena.broker.coordinator;
 
+import akka.actor.Cancellable;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.ChildFailed;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
+import milena.broker.partition.PartitionReplica.Append;
+import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.broker.partition.PartitionView;
 import milena.common.TopicIdPartition;
-import org.apache.kafka.common.protocol.Errors;
+import milena.log.LogView;
+import milena.record.AppendOrigin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A partition of an internal topic that this node leads, for one leader epoch: the parent of its
- * coordinators. {@link CoordinatorHost} stops it when the leader or its epoch changes. It stops by
- * itself when it can't know what is stored; the host then starts another, which reads it.
- *
- * <pre>
- *   waiting for the replica --> loading --> serving
- *     (leads in this epoch, and all that earlier leaders wrote is committed)
- * </pre>
+ * The actors around a {@link ServedPartition}. This one connects it to its replica, and is the
+ * parent of those that run its coordinators' turns. {@link CoordinatorHost} stops it when another
+ * node leads. It stops by itself when the partition closes; the host then starts another.
  */
 final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(HostedPartition.class);
-  private static final Duration RETRY = Duration.ofMillis(200);
-
-  /**
-   * How long a coordinator that has failed stays away, so that another failure costs others little.
-   */
-  private static final Duration RESTART = Duration.ofSeconds(1);
+  private static final long LOAD_RETRY_MS = 200;
+  private static final short ACKS_ALL = -1;
 
   sealed interface Command {}
 
   enum Signal implements Command {
-    /** The replica has started or has published a view. */
-    REPLICA_CHANGED,
-    /** The topic was deleted, or the replica or its node restarts. */
-    REPLICA_STOPPED,
-    /** A coordinator has failed: only the log knows its state. */
-    COORDINATOR_FAILED
+    REPLICA_STARTED,
+    CLOSED
   }
 
   /** Topics were deleted. */
   record TopicsDeleted(Set<String> names) implements Command {}
 
-  /** A client asked for a coordinator of which nothing is stored. */
-  private record Start(String key) implements Command {}
+  private record Start(GroupActor actor) implements Command {}
 
-  private record Loaded<Q, R, V>(Map<String, Coordinated<Q, R, V>> found, Throwable failure)
-      implements Command {}
+  private record Stop(GroupActor actor) implements Command {}
 
-  /** A write has failed, though its records may be stored. */
-  private record Uncertain(Errors writeError) implements Command {}
-
-  /** A request of this node, which is repeated until it is accepted. */
-  private record OwnRequest<Q, R>(CoordinatorHandle<Q, R> handle, Q request) implements Command {}
-
-  private record Refused(OwnRequest<?, ?> request) implements Command {}
+  /** A coordinator's turn, as a message to the actor that runs it. */
+  private record Turn(Runnable work) {}
 
   private final TopicIdPartition id;
-  private final int leaderEpoch;
   private final CoordinatorHost.Setup<Q, R, V> setup;
-  private final CoordinatorKind<Q, R, V> kind;
-  private final ServedPartition<Q, R, V> served;
-  private final ReplicaWatch watch;
+  private final ActorSystem<?> system;
   private final ActorRef<Command> self;
+  private final ActorRef<Turn> shared;
+  private final ServedPartition<Q, R, V> served;
+  private final ReplicaWatcher watcher = new ReplicaWatcher();
 
-  /** Topics that were deleted while the partition was being loaded. */
-  private final Set<String> deletedMeanwhile = new HashSet<>();
-
-  private PartitionWriter writer;
-  private boolean isLoading;
-  private long loadTo = -1;
+  /** Null until the replica has started. */
+  private volatile PartitionHandle replica;
 
   static <Q, R, V> Behavior<Command> create(
       TopicIdPartition id, int leaderEpoch, CoordinatorHost.Setup<Q, R, V> setup) {
@@ -99,198 +76,197 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
       CoordinatorHost.Setup<Q, R, V> setup) {
     super(context);
     this.id = id;
-    this.leaderEpoch = leaderEpoch;
     this.setup = setup;
-    this.kind = setup.coordinators().kind();
+    this.system = context.getSystem();
     this.self = context.getSelf();
-    this.watch =
-        new ReplicaWatch(
-            () -> self.tell(Signal.REPLICA_CHANGED), () -> self.tell(Signal.REPLICA_STOPPED));
-    this.served = new ServedPartition<>(kind, key -> self.tell(new Start(key)));
+    this.shared = spawnTurns();
+    this.served =
+        new ServedPartition<>(
+            id.partition(),
+            leaderEpoch,
+            setup.coordinators().kind(),
+            new ActorShell(),
+            () -> setup.images().current().topicIds().keySet(),
+            setup.coordinators()::changed);
     setup.coordinators().serve(id.partition(), served);
-    loadWhenReady();
+    onReplicaStarted();
   }
 
   @Override
-  @SuppressWarnings("unchecked") // these messages come from this actor
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Start.class, this::onStart)
-        .onMessageEquals(Signal.REPLICA_CHANGED, this::loadWhenReady)
-        .onMessageEquals(Signal.REPLICA_STOPPED, Behaviors::stopped)
-        .onMessageEquals(Signal.COORDINATOR_FAILED, Behaviors::stopped)
-        .onMessage(Loaded.class, loaded -> onLoaded((Loaded<Q, R, V>) loaded))
+        .onMessage(Stop.class, this::onStop)
         .onMessage(TopicsDeleted.class, this::onTopicsDeleted)
-        .onMessage(OwnRequest.class, own -> onOwnRequest((OwnRequest<Q, R>) own))
-        .onMessage(Refused.class, refused -> later(refused.request()))
-        .onMessage(Uncertain.class, this::onUncertain)
-        .onSignal(ChildFailed.class, failed -> onCoordinatorFailed())
-        .onSignal(Terminated.class, retired -> this)
+        .onMessageEquals(Signal.REPLICA_STARTED, this::onReplicaStarted)
+        .onMessageEquals(Signal.CLOSED, Behaviors::stopped)
         .onSignal(PostStop.class, this::onPostStop)
         .build();
   }
 
-  // Loading ---------------------------------------------------------------------------------
-
-  /** Loads the partition once the replica has committed all records of earlier leaders. */
-  private Behavior<Command> loadWhenReady() {
-    PartitionHandle replica = setup.replicas().find(id);
-    if (isLoading || writer != null || replica == null) {
-      return this;
-    }
-    PartitionView view = watch.start(replica);
-    if (!view.leading() || view.leaderEpoch() != leaderEpoch) {
-      return this;
-    }
-    if (loadTo < 0) {
-      loadTo = view.log().logEndOffset();
-    }
-    if (view.highWatermark() >= loadTo) {
-      watch.pause();
-      load(view);
-    }
-    return this;
+  private ActorRef<Turn> spawnTurns() {
+    Behavior<Turn> turns =
+        Behaviors.receiveMessage(
+            turn -> {
+              turn.work().run();
+              return Behaviors.same();
+            });
+    return getContext().spawnAnonymous(turns, setup.dispatcher());
   }
-
-  private void load(PartitionView view) {
-    isLoading = true;
-    CoordinatorKind.Loading<Q, R, V> loading = kind.load(leaderEpoch);
-    int readBytes = (int) Math.max(1, Math.min(setup.readBytes(), view.log().sizeInBytes()));
-    CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                PartitionLoader.load(view.log(), loadTo, readBytes, loading);
-                return loading.loaded();
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            },
-            getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking()))
-        .whenComplete((found, failure) -> self.tell(new Loaded<>(found, failure)));
-  }
-
-  private Behavior<Command> onLoaded(Loaded<Q, R, V> loaded) {
-    isLoading = false;
-    PartitionHandle replica = setup.replicas().find(id);
-    if (loaded.failure() != null || replica == null) {
-      LOG.warn("Could not read {}; retrying", this, loaded.failure());
-      return later(Signal.REPLICA_CHANGED);
-    }
-    writer =
-        new PartitionWriter(
-            replica.replica(),
-            leaderEpoch,
-            setup.writeTimeout().toNanos(),
-            setup.wallMs(),
-            error -> self.tell(new Uncertain(error)));
-    loaded.found().forEach(this::startLoaded);
-    served.loaded(writer);
-    LOG.debug("Loaded {}: {} coordinators", this, loaded.found().size());
-    // Commits are accepted only for topics in the image, and the leader's image includes all events
-    // before its epoch. So what the image lacks was deleted.
-    Set<String> existing = setup.images().current().topicIds().keySet();
-    Set<String> gone = Set.copyOf(deletedMeanwhile);
-    tellAll(kind.topicsDeleted(name -> gone.contains(name) || !existing.contains(name)));
-    return this;
-  }
-
-  private void startLoaded(String key, Coordinated<Q, R, V> state) {
-    List<Long> producers = List.copyOf(state.openTransactions());
-    served.show(key, state.view()); // before the partition counts as loaded
-    ActorRef<Coordinator.Command> coordinator = start(key, state, served.add(key));
-    producers.forEach(producer -> writer.markers().join(producer, coordinator));
-  }
-
-  // Serving ---------------------------------------------------------------------------------
 
   private Behavior<Command> onStart(Start start) {
-    CoordinatorHandle<Q, R> handle = served.find(start.key());
-    if (handle != null) {
-      start(start.key(), kind.create(start.key(), leaderEpoch), handle);
-    }
+    start.actor().ref = spawnTurns();
     return this;
   }
 
-  private ActorRef<Coordinator.Command> start(
-      String key, Coordinated<Q, R, V> state, CoordinatorHandle<Q, R> handle) {
-    Coordinator.Listener<V> listener =
-        new Coordinator.Listener<>() {
-          @Override
-          public void changed(V view) {
-            served.show(key, view);
-            if (view != null) {
-              setup.coordinators().changed(view);
-            }
-          }
-
-          @Override
-          public void retired() {
-            served.remove(key, handle);
-          }
-        };
-    ActorRef<Coordinator.Command> coordinator =
-        getContext()
-            .spawnAnonymous(
-                Coordinator.create(state, handle, writer, listener, setup.steadyMs()),
-                setup.dispatcher());
-    getContext().watch(coordinator);
-    return coordinator;
-  }
-
-  private Behavior<Command> onCoordinatorFailed() {
-    LOG.warn("Reading {} again, since a coordinator has failed", this);
-    getContext().scheduleOnce(RESTART, self, Signal.COORDINATOR_FAILED);
+  private Behavior<Command> onStop(Stop stop) {
+    getContext().stop(stop.actor().ref);
     return this;
   }
 
   private Behavior<Command> onTopicsDeleted(TopicsDeleted deleted) {
-    if (writer == null) {
-      deletedMeanwhile.addAll(deleted.names());
-    } else {
-      tellAll(kind.topicsDeleted(deleted.names()::contains));
+    served.topicsDeleted(deleted.names());
+    return this;
+  }
+
+  private Behavior<Command> onReplicaStarted() {
+    PartitionHandle found = setup.replicas().find(id);
+    if (found == replica) {
+      return this;
     }
-    return this;
-  }
-
-  private void tellAll(Q request) {
-    if (request != null) {
-      served.all().forEach(handle -> onOwnRequest(new OwnRequest<>(handle, request)));
+    if (replica != null) {
+      return Behaviors.stopped(); // it has ended before it was watched
     }
-  }
-
-  private Behavior<Command> onOwnRequest(OwnRequest<Q, R> own) {
-    own.handle()
-        .askWithoutLimit(own.request())
-        .thenAccept(
-            response -> {
-              if (kind.isRefused(response) && !own.handle().isClosed()) {
-                self.tell(new Refused(own));
-              }
-            });
+    replica = found;
+    watcher.start();
     return this;
-  }
-
-  private Behavior<Command> later(Command command) {
-    getContext().scheduleOnce(RETRY, self, command);
-    return this;
-  }
-
-  private Behavior<Command> onUncertain(Uncertain uncertain) {
-    LOG.warn("Reading {} again, since a write has ended with {}", this, uncertain.writeError());
-    return Behaviors.stopped();
   }
 
   private Behavior<Command> onPostStop(PostStop stop) {
     setup.coordinators().resign(id.partition(), served);
-    watch.end();
-    if (writer != null) {
-      writer.close();
+    if (replica != null) {
+      replica.unwatch(watcher);
     }
     return this;
   }
 
-  @Override
-  public String toString() {
-    return kind.topic() + "-" + id.partition() + " in epoch " + leaderEpoch;
+  /** Its lock keeps the first view from overtaking a newer one. */
+  private final class ReplicaWatcher implements PartitionHandle.Watcher {
+    synchronized void start() {
+      replica.watch(this);
+      published(replica.view());
+    }
+
+    @Override
+    public synchronized void published(PartitionView view) {
+      served.published(
+          view.leading(),
+          view.leaderEpoch(),
+          view.highWatermark(),
+          view.leading() ? view.log().logEndOffset() : -1);
+    }
+
+    @Override
+    public boolean awaitsCommits() {
+      return served.awaitsCommits();
+    }
+
+    @Override
+    public void stopped() {
+      served.close();
+    }
+  }
+
+  /** The actor of a group with members. The shared one stands in until it has started. */
+  private static final class GroupActor implements Shell.Actor {
+    private final ActorRef<Command> parent;
+    private volatile ActorRef<Turn> ref;
+
+    GroupActor(ActorRef<Command> parent, ActorRef<Turn> shared) {
+      this.parent = parent;
+      this.ref = shared;
+    }
+
+    @Override
+    public void execute(Runnable turn) {
+      ref.tell(new Turn(turn));
+    }
+
+    @Override
+    public void stop() {
+      parent.tell(new Stop(this));
+    }
+  }
+
+  private final class ActorShell implements Shell {
+    @Override
+    public long steadyMs() {
+      return setup.steadyMs().getAsLong();
+    }
+
+    @Override
+    public long wallMs() {
+      return setup.wallMs().getAsLong();
+    }
+
+    @Override
+    public long writeTimeoutMs() {
+      return setup.writeTimeout().toMillis();
+    }
+
+    @Override
+    public void execute(Runnable turn) {
+      shared.tell(new Turn(turn));
+    }
+
+    @Override
+    public Actor startActor() {
+      GroupActor actor = new GroupActor(self, shared);
+      self.tell(new Start(actor));
+      return actor;
+    }
+
+    @Override
+    public Runnable schedule(long delayMs, Runnable task) {
+      Cancellable timer =
+          system
+              .scheduler()
+              .scheduleOnce(Duration.ofMillis(delayMs), task, system.executionContext());
+      return timer::cancel;
+    }
+
+    @Override
+    public void append(
+        ByteBuffer batch, AppendOrigin origin, int leaderEpoch, AppendListener listener) {
+      long deadlineNanos = System.nanoTime() + setup.writeTimeout().toNanos();
+      replica
+          .replica()
+          .tell(new Append(batch, ACKS_ALL, origin, leaderEpoch, deadlineNanos, listener));
+    }
+
+    @Override
+    public <A, B, C> void load(
+        long endOffset,
+        CoordinatorKind.Loading<A, B, C> into,
+        Consumer<Map<String, Coordinated<A, B, C>>> loaded) {
+      Runnable read =
+          () -> {
+            try {
+              LogView log = replica.view().log();
+              int readBytes = (int) Math.max(1, Math.min(setup.readBytes(), log.sizeInBytes()));
+              PartitionLoader.load(log, endOffset, readBytes, into);
+              loaded.accept(into.loaded());
+            } catch (IOException | RuntimeException e) {
+              LOG.warn("Could not read {}; retrying.", served, e);
+              schedule(LOAD_RETRY_MS, served::close);
+            }
+          };
+      system.dispatchers().lookup(DispatcherSelector.blocking()).execute(read);
+    }
+
+    @Override
+    public void closed() {
+      self.tell(Signal.CLOSED);
+    }
   }
 }

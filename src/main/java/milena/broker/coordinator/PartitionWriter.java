@@ -1,17 +1,14 @@
 package milena.broker.coordinator;
 
-import akka.actor.typed.ActorRef;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import milena.broker.coordinator.Decision.StoredRecord;
 import milena.broker.coordinator.Decision.Transaction;
-import milena.broker.partition.PartitionReplica;
-import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.common.ProducerIdAndEpoch;
@@ -22,206 +19,322 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Appends decisions to one partition of an internal topic, while this node leads it in one epoch.
- * While a batch is being written, the decisions of many coordinators gather for the next one. They
- * are written in the order in which they come. Thread-safe.
+ * Appends to one partition of an internal topic, in the order of the calls, for as long as the
+ * replica leads without a break. Thread-safe.
+ *
+ * <p>The next batch leaves when the log has taken or refused the last one, so that nothing gets in
+ * that builds on a refused write. Meanwhile the decisions of many coordinators gather. A batch in
+ * the leader's log is committed when the high watermark passes it, however long that takes and in
+ * whichever leader epoch.
  */
 final class PartitionWriter {
-  private static final short ACKS_ALL = -1;
-
-  private final ActorRef<PartitionReplica.Command> replica;
-  private final int leaderEpoch;
-  private final long timeoutNanos;
-  private final LongSupplier clockMs;
-  private final Consumer<Errors> onUnknownOutcome;
-
-  private final Queue<Entry<?>> waiting = new ArrayDeque<>();
-
-  /** Whether the replica has not written the last batch yet. */
-  private boolean isWriting;
-
   /** No decision is added to a batch of this size. */
-  private volatile int batchBytes = 128 * 1024;
+  private static final int BATCH_BYTES = 128 * 1024;
 
-  private volatile boolean isClosed;
+  /** While a batch is overdue, writes beyond this many uncommitted records are refused. */
+  static final int MAX_OVERDUE_RECORDS = 10_000;
 
-  private final MarkerWriter markers;
+  private final Shell shell;
+  private final OpenTransactions transactions;
+  private final Consumer<String> onLost;
+  private final Deque<Entry> waiting = new ArrayDeque<>();
+  private final Queue<Batch> uncommitted = new ArrayDeque<>();
 
-  /** Appends a batch to the partition in this leader epoch. */
-  interface Appender {
-    void append(ByteBuffer batch, AppendOrigin origin, AppendListener listener);
+  /** Whether a batch is on its way to the log. */
+  private boolean isAppending;
+
+  /** How many of the next entries get a batch each, because together they were too large. */
+  private int singles;
+
+  private int leaderEpoch;
+  private long endOffset;
+  private boolean isClosed;
+
+  /** Hears what became of a write, under the writer's lock, unless the writer is closed first. */
+  interface Outcome {
+    void committed(long firstOffset);
+
+    /** Nothing of it is stored. */
+    void refused(Errors error);
   }
-
-  private record Entry<R>(ActorRef<Coordinator.Command> author, Decision<R> decision) {}
 
   /**
-   * @param timeoutNanos how long a write waits for the in-sync replicas
-   * @param clockMs the clock of stored timestamps
-   * @param onUnknownOutcome called when records may or may not be stored: only reading the
-   *     partition again tells
+   * Writes of one coordinator that may build on each other. Once a binding one is refused, the
+   * later ones are dropped without a word.
+   */
+  static final class Chain {
+    private boolean isBroken;
+  }
+
+  private sealed interface Entry {
+    Outcome outcome();
+  }
+
+  /** A decision of the coordinator with this id. */
+  record Write(String id, Decision<?> decision, Chain chain, Outcome outcome) implements Entry {}
+
+  /** The end of a transaction. */
+  record Marker(ByteBuffer batch, int transactionVersion, Outcome outcome) implements Entry {}
+
+  /**
+   * @param endOffset where the log ends
+   * @param onLost told why only reading the partition again can tell what is stored
    */
   PartitionWriter(
-      ActorRef<PartitionReplica.Command> replica,
+      Shell shell,
+      OpenTransactions transactions,
       int leaderEpoch,
-      long timeoutNanos,
-      LongSupplier clockMs,
-      Consumer<Errors> onUnknownOutcome) {
-    this.replica = replica;
+      long endOffset,
+      Consumer<String> onLost) {
+    this.shell = shell;
+    this.transactions = transactions;
     this.leaderEpoch = leaderEpoch;
-    this.timeoutNanos = timeoutNanos;
-    this.clockMs = clockMs;
-    this.onUnknownOutcome = onUnknownOutcome;
-    this.markers = new MarkerWriter(this::append, clockMs);
+    this.endOffset = endOffset;
+    this.onLost = onLost;
   }
 
-  /** Ends transactions in this partition. */
-  MarkerWriter markers() {
-    return markers;
+  void write(Write write) {
+    add(write);
   }
 
-  /** Stores a decision. Its author gets {@link Coordinator.Written} or NotWritten. */
-  <R> void write(ActorRef<Coordinator.Command> author, Decision<R> decision) {
+  void write(Marker marker) {
+    add(marker);
+  }
+
+  private void add(Entry entry) {
     synchronized (this) {
       if (isClosed) {
         return;
       }
-      if (decision.transaction() != null) {
-        markers.join(decision.transaction().producer().producerId(), author);
-      }
-      waiting.add(new Entry<>(author, decision));
-      if (isWriting) {
+      waiting.add(entry);
+      if (isAppending) {
         return;
       }
-      isWriting = true;
+      isAppending = true;
     }
-    writeNext();
+    appendNext();
   }
 
-  /**
-   * Drops the decisions that wait: they must not get into the log after those of the next writer.
-   * Nobody hears of the pending writes any more.
-   */
-  void close() {
-    synchronized (this) {
-      isClosed = true;
-      waiting.clear();
+  /** The replica still leads, and has published this. */
+  synchronized void advance(int nowEpoch, long highWatermark) {
+    leaderEpoch = nowEpoch;
+    while (!uncommitted.isEmpty() && uncommitted.element().endOffset() <= highWatermark) {
+      uncommitted.remove().commit();
     }
-    markers.close();
   }
 
-  private void writeNext() {
-    List<Entry<?>> entries = new ArrayList<>();
-    synchronized (this) {
-      int bytes = 0;
-      while (!waiting.isEmpty() && bytes < batchBytes && mayJoin(entries)) {
-        Entry<?> next = waiting.remove();
+  synchronized boolean awaitsCommits() {
+    return !uncommitted.isEmpty();
+  }
+
+  /** Drops the writes that wait: they must not get into the log after those of the next writer. */
+  synchronized void close() {
+    isClosed = true;
+    waiting.clear();
+    uncommitted.clear();
+  }
+
+  private void appendNext() {
+    for (List<Entry> entries = gather(); !entries.isEmpty(); entries = gather()) {
+      Batch batch = new Batch(entries);
+      if (!batch.isRefusedAsExcess()) {
+        batch.append();
+        return;
+      }
+    }
+  }
+
+  private synchronized List<Entry> gather() {
+    List<Entry> entries = new ArrayList<>();
+    int bytes = 0;
+    while (!waiting.isEmpty() && bytes < BATCH_BYTES && mayJoin(entries)) {
+      Entry next = waiting.remove();
+      if (!(next instanceof Write write && write.chain().isBroken)) {
         entries.add(next);
-        bytes += next.decision().records().stream().mapToInt(StoredRecord::sizeInBytes).sum();
-      }
-      isWriting = !entries.isEmpty();
-      if (!isWriting) {
-        return;
+        bytes += recordsOf(next).stream().mapToInt(StoredRecord::sizeInBytes).sum();
       }
     }
-    Transaction transaction = entries.get(0).decision().transaction();
-    append(
-        batchOf(entries, transaction),
-        transaction == null
-            ? AppendOrigin.COORDINATOR
-            : new AppendOrigin.Coordinator(transaction.guard()),
-        new Outcome(entries));
+    singles = Math.max(0, singles - 1);
+    isAppending = !entries.isEmpty();
+    return entries;
   }
 
-  private void append(ByteBuffer batch, AppendOrigin origin, AppendListener listener) {
-    replica.tell(
-        new Append(
-            batch, ACKS_ALL, origin, leaderEpoch, System.nanoTime() + timeoutNanos, listener));
-  }
-
-  /** A transaction's records have a batch of their own, since a batch names one producer. */
-  private boolean mayJoin(List<Entry<?>> entries) {
+  /** What belongs to a transaction has a batch of its own, since a batch names one producer. */
+  private boolean mayJoin(List<Entry> entries) {
     return entries.isEmpty()
-        || entries.get(0).decision().transaction() == null
-            && waiting.element().decision().transaction() == null;
+        || singles == 0 && isPlain(entries.get(0)) && isPlain(waiting.element());
   }
 
-  private ByteBuffer batchOf(List<Entry<?>> entries, Transaction transaction) {
-    BatchBuilder batch = new BatchBuilder(Compression.NONE);
-    if (transaction != null) {
-      ProducerIdAndEpoch producer = transaction.producer();
-      batch
-          .producer(producer.producerId(), producer.producerEpoch(), RecordBatch.NO_SEQUENCE)
-          .transactional(true);
-    }
-    long nowMs = clockMs.getAsLong();
-    for (Entry<?> entry : entries) {
-      for (StoredRecord stored : entry.decision().records()) {
-        batch.append(nowMs, stored.key(), stored.value(), stored.headers());
-      }
-    }
-    return batch.build();
+  private static boolean isPlain(Entry entry) {
+    return entry instanceof Write write && write.decision().transaction() == null;
   }
 
-  private final class Outcome implements AppendListener {
-    private final List<Entry<?>> entries;
+  private static List<StoredRecord> recordsOf(Entry entry) {
+    return entry instanceof Write write ? write.decision().records() : List.of();
+  }
 
-    Outcome(List<Entry<?>> entries) {
+  private final class Batch implements AppendListener {
+    private final List<Entry> entries;
+    private final long sentMs = shell.steadyMs();
+    private int epoch;
+    private long baseOffset = -1;
+    private int recordCount;
+
+    Batch(List<Entry> entries) {
       this.entries = entries;
     }
 
-    @Override
-    public void released() {
-      writeNext();
+    long endOffset() {
+      return baseOffset + recordCount;
     }
 
-    @Override
-    public void completed(AppendResult result) {
-      if (isClosed) {
-        return;
-      }
-      if (result.error() == Errors.RECORD_LIST_TOO_LARGE && entries.size() > 1) {
-        // The topic's segments are smaller than a batch. Clients repeat these requests.
-        batchBytes = Math.max(1, batchBytes / 2);
-        tellAuthors(-1, Errors.COORDINATOR_NOT_AVAILABLE);
-        return;
-      }
-      switch (result.error()) {
-        case NONE -> tellAuthors(result.baseOffset(), Errors.NONE);
-        case NOT_ENOUGH_REPLICAS -> tellAuthors(-1, Errors.COORDINATOR_NOT_AVAILABLE);
-        case MESSAGE_TOO_LARGE,
-            RECORD_LIST_TOO_LARGE,
-            INVALID_PRODUCER_EPOCH,
-            INVALID_TXN_STATE,
-            OUT_OF_ORDER_SEQUENCE_NUMBER ->
-            tellAuthors(-1, result.error());
-        default -> onUnknownOutcome.accept(result.error());
+    boolean isRefusedAsExcess() {
+      synchronized (PartitionWriter.this) {
+        Batch oldest = uncommitted.peek();
+        boolean isExcess =
+            oldest != null
+                && endOffset - oldest.baseOffset >= MAX_OVERDUE_RECORDS
+                && sentMs - oldest.sentMs >= shell.writeTimeoutMs();
+        if (isExcess) {
+          refuseForLackOfReplicas();
+        }
+        return isExcess;
       }
     }
 
-    /** One call for decisions of the same author that follow each other. */
-    private void tellAuthors(long baseOffset, Errors error) {
-      long offset = baseOffset;
-      int from = 0;
-      for (int to = 1; to <= entries.size(); to++) {
-        if (to == entries.size() || entries.get(to).author() != entries.get(from).author()) {
-          offset += tell(entries.subList(from, to), offset, error);
-          from = to;
+    void append() {
+      ByteBuffer bytes;
+      AppendOrigin origin;
+      if (entries.get(0) instanceof Marker marker) {
+        bytes = marker.batch();
+        origin = new AppendOrigin.Marker(marker.transactionVersion());
+      } else {
+        Transaction transaction = ((Write) entries.get(0)).decision().transaction();
+        bytes = build(transaction);
+        origin = new AppendOrigin.Coordinator(transaction == null ? null : transaction.guard());
+      }
+      recordCount = RecordBatch.at(bytes, bytes.position()).recordCount();
+      synchronized (PartitionWriter.this) {
+        if (!isClosed) {
+          epoch = leaderEpoch;
+          shell.append(bytes, origin, epoch, this);
         }
       }
     }
 
-    /** Returns the number of records. */
-    @SuppressWarnings("unchecked") // an author's decisions are of its type
-    private <R> int tell(List<Entry<?>> same, long offset, Errors error) {
-      List<Decision<R>> decisions =
-          same.stream().map(entry -> (Decision<R>) entry.decision()).toList();
-      same.get(0)
-          .author()
-          .tell(
-              error == Errors.NONE
-                  ? new Coordinator.Written<>(decisions, offset)
-                  : new Coordinator.NotWritten<>(decisions, error));
-      return decisions.stream().mapToInt(decision -> decision.records().size()).sum();
+    private ByteBuffer build(Transaction transaction) {
+      BatchBuilder batch = new BatchBuilder(Compression.NONE);
+      if (transaction != null) {
+        ProducerIdAndEpoch producer = transaction.producer();
+        batch
+            .producer(producer.producerId(), producer.producerEpoch(), RecordBatch.NO_SEQUENCE)
+            .transactional(true);
+      }
+      long nowMs = shell.wallMs();
+      for (Entry entry : entries) {
+        for (StoredRecord stored : recordsOf(entry)) {
+          batch.append(nowMs, stored.key(), stored.value(), stored.headers());
+        }
+      }
+      return batch.build();
+    }
+
+    @Override
+    public void written(long at) {
+      baseOffset = at;
+      if (follows()) {
+        appendNext();
+      } else {
+        onLost.accept("somebody else has written to it");
+      }
+    }
+
+    private boolean follows() {
+      synchronized (PartitionWriter.this) {
+        if (isClosed || baseOffset != endOffset) {
+          return false;
+        }
+        endOffset = endOffset();
+        return uncommitted.add(this);
+      }
+    }
+
+    @Override
+    public void completed(AppendResult result) {
+      if (baseOffset >= 0) {
+        return; // the high watermark decides
+      }
+      if (retriesOrRefuses(result.error())) {
+        appendNext();
+      } else {
+        onLost.accept("a write has ended with " + result.error());
+      }
+    }
+
+    /** False if the error leaves open whether the batch is in the log. */
+    private boolean retriesOrRefuses(Errors error) {
+      synchronized (PartitionWriter.this) {
+        if (isClosed) {
+          return false;
+        }
+        switch (error) {
+          case FENCED_LEADER_EPOCH -> {
+            putBack();
+            return leaderEpoch > epoch;
+          }
+          case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> {
+            if (entries.size() > 1) {
+              singles = entries.size();
+              putBack();
+            } else {
+              refuse(error);
+            }
+          }
+          case NOT_ENOUGH_REPLICAS -> refuseForLackOfReplicas();
+          case KAFKA_STORAGE_ERROR,
+              NOT_LEADER_OR_FOLLOWER,
+              UNKNOWN_LEADER_EPOCH,
+              UNKNOWN_TOPIC_OR_PARTITION,
+              UNKNOWN_SERVER_ERROR -> {
+            return false;
+          }
+          default -> refuse(error);
+        }
+        return true;
+      }
+    }
+
+    private void refuseForLackOfReplicas() {
+      refuse(
+          entries.get(0) instanceof Marker
+              ? Errors.NOT_ENOUGH_REPLICAS
+              : Errors.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    private void putBack() {
+      for (int i = entries.size() - 1; i >= 0; i--) {
+        waiting.addFirst(entries.get(i));
+      }
+    }
+
+    private void refuse(Errors error) {
+      for (Entry entry : entries) {
+        if (entry instanceof Write write && write.decision().binds()) {
+          write.chain().isBroken = true;
+        }
+        entry.outcome().refused(error);
+      }
+    }
+
+    void commit() {
+      long offset = baseOffset;
+      for (Entry entry : entries) {
+        if (entry instanceof Write write && !isPlain(write)) {
+          transactions.join(write.decision().transaction().producer().producerId(), write.id());
+        }
+        entry.outcome().committed(offset);
+        offset += recordsOf(entry).size();
+      }
     }
   }
 }

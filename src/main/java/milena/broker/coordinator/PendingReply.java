@@ -4,14 +4,5 @@ import java.util.concurrent.CompletableFuture;
 
 /** A pending answer. The coordinator completes it, or its handle when it closes. */
 public final class PendingReply<R> extends CompletableFuture<R> {
-  private final CoordinatorHandle<?, R> handle;
-
-  PendingReply(CoordinatorHandle<?, R> handle) {
-    this.handle = handle;
-  }
-
-  void answer(R response) {
-    handle.forget(this);
-    complete(response);
-  }
+  PendingReply() {}
 }

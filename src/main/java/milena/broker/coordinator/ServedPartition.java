@@ -1,94 +1,293 @@
 package milena.broker.coordinator;
 
-import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import milena.common.ProducerIdAndEpoch;
+import milena.record.ControlRecord;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A partition of an internal topic that this node leads, as other threads see it, until its leader
- * changes. Thread-safe.
+ * The coordinators of one partition of an internal topic, for as long as this node leads it without
+ * a break. A new leader epoch of the same leader is no break, since the log stays as it is. This is
+ * a plain object: its threads, time and log come from a {@link Shell}. Thread-safe.
+ *
+ * <pre>
+ *   waiting for the replica --> loading --> serving --> closed
+ *     (leads, and all that earlier leaders wrote is committed)
+ * </pre>
  */
 final class ServedPartition<Q, R, V> {
+  private static final Logger LOG = LoggerFactory.getLogger(ServedPartition.class);
+
+  /** The pause before a refused request of this node is repeated, and before a reload. */
+  private static final long RETRY_MS = 1_000;
+
+  private final String name;
   private final CoordinatorKind<Q, R, V> kind;
-  private final Consumer<String> starter;
-  private final Map<String, CoordinatorHandle<Q, R>> handles = new ConcurrentHashMap<>();
-  private final Map<String, V> views = new ConcurrentHashMap<>();
+  private final Shell shell;
+  private final Supplier<Set<String>> topicNames;
+  private final Consumer<V> listener;
+  private final Map<String, CoordinatorHandle<Q, R, V>> handles = new ConcurrentHashMap<>();
+  private final OpenTransactions transactions;
+
+  /** Topics that were deleted while the partition was being loaded. */
+  private final Set<String> deletedMeanwhile = new HashSet<>();
+
+  /** The epoch in which this node began to lead. Transactions' markers carry it. */
+  private int firstEpoch;
+
+  private int leaderEpoch;
+
+  /** Where the log ended when this node began to lead; -1 before. */
+  private long loadTo = -1;
+
+  private boolean isLoading;
   private volatile PartitionWriter writer;
-  private volatile Errors closedWith;
+  private volatile boolean isServing;
+  private volatile boolean isClosed;
 
   /**
-   * @param starter starts the coordinator of an id asynchronously
+   * @param leaderEpoch in which the metadata have made this node the leader
+   * @param topicNames all topics that exist now
+   * @param listener hears of each change of a view, on any thread
    */
-  ServedPartition(CoordinatorKind<Q, R, V> kind, Consumer<String> starter) {
+  ServedPartition(
+      int partition,
+      int leaderEpoch,
+      CoordinatorKind<Q, R, V> kind,
+      Shell shell,
+      Supplier<Set<String>> topicNames,
+      Consumer<V> listener) {
+    this.name = kind.topic() + "-" + partition;
+    this.firstEpoch = leaderEpoch;
     this.kind = kind;
-    this.starter = starter;
+    this.shell = shell;
+    this.topicNames = topicNames;
+    this.listener = listener;
+    this.transactions = new OpenTransactions(shell, handles::get);
   }
 
-  /** The partition is loaded, and its coordinators answer. */
-  void loaded(PartitionWriter now) {
-    writer = now;
+  // The replica -----------------------------------------------------------------------------
+
+  /** Must hear of every view that the replica publishes, in order. */
+  void published(boolean leads, int epoch, long highWatermark, long logEndOffset) {
+    if (!follow(leads, epoch, highWatermark, logEndOffset)) {
+      close();
+    }
   }
 
-  /** Null while the partition is being loaded. */
+  /** False after a break. */
+  private synchronized boolean follow(
+      boolean leads, int epoch, long highWatermark, long logEndOffset) {
+    if (loadTo < 0) {
+      if (!leads || epoch < firstEpoch) {
+        return true;
+      }
+      firstEpoch = epoch;
+      loadTo = logEndOffset;
+    } else if (!leads || epoch > leaderEpoch + 1) {
+      return false; // another node may have coordinated in an epoch that the replica has missed
+    }
+    leaderEpoch = epoch;
+    if (writer != null) {
+      writer.advance(epoch, highWatermark);
+    } else if (!isLoading && highWatermark >= loadTo) {
+      isLoading = true;
+      shell.load(loadTo, kind.load(firstEpoch), this::loaded);
+    }
+    return true;
+  }
+
+  /** Whether a write waits for the followers. */
+  boolean awaitsCommits() {
+    return writer != null && writer.awaitsCommits();
+  }
+
+  private void loaded(Map<String, Coordinated<Q, R, V>> found) {
+    synchronized (this) {
+      if (isClosed) {
+        return;
+      }
+      writer = new PartitionWriter(shell, transactions, leaderEpoch, loadTo, this::reload);
+    }
+    found.forEach(this::add);
+    Set<String> gone;
+    synchronized (this) {
+      isServing = true;
+      gone = Set.copyOf(deletedMeanwhile);
+    }
+    LOG.debug("Loaded {}: {} coordinators", this, found.size());
+    // Commits are accepted only for topics in the image, and the leader's image includes all events
+    // before its epoch. So what the image lacks was deleted.
+    Set<String> existing = topicNames.get();
+    removeTopics(topic -> gone.contains(topic) || !existing.contains(topic));
+    if (isClosed) {
+      closeHandles();
+    }
+  }
+
+  private void add(String id, Coordinated<Q, R, V> state) {
+    CoordinatorHandle<Q, R, V> handle = new CoordinatorHandle<>(this, id, state);
+    handles.put(id, handle);
+    state.openTransactions().forEach(producer -> transactions.join(producer, id));
+    handle.publish();
+    if (state.nextDeadlineMs() != Long.MAX_VALUE) {
+      handle.wake();
+    }
+  }
+
+  // Requests --------------------------------------------------------------------------------
+
+  /** Whether the partition is loaded. */
+  boolean isServing() {
+    return isServing;
+  }
+
+  /** As {@link Coordinators#ask}. */
+  CompletionStage<R> ask(String id, Q request) {
+    if (isClosed || !isServing) {
+      return CompletableFuture.completedFuture(
+          refused(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_LOAD_IN_PROGRESS));
+    }
+    PendingReply<R> reply = new PendingReply<>();
+    CoordinatorHandle<Q, R, V> handle = findOrCreate(id);
+    while (!handle.ask(request, reply)) {
+      CoordinatorHandle<Q, R, V> next = findOrCreate(id); // nothing was left of the last one
+      if (next == handle) {
+        return CompletableFuture.completedFuture(
+            refused(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_NOT_AVAILABLE));
+      }
+      handle = next;
+    }
+    if (isClosed) {
+      handle.close(Errors.NOT_COORDINATOR);
+    }
+    return reply;
+  }
+
+  private CoordinatorHandle<Q, R, V> findOrCreate(String id) {
+    CoordinatorHandle<Q, R, V> known = handles.get(id);
+    return known != null
+        ? known
+        : handles.computeIfAbsent(
+            id, absent -> new CoordinatorHandle<>(this, id, kind.create(id, firstEpoch)));
+  }
+
+  List<V> views() {
+    return handles.values().stream().map(CoordinatorHandle::view).filter(Objects::nonNull).toList();
+  }
+
+  /** As {@link Coordinators#writeMarker}. */
+  CompletionStage<Errors> writeMarker(
+      ControlRecord marker, ProducerIdAndEpoch producer, int transactionVersion) {
+    return isServing
+        ? transactions.end(writer, marker, producer, transactionVersion)
+        : CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  /** Removes what is stored about these topics. */
+  void topicsDeleted(Set<String> names) {
+    synchronized (this) {
+      if (!isServing) {
+        deletedMeanwhile.addAll(names);
+        return;
+      }
+    }
+    removeTopics(names::contains);
+  }
+
+  private void removeTopics(Predicate<String> isDeleted) {
+    Q request = kind.topicsDeleted(isDeleted);
+    if (request != null) {
+      handles.keySet().forEach(id -> askUntilAccepted(id, request));
+    }
+  }
+
+  private void askUntilAccepted(String id, Q request) {
+    ask(id, request)
+        .thenAccept(
+            response -> {
+              if (kind.isRefused(response) && !isClosed) {
+                shell.schedule(RETRY_MS, () -> askUntilAccepted(id, request));
+              }
+            });
+  }
+
+  // Called by the handles -------------------------------------------------------------------
+
+  Shell shell() {
+    return shell;
+  }
+
   PartitionWriter writer() {
     return writer;
   }
 
-  Collection<V> views() {
-    return views.values();
+  R refused(Errors error) {
+    return kind.refused(error);
   }
 
-  /** Shows the state of a group or transactional id; null if it does not exist. */
-  void show(String id, V view) {
-    if (view == null) {
-      views.remove(id);
-    } else {
-      views.put(id, view);
+  void changed(V view) {
+    try {
+      listener.accept(view);
+    } catch (RuntimeException e) {
+      LOG.error("A listener of {} has failed.", this, e);
     }
   }
 
-  /** Null if nothing exists with this id. */
-  CoordinatorHandle<Q, R> find(String id) {
-    return handles.get(id);
+  /** Nothing is left of this group or id. */
+  void remove(CoordinatorHandle<Q, R, V> handle) {
+    handles.remove(handle.id(), handle);
   }
 
-  Collection<CoordinatorHandle<Q, R>> all() {
-    return handles.values();
+  /** The last resort: a coordinator has failed to apply what is stored, or to return to it. */
+  void failed(CoordinatorHandle<Q, R, V> handle, Throwable failure) {
+    LOG.error("{} has lost its state.", handle, failure);
+    shell.schedule(RETRY_MS, () -> reload("a coordinator has lost its state"));
   }
 
-  /** Finds the handle, or makes one and starts the coordinator. */
-  CoordinatorHandle<Q, R> findOrStart(String id) {
-    CoordinatorHandle<Q, R> known = handles.get(id);
-    if (known != null) {
-      return known;
+  // The end ---------------------------------------------------------------------------------
+
+  private void reload(String why) {
+    if (!isClosed) {
+      LOG.warn("Reading {} again, since {}.", this, why);
+      close();
     }
-    CoordinatorHandle<Q, R> fresh = new CoordinatorHandle<>(kind::refused);
-    known = handles.putIfAbsent(id, fresh);
-    if (known != null) {
-      return known;
+  }
+
+  /** Tells all waiting and later clients to look for the new coordinator. */
+  void close() {
+    synchronized (this) {
+      if (isClosed) {
+        return;
+      }
+      isClosed = true;
     }
-    if (closedWith == null) {
-      starter.accept(id);
-    } else {
-      fresh.close(closedWith);
+    if (writer != null) {
+      writer.close();
     }
-    return fresh;
+    transactions.close();
+    closeHandles();
+    shell.closed();
   }
 
-  /** Adds a coordinator that was loaded. */
-  CoordinatorHandle<Q, R> add(String id) {
-    return handles.computeIfAbsent(id, absent -> new CoordinatorHandle<>(kind::refused));
+  private void closeHandles() {
+    handles.values().forEach(handle -> handle.close(Errors.NOT_COORDINATOR));
   }
 
-  void remove(String id, CoordinatorHandle<Q, R> handle) {
-    handles.remove(id, handle);
-  }
-
-  /** Refuses all pending and later requests. */
-  void close(Errors error) {
-    closedWith = error;
-    handles.values().forEach(handle -> handle.close(error));
+  @Override
+  public String toString() {
+    return name;
   }
 }

@@ -4,13 +4,16 @@
  * <p>A group or transactional id belongs to one partition of an internal topic. Its coordinator
  * runs on that partition's leader. {@link milena.broker.coordinator.CoordinatorHost}, one per node
  * and kind, follows the cluster image and starts a {@link
- * milena.broker.coordinator.HostedPartition} for each partition that this node leads. That reads
- * the partition once and starts a {@link milena.broker.coordinator.Coordinator} for each group or
- * id in it. A {@link milena.broker.coordinator.PartitionWriter} gathers their decisions and appends
- * them to the same partition. They stop when the partition's leader changes.
+ * milena.broker.coordinator.HostedPartition} for each partition that this node leads. These two are
+ * the actors. All else is plain objects behind a {@link milena.broker.coordinator.Shell}, which a
+ * simulation runs as well.
  *
- * <p>API handlers ask through {@link milena.broker.coordinator.Coordinators}, from any thread. Each
- * {@link milena.broker.coordinator.CoordinatorHandle} keeps the unanswered requests, so that
- * clients get an answer even when the actor stops.
+ * <p>A {@link milena.broker.coordinator.ServedPartition} reads its partition once, and has a {@link
+ * milena.broker.coordinator.CoordinatorHandle} for each group or id in it. While that is busy, its
+ * {@link milena.broker.coordinator.Coordinator} carries out its decisions. The {@link
+ * milena.broker.coordinator.PartitionWriter} gathers them and appends them to the same partition.
+ *
+ * <p>API handlers ask through {@link milena.broker.coordinator.Coordinators}, from any thread.
+ * Locks are taken in this order: partition, writer, handle.
  */
 package milena.broker.coordinator;

@@ -54,11 +54,6 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupRespo
   }
 
   @Override
-  public boolean mayCreate(GroupRequest request) {
-    return request.mayCreate();
-  }
-
-  @Override
   public GroupResponse refused(Errors error) {
     return new Refused(error);
   }

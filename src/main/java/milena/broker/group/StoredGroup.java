@@ -19,8 +19,10 @@ import milena.group.message.GroupEvent.TransactionEnded;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitInTransaction;
 import milena.group.message.GroupRequest.CommitOffsets;
+import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupResponse;
+import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.Turn;
 
 /** A {@link Group} whose events are records of {@code __consumer_offsets}. */
@@ -28,6 +30,14 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
   private final String groupId;
   private final GroupContext context;
   private final Group<PendingReply<GroupResponse>> group;
+
+  /** The group's next deadline. A large group takes long to find it. */
+  private long deadlineMs;
+
+  /** How many changes of members are being written. Meanwhile the view is the last committed. */
+  private int unwrittenChanges;
+
+  private GroupView view;
 
   StoredGroup(String groupId, GroupConfig config, GroupContext context) {
     this.groupId = groupId;
@@ -43,6 +53,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
   /** Starts the members' sessions and the expiry of offsets, when all that is stored is loaded. */
   void started() {
     group.recovered(turn());
+    deadlineMs = group.nextDeadlineMs();
   }
 
   private Turn<PendingReply<GroupResponse>> turn() {
@@ -52,52 +63,79 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
   @Override
   public Decision<GroupResponse> decide(GroupRequest request, PendingReply<GroupResponse> from) {
     Turn<PendingReply<GroupResponse>> turn = turn();
+    boolean existed = group.exists();
+    // These are the most frequent, and only move deadlines back.
+    boolean isRoutine =
+        request instanceof CommitOffsets
+            || request instanceof CommitInTransaction
+            || request instanceof Heartbeat;
     group.decide(request, from, turn);
-    return decision(
-        turn,
-        request instanceof CommitInTransaction pending
-            ? new Transaction(
-                new ProducerIdAndEpoch(pending.producerId(), pending.producerEpoch()),
-                pending.guard())
-            : null);
+    if (request instanceof FetchOffsets fetch
+        && turn.replies().get(0).response() instanceof OffsetsFetched) {
+      return Decision.read(from, () -> group.fetch(fetch));
+    }
+    Decision<GroupResponse> decision = decision(turn, transactionOf(request), existed);
+    if (!isRoutine) {
+      deadlineMs = group.nextDeadlineMs();
+    }
+    return decision;
   }
 
+  private static Transaction transactionOf(GroupRequest request) {
+    return request instanceof CommitInTransaction pending
+        ? new Transaction(
+            new ProducerIdAndEpoch(pending.producerId(), pending.producerEpoch()), pending.guard())
+        : null;
+  }
+
+  /** Nothing builds on a change of offsets, unless it creates the group. */
   private Decision<GroupResponse> decision(
-      Turn<PendingReply<GroupResponse>> turn, Transaction transaction) {
+      Turn<PendingReply<GroupResponse>> turn, Transaction transaction, boolean existed) {
     List<Reply<GroupResponse>> replies = new ArrayList<>(turn.replies().size());
     for (Turn.Reply<PendingReply<GroupResponse>> reply : turn.replies()) {
       replies.add(new Reply<>(reply.to(), reply.response()));
     }
-    List<GroupEvent> events = turn.events();
-    if (events.isEmpty()) {
+    if (turn.events().isEmpty()) {
       return Decision.answer(replies);
     }
-    List<StoredRecord> records = new ArrayList<>(events.size());
-    for (GroupEvent event : events) {
+    List<StoredRecord> records = new ArrayList<>(turn.events().size());
+    boolean changesMembers = false;
+    for (GroupEvent event : turn.events()) {
       records.add(new StoredRecord(GroupRecords.key(groupId, event), GroupRecords.value(event)));
+      changesMembers |= event.type() != null;
     }
-    return new Decision<>(records, transaction, offset -> apply(events, offset), replies);
+    group.writing(turn);
+    GroupView after = changesMembers ? group.view() : null;
+    unwrittenChanges += changesMembers ? 1 : 0;
+    return new Decision<>(
+        records,
+        transaction,
+        changesMembers || !existed,
+        offset -> committed(turn, offset, after),
+        () -> undo(turn, after),
+        replies);
   }
 
-  private void apply(List<GroupEvent> events, long firstOffset) {
-    long offset = firstOffset;
-    for (GroupEvent event : events) {
-      group.apply(event, offset++);
-      context.counters().add(event);
+  /**
+   * @param after the group's view after the turn; null if its members didn't change
+   */
+  private void committed(Turn<PendingReply<GroupResponse>> turn, long offset, GroupView after) {
+    group.written(turn, offset);
+    turn.events().forEach(context.counters()::add);
+    if (after != null) {
+      unwrittenChanges--;
+      view = after;
     }
   }
 
-  /** The answers to other requests do not depend on commits and heartbeats. */
-  @Override
-  public boolean overlaps(GroupRequest request) {
-    return request instanceof CommitOffsets
-        || request instanceof CommitInTransaction
-        || request instanceof Heartbeat;
+  private void undo(Turn<PendingReply<GroupResponse>> turn, GroupView after) {
+    group.notWritten(turn);
+    unwrittenChanges -= after == null ? 0 : 1;
   }
 
   @Override
   public long nextDeadlineMs() {
-    return group.nextDeadlineMs();
+    return deadlineMs;
   }
 
   @Override
@@ -105,12 +143,20 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
     group.prolongSessions(pausedMs); // no heartbeats were received meanwhile
     Turn<PendingReply<GroupResponse>> turn = turn();
     group.tick(turn);
-    return decision(turn, null);
+    Decision<GroupResponse> decision = decision(turn, null, true);
+    deadlineMs = group.nextDeadlineMs();
+    return decision;
   }
 
   @Override
   public void restore() {
     group.restored(turn());
+    deadlineMs = group.nextDeadlineMs();
+  }
+
+  @Override
+  public boolean hasMembers() {
+    return group.hasMembers();
   }
 
   @Override
@@ -125,6 +171,9 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
 
   @Override
   public GroupView view() {
-    return group.exists() ? group.view() : null;
+    if (unwrittenChanges == 0) {
+      view = group.exists() ? group.view() : null;
+    }
+    return view;
   }
 }

@@ -1,9 +1,7 @@
 package milena.broker.transaction;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.Decision;
 import milena.broker.coordinator.Decision.Reply;
@@ -31,8 +29,15 @@ final class StoredTransaction
   private final String transactionalId;
   private final int coordinatorEpoch;
   private final TransactionKind kind;
-  private final Queue<Waiting> waiting = new ArrayDeque<>(1);
+
+  /** Empty nearly always, and then one list for all ids. */
+  private List<Waiting> waiting = List.of();
+
+  /** As last decided; null if the id is unknown. */
   private TransactionMetadata metadata;
+
+  /** As committed; null if the id is unknown. */
+  private TransactionView view;
 
   /** The identity whose commit was put off, since its records may come after it. */
   private ProducerIdAndEpoch earlyCommit = ProducerIdAndEpoch.NONE;
@@ -53,12 +58,18 @@ final class StoredTransaction
     this.coordinatorEpoch = coordinatorEpoch;
     this.kind = kind;
     this.metadata = metadata;
+    committed(metadata);
+  }
+
+  private void committed(TransactionMetadata state) {
+    view = state == null ? null : new TransactionView(transactionalId, coordinatorEpoch, state);
   }
 
   @Override
   public Decision<TransactionResponse> decide(
       TransactionRequest request, PendingReply<TransactionResponse> from) {
     if (request instanceof AfterMarkers && awaitsMarkers(metadata)) {
+      waiting = waiting.isEmpty() ? new ArrayList<>(1) : waiting;
       waiting.add(new Waiting(request, from, kind.steadyMs().getAsLong() + kind.maxWaitMs()));
       return Decision.answer(List.of());
     }
@@ -69,19 +80,31 @@ final class StoredTransaction
     replies.add(new Reply<>(from, isEarly ? ASK_AGAIN : decided.response()));
     // The next transaction's first state replaces the end of the last one: one record is enough.
     while (!waiting.isEmpty() && !awaitsMarkers(decided.state())) {
-      Waiting next = waiting.remove();
+      Waiting next = nextWaiting();
       decided = decide(decided.state(), next.request());
       isStored |= decided.store();
       replies.add(new Reply<>(next.from(), decided.response()));
     }
     TransactionMetadata state = decided.state();
-    if (!isStored) {
-      metadata = state;
+    TransactionMetadata before = metadata;
+    if (!isStored && state == before) {
       return Decision.answer(replies);
     }
-    StoredRecord stored =
-        new StoredRecord(TransactionRecords.key(transactionalId), TransactionRecords.value(state));
-    return Decision.store(List.of(stored), offset -> metadata = state, replies);
+    List<StoredRecord> records =
+        isStored
+            ? List.of(
+                new StoredRecord(
+                    TransactionRecords.key(transactionalId), TransactionRecords.value(state)))
+            : List.of();
+    metadata = state;
+    return new Decision<>(
+        records, null, isStored, offset -> committed(state), () -> metadata = before, replies);
+  }
+
+  private Waiting nextWaiting() {
+    Waiting next = waiting.remove(0);
+    waiting = waiting.isEmpty() ? List.of() : waiting;
+    return next;
   }
 
   /**
@@ -109,36 +132,28 @@ final class StoredTransaction
     return state != null && state.state().isPrepared();
   }
 
-  @Override
-  public boolean overlaps(TransactionRequest request) {
-    return false;
-  }
-
   /** Time-outs of transactions are requests, since they may need a new producer id. */
   @Override
   public long nextDeadlineMs() {
-    return waiting.isEmpty() ? Long.MAX_VALUE : waiting.element().untilMs();
+    return waiting.isEmpty() ? Long.MAX_VALUE : waiting.get(0).untilMs();
   }
 
   @Override
   public Decision<TransactionResponse> tick(long pausedMs) {
     List<Reply<TransactionResponse>> late = new ArrayList<>();
     while (nextDeadlineMs() <= kind.steadyMs().getAsLong()) {
-      late.add(new Reply<>(waiting.remove().from(), ASK_AGAIN));
+      late.add(new Reply<>(nextWaiting().from(), ASK_AGAIN));
     }
     return Decision.answer(late);
   }
 
-  /** The state changes only when it is stored. All waiting requests are refused. */
   @Override
   public void restore() {
-    waiting.clear();
+    waiting = List.of();
   }
 
   @Override
   public TransactionView view() {
-    return metadata == null
-        ? null
-        : new TransactionView(transactionalId, coordinatorEpoch, metadata);
+    return view;
   }
 }

@@ -11,8 +11,6 @@ import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import milena.transaction.TransactionRecords;
 import milena.transaction.message.TransactionRequest;
-import milena.transaction.message.TransactionRequest.Init;
-import milena.transaction.message.TransactionRequest.WithProducerId;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Refused;
 import milena.transaction.message.TransactionView;
@@ -43,12 +41,6 @@ public record TransactionKind(LongSupplier wallMs, LongSupplier steadyMs, int ma
   @Override
   public Loading<TransactionRequest, TransactionResponse, TransactionView> load(int leaderEpoch) {
     return new LoadedTransactions(leaderEpoch);
-  }
-
-  @Override
-  public boolean mayCreate(TransactionRequest request) {
-    return request instanceof Init
-        || request instanceof WithProducerId with && mayCreate(with.request());
   }
 
   @Override

@@ -42,18 +42,13 @@ import org.apache.kafka.common.protocol.Errors;
  * @param <A> how the caller addresses a reply
  */
 public final class ClassicGroup<A> implements GroupMembers<A> {
-  private final ClassicConfig config;
   private final Membership<A> members = new Membership<>();
   private final Generation<A> generation = new Generation<>(members);
   private final Rebalance<A> rebalance;
   private final Admission<A> admission;
   private final Departures<A> departures;
 
-  /** The newest stored event; null when there is none. */
-  private MembershipStored stored;
-
   public ClassicGroup(ClassicConfig config) {
-    this.config = config;
     this.rebalance = new Rebalance<>(config, members, generation);
     this.admission = new Admission<>(config, members, generation, rebalance);
     this.departures = new Departures<>(members, rebalance);
@@ -257,10 +252,8 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
   @Override
   public void apply(GroupEvent event) {
     if (event instanceof MembershipStored membership) {
-      stored = membership;
       apply(membership.metadata());
     } else if (event instanceof GroupRemoved) {
-      stored = null;
       members.retain(Set.of());
       rebalance.applyRemoved();
     }
@@ -324,15 +317,6 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
         turn.reply(member.syncing, Synced.failed(Errors.REBALANCE_IN_PROGRESS));
       }
     }
-  }
-
-  @Override
-  public GroupMembers<A> restored() {
-    ClassicGroup<A> fresh = new ClassicGroup<>(config);
-    if (stored != null) {
-      fresh.apply(stored);
-    }
-    return fresh;
   }
 
   private Errors check(String memberId, String instanceId, int itsGeneration) {

@@ -34,8 +34,8 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The members of a consumer group (KIP-848): a deterministic, single-threaded state machine.
  *
- * <p>Requests are decided on a {@link Draft}, and only {@link #apply} changes what is stored. The
- * deadlines are lost with the coordinator; {@link #recovered} sets them anew.
+ * <p>Requests change the group through a {@link Draft}. The deadlines are lost with the
+ * coordinator; {@link #recovered} sets them anew.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -96,7 +96,7 @@ public final class ConsumerGroup<A> implements GroupMembers<A> {
 
   @Override
   public boolean isSubscribedTo(String topic) {
-    return state.subscribedTopics().contains(topic);
+    return state.isSubscribedTo(topic);
   }
 
   @Override
@@ -217,10 +217,5 @@ public final class ConsumerGroup<A> implements GroupMembers<A> {
                 timers.expectStep(id, turn.nowMs() + member.rebalanceTimeoutMs());
               }
             });
-  }
-
-  @Override
-  public GroupMembers<A> restored() {
-    return this;
   }
 }

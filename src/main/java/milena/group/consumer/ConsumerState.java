@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Map.Entry;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
 import milena.group.message.ConsumerEvent;
 import milena.group.message.ConsumerEvent.AssignedStored;
@@ -26,23 +28,13 @@ import milena.group.modern.GroupState;
 
 /** What is stored of a consumer group's members, with the topics that match their patterns. */
 final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
-  private final Map<String, MatchedTopics> patterns;
+  private final Map<String, MatchedTopics> patterns = new HashMap<>();
 
-  /** Both are derived when somebody asks, and null when they must be derived anew. */
-  private Set<String> subscribedPatterns;
+  /** How many members name each topic and each pattern, so that no heartbeat reads all members. */
+  private final Map<String, Integer> topicReaders = new HashMap<>();
 
-  private Set<String> subscribedTopics;
-
-  ConsumerState() {
-    patterns = new HashMap<>();
-  }
-
-  ConsumerState(ConsumerState other) {
-    super(other);
-    patterns = new HashMap<>(other.patterns);
-    subscribedPatterns = other.subscribedPatterns;
-    subscribedTopics = other.subscribedTopics(); // the original keeps it for the next copy
-  }
+  private final Map<String, Integer> patternReaders = new TreeMap<>();
+  private final Map<String, SortedSet<String>> idsByInstance = new HashMap<>();
 
   /** The topics that match the pattern; null until it was matched. */
   MatchedTopics matched(String pattern) {
@@ -51,15 +43,7 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
 
   /** The patterns that members are subscribed to. */
   Set<String> subscribedPatterns() {
-    if (subscribedPatterns == null) {
-      subscribedPatterns = new TreeSet<>();
-      for (ConsumerMember member : members().values()) {
-        if (member.pattern() != null) {
-          subscribedPatterns.add(member.pattern());
-        }
-      }
-    }
-    return subscribedPatterns;
+    return patternReaders.keySet();
   }
 
   /** The names of the topics that the member wants to read. */
@@ -74,39 +58,24 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
 
   /** The names of the topics that any member wants to read. */
   Set<String> subscribedTopics() {
-    if (subscribedTopics == null) {
-      subscribedTopics = new HashSet<>();
-      for (ConsumerMember member : members().values()) {
-        subscribedTopics.addAll(subscription(member));
-      }
-    }
-    return subscribedTopics;
+    Set<String> all = new HashSet<>(topicReaders.keySet());
+    matchesInUse().forEach(matched -> all.addAll(matched.topics()));
+    return all;
   }
 
-  /** Whether a member has this subscription, so that the topics are the same without the other. */
-  private boolean isSubscribedLike(ConsumerMember other) {
-    return members().values().stream()
-        .anyMatch(
-            member ->
-                member.topics().equals(other.topics())
-                    && Objects.equals(member.pattern(), other.pattern()));
+  boolean isSubscribedTo(String topic) {
+    return topicReaders.containsKey(topic)
+        || matchesInUse().anyMatch(matched -> matched.topics().contains(topic));
   }
 
-  private void addTopics(Set<String> topics) {
-    if (!subscribedTopics.containsAll(topics)) {
-      topics.addAll(subscribedTopics); // copies share the old set
-      subscribedTopics = topics;
-    }
+  private Stream<MatchedTopics> matchesInUse() {
+    return subscribedPatterns().stream().map(patterns::get).filter(Objects::nonNull);
   }
 
   /** The id of the static member with this instance id; null if there is none. */
   String idOf(String instanceId) {
-    for (Entry<String, ConsumerMember> member : members().entrySet()) {
-      if (instanceId.equals(member.getValue().instanceId())) {
-        return member.getKey();
-      }
-    }
-    return null;
+    SortedSet<String> ids = idsByInstance.get(instanceId);
+    return ids == null ? null : ids.first();
   }
 
   @Override
@@ -140,25 +109,42 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
       TargetEpoch value = stored.value() == null ? new TargetEpoch(0, 0) : stored.value();
       setTargetEpoch(value.epoch(), value.computedMs());
     } else if (event instanceof MemberStored stored) {
-      ConsumerMember before = member(stored.memberId());
+      count(stored.memberId(), member(stored.memberId()), -1);
+      count(stored.memberId(), stored.value(), 1);
       setMember(stored.memberId(), stored.value());
-      subscribedPatterns = null;
-      if (before != null && !isSubscribedLike(before)) {
-        subscribedTopics = null;
-      } else if (subscribedTopics != null && stored.value() != null) {
-        addTopics(subscription(stored.value()));
-      }
     } else if (event instanceof TargetStored stored) {
       setTarget(stored.memberId(), stored.value());
     } else if (event instanceof AssignedStored stored) {
       setAssignment(stored.memberId(), stored.value());
     } else if (event instanceof PatternStored stored) {
-      subscribedTopics = null;
       if (stored.value() == null) {
         patterns.remove(stored.pattern());
       } else {
         patterns.put(stored.pattern(), stored.value());
       }
     }
+  }
+
+  /** Adds a member to the indexes with 1, and takes it out with -1. */
+  private void count(String id, ConsumerMember member, int by) {
+    if (member == null) {
+      return;
+    }
+    member.topics().forEach(topic -> topicReaders.merge(topic, by, ConsumerState::sumOrNone));
+    if (member.pattern() != null) {
+      patternReaders.merge(member.pattern(), by, ConsumerState::sumOrNone);
+    }
+    if (member.instanceId() != null) {
+      Set<String> ids = idsByInstance.computeIfAbsent(member.instanceId(), any -> new TreeSet<>());
+      if (by > 0) {
+        ids.add(id);
+      } else if (ids.remove(id) && ids.isEmpty()) {
+        idsByInstance.remove(member.instanceId());
+      }
+    }
+  }
+
+  private static Integer sumOrNone(Integer one, Integer other) {
+    return one + other == 0 ? null : one + other;
   }
 }

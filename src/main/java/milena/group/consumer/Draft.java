@@ -32,18 +32,16 @@ import milena.group.message.Turn;
 import milena.group.modern.Reconciliation;
 
 /**
- * The group as one turn changes it. Each event takes effect here at once, on a copy, so that the
- * next decision of the same turn builds on it. The group itself changes when all of them are
- * stored. A turn without events copies nothing.
+ * The changes of one turn. Each event takes effect at once, so that the next step of the same turn
+ * builds on it.
  */
 final class Draft {
   private final Turn<?> turn;
-  private ConsumerState state;
-  private boolean isCopy;
+  private final ConsumerState state;
 
-  Draft(ConsumerState stored, Turn<?> turn) {
+  Draft(ConsumerState state, Turn<?> turn) {
     this.turn = turn;
-    this.state = stored;
+    this.state = state;
   }
 
   ConsumerState state() {
@@ -51,10 +49,6 @@ final class Draft {
   }
 
   void write(ConsumerEvent event) {
-    if (!isCopy) {
-      state = new ConsumerState(state);
-      isCopy = true;
-    }
     state.apply(event);
     turn.write(event);
   }

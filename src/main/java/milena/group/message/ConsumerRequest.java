@@ -42,11 +42,6 @@ public sealed interface ConsumerRequest extends GroupRequest {
     }
 
     @Override
-    public boolean mayCreate() {
-      return epoch == JOINS;
-    }
-
-    @Override
     public GroupType joins() {
       return epoch == JOINS ? GroupType.CONSUMER : null;
     }

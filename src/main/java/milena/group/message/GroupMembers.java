@@ -69,17 +69,12 @@ public interface GroupMembers<A> {
   List<GroupEvent> removal();
 
   /**
-   * Applies a stored event; ignores events about offsets and about other kinds of groups. Any
-   * earlier event may be missing, because compaction has removed it.
+   * Applies an event; ignores events about offsets and about other kinds of groups. Any earlier
+   * event may be missing, because compaction has removed it. All events of a turn come here after
+   * the turn, also those that the members have applied by themselves already.
    */
   void apply(GroupEvent event);
 
   /** Starts the members' sessions after all stored events have been applied. */
   void recovered(Turn<A> turn);
-
-  /**
-   * The members as they are stored, without parked requests, after a turn's events could not be
-   * stored. {@link #recovered} follows.
-   */
-  GroupMembers<A> restored();
 }

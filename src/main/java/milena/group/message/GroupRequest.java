@@ -14,11 +14,6 @@ import org.apache.kafka.common.Uuid;
  */
 public interface GroupRequest {
 
-  /** Whether the request may be about a group that does not exist yet. */
-  default boolean mayCreate() {
-    return false;
-  }
-
   /** The kind of group that the sender joins; null if it joins none. */
   default GroupType joins() {
     return null;
@@ -54,11 +49,6 @@ public interface GroupRequest {
       implements GroupRequest {
     public Join {
       protocols = List.copyOf(protocols);
-    }
-
-    @Override
-    public boolean mayCreate() {
-      return memberId.isEmpty();
     }
 
     @Override
@@ -118,11 +108,6 @@ public interface GroupRequest {
       offsets = List.copyOf(offsets);
     }
 
-    @Override
-    public boolean mayCreate() {
-      return generation < 0;
-    }
-
     /**
      * @param topicId {@link Uuid#ZERO_UUID} when the client only knows the name
      * @param leaderEpoch -1 when the client does not know it
@@ -139,12 +124,7 @@ public interface GroupRequest {
    */
   record CommitInTransaction(
       long producerId, short producerEpoch, VerificationGuard guard, CommitOffsets commit)
-      implements GroupRequest {
-    @Override
-    public boolean mayCreate() {
-      return commit.mayCreate();
-    }
-  }
+      implements GroupRequest {}
 
   /**
    * OffsetFetch.
@@ -176,7 +156,12 @@ public interface GroupRequest {
     public record TopicAndPartition(String topic, int partition) {}
   }
 
-  /** Deletes the offsets of deleted topics; the predicate tells them by name, on any thread. */
+  /**
+   * Deletes the offsets of topics whose id no longer exists.
+   *
+   * @param isDeleted decides by the topic's name for offsets that were stored without an id; called
+   *     on any thread
+   */
   record TopicsDeleted(Predicate<String> isDeleted) implements GroupRequest {}
 
   /** DescribeGroups, which knows classic groups only. */

@@ -6,7 +6,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * One step of a group: its time, what the group may know of its cluster, and the resulting events
- * and replies. Replies may be sent once the events are stored and applied.
+ * and replies. Replies may be sent once the events are stored.
  *
  * @param <A> how the caller addresses a reply
  */

@@ -2,6 +2,7 @@ package milena.group.modern;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -11,8 +12,9 @@ import java.util.TreeSet;
 import milena.group.message.Assignment;
 
 /**
- * What is stored of a group's members. Each setter mirrors one record, and null removes it. They
- * may come in any order, and any earlier one may be missing, because compaction has removed it.
+ * The members of a group, as its records say. Each setter mirrors one record, and null removes it.
+ * They may come in any order, and any earlier one may be missing, because compaction has removed
+ * it.
  *
  * <p>There are three kinds of epochs. The group epoch grows when members, subscriptions or topics
  * change. The target epoch is the group epoch for which the last target assignment was computed. A
@@ -26,41 +28,18 @@ public class GroupState<M, P> {
   private long metadataHash;
   private int targetEpoch;
   private long targetComputedMs;
-  private final SortedMap<String, M> members;
-  private final Map<String, Set<P>> targets;
-  private final Map<String, Assignment<P>> assignments;
+  private final SortedMap<String, M> members = new TreeMap<>();
+  private final Map<String, Set<P>> targets = new HashMap<>();
+  private final Map<String, Assignment<P>> assignments = new HashMap<>();
 
   /**
    * Where to look who has something. The members' assignments decide: a count that is kept beside
-   * them may go wrong (KAFKA-16147). A copy shares the index of its original.
+   * them may go wrong (KAFKA-16147).
    */
-  private final Map<P, String> holders;
+  private final Map<P, String> holders = new HashMap<>();
 
-  private final boolean isCopy;
-
-  /** Whether all members have their target. Derived when somebody asks, and null after changes. */
-  private Boolean isSettled;
-
-  public GroupState() {
-    members = new TreeMap<>();
-    targets = new HashMap<>();
-    assignments = new HashMap<>();
-    holders = new HashMap<>();
-    isCopy = false;
-  }
-
-  /** A copy, to try changes on. */
-  public GroupState(GroupState<M, P> other) {
-    epoch = other.epoch;
-    metadataHash = other.metadataHash;
-    targetEpoch = other.targetEpoch;
-    targetComputedMs = other.targetComputedMs;
-    members = new TreeMap<>(other.members);
-    targets = new HashMap<>(other.targets);
-    assignments = new HashMap<>(other.assignments);
-    holders = other.holders;
-    isCopy = true;
-  }
+  /** The members that lack their target. Null after a new target, until somebody asks. */
+  private Set<String> unreconciled;
 
   /** Whether any record of the members is there. */
   public boolean isStored() {
@@ -121,10 +100,22 @@ public class GroupState<M, P> {
 
   /** Whether all members have their target of the current target epoch. */
   public boolean isSettled() {
-    if (isSettled == null) {
-      isSettled = members.keySet().stream().allMatch(this::isReconciled);
+    if (unreconciled == null) {
+      unreconciled = new HashSet<>();
+      members.keySet().forEach(this::checkReconciled);
     }
-    return isSettled;
+    return unreconciled.isEmpty();
+  }
+
+  private void checkReconciled(String memberId) {
+    if (unreconciled == null) {
+      return;
+    }
+    if (members.containsKey(memberId) && !isReconciled(memberId)) {
+      unreconciled.add(memberId);
+    } else {
+      unreconciled.remove(memberId);
+    }
   }
 
   /**
@@ -158,12 +149,12 @@ public class GroupState<M, P> {
   public void setTargetEpoch(int newEpoch, long computedMs) {
     targetEpoch = newEpoch;
     targetComputedMs = computedMs;
-    isSettled = null;
+    unreconciled = null;
   }
 
   public void setMember(String memberId, M member) {
     set(members, memberId, member);
-    isSettled = null;
+    checkReconciled(memberId);
   }
 
   public void setTarget(String memberId, Set<P> target) {
@@ -171,14 +162,12 @@ public class GroupState<M, P> {
   }
 
   public void setAssignment(String memberId, Assignment<P> assignment) {
-    if (!isCopy) {
-      assignment(memberId).held().forEach(unit -> holders.remove(unit, memberId));
-      if (assignment != null) {
-        assignment.held().forEach(unit -> holders.put(unit, memberId));
-      }
+    assignment(memberId).held().forEach(unit -> holders.remove(unit, memberId));
+    if (assignment != null) {
+      assignment.held().forEach(unit -> holders.put(unit, memberId));
     }
     set(assignments, memberId, assignment);
-    isSettled = null;
+    checkReconciled(memberId);
   }
 
   private static <V> void set(Map<String, V> map, String key, V value) {

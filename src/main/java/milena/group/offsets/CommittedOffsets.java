@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -49,6 +50,18 @@ public final class CommittedOffsets {
 
   public CommittedOffsets(OffsetsConfig config) {
     this.config = config;
+  }
+
+  /** A copy with these commits, which are being written. A deletion must not miss them. */
+  public CommittedOffsets with(List<GroupEvent> commits) {
+    if (commits.isEmpty()) {
+      return this;
+    }
+    CommittedOffsets copy = new CommittedOffsets(config);
+    copy.committed.putAll(committed);
+    pending.copyTo(copy.pending);
+    commits.forEach(commit -> copy.apply(commit, Long.MAX_VALUE));
+    return copy;
   }
 
   /** Whether there are neither committed nor pending offsets. */
@@ -158,16 +171,25 @@ public final class CommittedOffsets {
     return new OffsetsDeleted(Errors.NONE, answers);
   }
 
-  /** Deletes all offsets of matching topics, pending ones too. */
-  public void removeTopics(Predicate<String> isGone, Turn<?> turn) {
-    Set<TopicAndPartition> all = new TreeSet<>(BY_NAME);
-    all.addAll(committed.keySet());
-    all.addAll(pending.partitions());
-    for (TopicAndPartition at : all) {
-      if (isGone.test(at.topic())) {
-        turn.write(new OffsetRemoved(at.topic(), at.partition()));
-      }
-    }
+  /**
+   * Deletes matching offsets, pending ones too. A partition keeps its offsets if any of them
+   * doesn't match, because one tombstone removes them all.
+   *
+   * @param isGone gets the topic's name and the offset
+   */
+  public void remove(BiPredicate<String, CommittedOffset> isGone, Turn<?> turn) {
+    Map<TopicAndPartition, Boolean> allGone = new TreeMap<>(BY_NAME);
+    BiConsumer<TopicAndPartition, PlacedOffset> check =
+        (at, placed) ->
+            allGone.merge(at, isGone.test(at.topic(), placed.offset()), Boolean::logicalAnd);
+    committed.forEach(check);
+    pending.forEach(check);
+    allGone.forEach(
+        (at, goes) -> {
+          if (goes) {
+            turn.write(new OffsetRemoved(at.topic(), at.partition()));
+          }
+        });
   }
 
   /**

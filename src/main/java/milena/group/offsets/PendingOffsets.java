@@ -1,9 +1,9 @@
 package milena.group.offsets;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import milena.group.message.GroupRequest.DeleteOffsets.TopicAndPartition;
 
 /** Offsets committed in open transactions, by producer id. */
@@ -23,10 +23,12 @@ final class PendingOffsets {
     return byProducer.values().stream().anyMatch(offsets -> offsets.containsKey(at));
   }
 
-  Set<TopicAndPartition> partitions() {
-    Set<TopicAndPartition> all = new HashSet<>();
-    byProducer.values().forEach(offsets -> all.addAll(offsets.keySet()));
-    return all;
+  void forEach(BiConsumer<TopicAndPartition, PlacedOffset> action) {
+    byProducer.values().forEach(offsets -> offsets.forEach(action));
+  }
+
+  void copyTo(PendingOffsets other) {
+    byProducer.forEach((id, offsets) -> other.byProducer.put(id, new HashMap<>(offsets)));
   }
 
   void add(long producerId, TopicAndPartition at, PlacedOffset offset) {

@@ -25,18 +25,16 @@ import milena.group.share.SimpleAssignor.Reader;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The group as one turn changes it. Each event takes effect here at once, on a copy, so that the
- * next decision of the same turn builds on it. The group itself changes when all of them are
- * stored. A turn without events copies nothing.
+ * The changes of one turn. Each event takes effect at once, so that the next step of the same turn
+ * builds on it.
  */
 final class Draft {
   private final Turn<?> turn;
-  private ShareGroupState state;
-  private boolean isCopy;
+  private final ShareGroupState state;
 
-  Draft(ShareGroupState stored, Turn<?> turn) {
+  Draft(ShareGroupState state, Turn<?> turn) {
     this.turn = turn;
-    this.state = stored;
+    this.state = state;
   }
 
   ShareGroupState state() {
@@ -44,10 +42,6 @@ final class Draft {
   }
 
   private void write(ShareEvent event) {
-    if (!isCopy) {
-      state = new ShareGroupState(state);
-      isCopy = true;
-    }
     state.apply(event);
     turn.write(event);
   }

@@ -37,8 +37,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The members of a share group: a deterministic, single-threaded state machine.
  *
- * <p>Only {@link #apply} changes what is stored. The deadlines are lost with the coordinator, and
- * {@link #recovered} sets them anew.
+ * <p>The deadlines are lost with the coordinator, and {@link #recovered} sets them anew.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -226,10 +225,5 @@ public final class ShareGroup<A> implements GroupMembers<A> {
     sessions.clear();
     int sessionMs = turn.setting("share.session.timeout.ms");
     state.members().keySet().forEach(id -> sessions.set(id, turn.nowMs() + sessionMs));
-  }
-
-  @Override
-  public GroupMembers<A> restored() {
-    return this;
   }
 }

@@ -24,13 +24,6 @@ import org.apache.kafka.common.Uuid;
 final class ShareGroupState extends GroupState<ShareMember, TopicIdPartition> {
   private Map<Uuid, ShareTopic> topics = Map.of();
 
-  ShareGroupState() {}
-
-  ShareGroupState(ShareGroupState other) {
-    super(other);
-    topics = other.topics;
-  }
-
   /** The topics with states at the share coordinator. */
   Map<Uuid, ShareTopic> topics() {
     return topics;

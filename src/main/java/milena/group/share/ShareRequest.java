@@ -33,11 +33,6 @@ public sealed interface ShareRequest extends GroupRequest {
     }
 
     @Override
-    public boolean mayCreate() {
-      return epoch == JOINS;
-    }
-
-    @Override
     public GroupType joins() {
       return epoch == JOINS ? GroupType.SHARE : null;
     }
@@ -60,11 +55,6 @@ public sealed interface ShareRequest extends GroupRequest {
   record ResetOffsets(Set<TopicIdPartition> partitions) implements ShareRequest {
     public ResetOffsets {
       partitions = Set.copyOf(partitions);
-    }
-
-    @Override
-    public boolean mayCreate() {
-      return true;
     }
 
     @Override

@@ -16,26 +16,17 @@ import milena.group.streams.StreamsEvent.GroupEpoch;
 import milena.group.streams.StreamsEvent.TargetEpochStored;
 import milena.group.streams.StreamsEvent.TargetStored;
 
-/** The events of one turn, and the group as it will be once they are stored. */
+/** The changes of one turn. Each event takes effect at once. */
 final class StreamsChange {
-  private final StreamsState stored;
+  private final StreamsState state;
   private final Turn<?> turn;
-  private StreamsState state;
 
-  StreamsChange(StreamsState stored, Turn<?> turn) {
-    this.stored = stored;
+  StreamsChange(StreamsState state, Turn<?> turn) {
+    this.state = state;
     this.turn = turn;
-    this.state = stored;
-  }
-
-  StreamsState state() {
-    return state;
   }
 
   void write(StreamsEvent event) {
-    if (state == stored) {
-      state = new StreamsState(stored);
-    }
     state.apply(event);
     turn.write(event);
   }

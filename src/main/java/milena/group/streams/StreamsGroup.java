@@ -140,6 +140,11 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
     ConfiguredTopology now = view.configured(topology, turn.topics());
     StreamsMember known = state.member(memberId);
     StreamsMember member = request.member(known);
+    Endpoints endpoints = view.endpoints(turn.topics());
+    if (isEmpty()) {
+      deadlines.delayFirstTarget(turn);
+    }
+
     StreamsChange change = new StreamsChange(state, turn);
     if (!topology.equals(state.topology())) {
       change.write(new TopologyStored(topology));
@@ -148,9 +153,6 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
       change.write(new MemberStored(memberId, member));
     }
     change.updateEpoch(now, !member.equals(known));
-    if (isEmpty()) {
-      deadlines.delayFirstTarget(turn);
-    }
     List<GroupStatus> statuses = new ArrayList<>();
     if (member.topologyEpoch() < topology.epoch()) {
       statuses.add(
@@ -172,7 +174,6 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
         !request.isJoining()
             && assigned.equals(before.assigned().keySet())
             && (request.owned() == null || request.owned().equals(assigned));
-    Endpoints endpoints = view.endpoints(turn.topics());
     return new StreamsResponse.Heartbeat(
         after.epoch(),
         turn.setting("streams.heartbeat.interval.ms"),
@@ -188,9 +189,9 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
     if (deadlines.isFirstTargetDelayed()) {
       statuses.add(
           new GroupStatus(Status.ASSIGNMENT_DELAYED, "The group waits for more members first."));
-    } else if (change.state().targetEpoch() < change.state().epoch()) {
+    } else if (state.targetEpoch() < state.epoch()) {
       int intervalMs = turn.setting("streams.assignment.interval.ms");
-      if (change.state().needsTarget(turn.wallMs(), intervalMs)) {
+      if (state.needsTarget(turn.wallMs(), intervalMs)) {
         change.computeTarget(now);
       } else {
         statuses.add(
@@ -311,10 +312,5 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
   @Override
   public void recovered(Turn<A> turn) {
     deadlines.restart(state, turn);
-  }
-
-  @Override
-  public GroupMembers<A> restored() {
-    return this;
   }
 }

@@ -61,11 +61,6 @@ public sealed interface StreamsRequest extends GroupRequest {
     }
 
     @Override
-    public boolean mayCreate() {
-      return isJoining();
-    }
-
-    @Override
     public GroupType joins() {
       return isJoining() ? GroupType.STREAMS : null;
     }

@@ -27,14 +27,6 @@ final class StreamsState extends GroupState<StreamsMember, Task> {
   private Topology topology;
   private GroupEpoch group = NEW_GROUP;
 
-  StreamsState() {}
-
-  StreamsState(StreamsState other) {
-    super(other);
-    topology = other.topology;
-    group = other.group;
-  }
-
   void apply(StreamsEvent event) {
     if (event instanceof EpochStored stored) {
       group = stored.value() == null ? NEW_GROUP : stored.value();

@@ -37,7 +37,10 @@ public record TransactionMetadata(
   public static final long NO_PRODUCER_ID = ProducerIdAndEpoch.NONE.producerId();
 
   public TransactionMetadata {
-    partitions = Collections.unmodifiableSet(new LinkedHashSet<>(partitions));
+    partitions =
+        partitions.isEmpty() // as in all ids at rest, which must be small
+            ? Collections.emptySet()
+            : Collections.unmodifiableSet(new LinkedHashSet<>(partitions));
   }
 
   /** The identity with which the client goes on after the current transaction. */

@@ -26,7 +26,6 @@ import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.Append;
-import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.common.TopicIdPartition;
 import milena.group.GroupConfig;
 import milena.group.message.GroupRequest;
@@ -45,6 +44,7 @@ import milena.metadata.ImageSource;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.record.RecordBatch;
 import milena.testing.CombinedNode;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -53,7 +53,7 @@ import org.pcollections.TreePVector;
 
 /**
  * The group coordinators of one node, with partitions in files and an image under the test's
- * control. Replicas append at once unless told to fail or to stay silent.
+ * control. Replicas commit at once unless told to refuse or to hold their writes.
  */
 public final class CoordinatorWorld implements AutoCloseable {
   public static final int NODE = 1;
@@ -65,11 +65,11 @@ public final class CoordinatorWorld implements AutoCloseable {
   private final GroupCoordinators groups;
   final AtomicLong clockMs = new AtomicLong(1_000_000);
 
-  /** The result of appends; null leaves them unanswered. */
-  volatile Errors appendsEnd = Errors.NONE;
+  /** The error with which appends are refused; NONE to take them. */
+  volatile Errors refusal = Errors.NONE;
 
-  /** Whether appends are stored that end with an error. */
-  volatile boolean storesRefused;
+  /** Whether the high watermark stays where it is. */
+  private boolean holds;
 
   final List<Append> appends = new CopyOnWriteArrayList<>();
 
@@ -124,7 +124,7 @@ public final class CoordinatorWorld implements AutoCloseable {
   }
 
   /** Creates the topic, led by this node in this epoch. */
-  public void lead(int partitions, int epoch) {
+  public synchronized void lead(int partitions, int epoch) {
     Uuid id = images.current.topicIds().get(Topic.GROUP_METADATA_TOPIC_NAME);
     Uuid topicId = id == null ? Uuid.randomUuid() : id;
     image(topicId, partitions, NODE, epoch);
@@ -146,10 +146,12 @@ public final class CoordinatorWorld implements AutoCloseable {
   }
 
   /** Makes another node the leader, and waits until this one has resigned. */
-  void follow(int epoch) {
+  public void follow(int epoch) {
     Uuid topicId = images.current.topicIds().get(Topic.GROUP_METADATA_TOPIC_NAME);
     image(topicId, files.size(), NODE + 1, epoch);
-    files.values().forEach(file -> file.leads(false, epoch));
+    synchronized (this) {
+      files.values().forEach(file -> file.leads(false, epoch));
+    }
     await(() -> ask("any", new Describe()).equals(new Refused(Errors.NOT_COORDINATOR)));
   }
 
@@ -238,24 +240,39 @@ public final class CoordinatorWorld implements AutoCloseable {
   private Behavior<PartitionReplica.Command> replica(FilePartition file) {
     return Behaviors.receiveMessage(
         command -> {
-          Append append = (Append) command;
-          appends.add(append);
-          Errors end = appendsEnd;
-          if (append.requiredLeaderEpoch() != file.view().leaderEpoch()) {
-            end = Errors.FENCED_LEADER_EPOCH;
-          }
-          long base = file.view().log().logEndOffset();
-          if (end == Errors.NONE || storesRefused) {
-            file.write(append.records());
-            long next = base + append.records().getInt(23) + 1;
-            file.publish(next, next);
-          }
-          append.listener().released();
-          if (end != null) {
-            append.listener().completed(new AppendResult(end, "", base, -1, 0, List.of()));
-          }
+          append(file, (Append) command);
           return Behaviors.same();
         });
+  }
+
+  private synchronized void append(FilePartition file, Append append) {
+    boolean isFenced = append.requiredLeaderEpoch() != file.view().leaderEpoch();
+    Errors error = isFenced ? Errors.FENCED_LEADER_EPOCH : refusal;
+    if (error != Errors.NONE) {
+      append.refuse(error);
+    } else {
+      long base = file.view().log().logEndOffset();
+      long end = base + RecordBatch.at(append.records(), 0).recordCount();
+      file.write(append.records());
+      append.listener().written(base);
+      long committed = holds ? file.view().highWatermark() : end;
+      file.publish(committed, committed);
+    }
+    appends.add(append);
+  }
+
+  /** Writes get into the log from now on, but aren't committed. */
+  public synchronized void holdWrites() {
+    holds = true;
+  }
+
+  /** Commits all that is in the logs, and all that follows. */
+  public synchronized void commitWrites() {
+    holds = false;
+    for (FilePartition file : files.values()) {
+      long end = file.view().log().logEndOffset();
+      file.publish(end, end);
+    }
   }
 
   GroupResponse ask(String groupId, GroupRequest request) {

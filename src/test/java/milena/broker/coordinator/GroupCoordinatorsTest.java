@@ -8,16 +8,16 @@ import static org.junit.Assert.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import milena.broker.partition.PartitionReplica.Append;
-import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.group.GroupConfig;
 import milena.group.classic.ClassicConfig;
 import milena.group.consumer.ConsumerConfig;
+import milena.group.message.ConsumerRequest;
+import milena.group.message.ConsumerResponse;
+import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.Delete;
@@ -25,6 +25,8 @@ import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupRequest.Heartbeat;
+import milena.group.message.GroupRequest.Leave;
+import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Deleted;
@@ -45,6 +47,10 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Loading, persisting, failures and leader changes of the groups on a node. */
 public class GroupCoordinatorsTest extends JUnitSuite {
+  private static final Refused ASK_AGAIN = new Refused(Errors.COORDINATOR_NOT_AVAILABLE);
+  private static final OffsetsCommitted COMMITTED =
+      new OffsetsCommitted(Errors.NONE, List.of(Errors.NONE));
+
   private final CoordinatorWorld world =
       new CoordinatorWorld(
           new GroupConfig(
@@ -113,87 +119,172 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   }
 
   @Test
-  public void steadyCommitsDoNotDelayAFetch() throws Exception {
+  public void aRaisedEpochKeepsRebalancesAndWrites() throws Exception {
     world.lead(1, 1);
-    Append held = heldWrite();
-    AtomicInteger rounds = new AtomicInteger();
-    CompletableFuture<Integer> roundsBefore = new CompletableFuture<>();
-    world.groups().ask("g", commitOf("t", 2));
-    commitBetweenHeartbeats(rounds, roundsBefore);
-    world
-        .groups()
-        .ask("g", fetchOf("t"))
-        .whenComplete((fetched, failure) -> roundsBefore.complete(rounds.get()));
-    finish(held);
-    int before = roundsBefore.get(30, TimeUnit.SECONDS);
-    assertTrue("It waited for " + before + " commits after it", before < 10);
-  }
+    Joined first = world.join("g");
+    CompletableFuture<GroupResponse> parked = send("g", CoordinatorWorld.newMember());
+    CompletableFuture<GroupResponse> commit = held("other", commitOf("t", 7));
 
-  /**
-   * Sends a commit and a new heartbeat after each answered heartbeat, until the fetch is answered.
-   */
-  private void commitBetweenHeartbeats(AtomicInteger rounds, CompletableFuture<Integer> until) {
-    world
-        .groups()
-        .ask("g", new Heartbeat("nobody", null, 1))
-        .whenComplete(
-            (beat, failure) -> {
-              if (!until.isDone() && rounds.incrementAndGet() < 500) {
-                world.groups().ask("g", commitOf("t", rounds.get()));
-                commitBetweenHeartbeats(rounds, until);
-              }
-            });
+    world.lead(1, 2);
+    world.commitWrites();
+
+    assertEquals(COMMITTED, get(commit));
+    assertEquals(COMMITTED, world.ask("other", commitOf("t", 8)));
+    world.ask("g", new Leave(List.of(new Leaver(first.memberId(), null))));
+    assertEquals(Errors.NONE, ((Joined) get(parked)).error());
   }
 
   @Test
-  public void allWaitingRequestsAreAnsweredAfterAWrite() throws Exception {
+  public void aWriteThatTimesOutFailsAlone() throws Exception {
     world.lead(1, 1);
-    Append held = heldWrite();
-    List<CompletionStage<GroupResponse>> answers = new ArrayList<>();
-    for (int i = 0; i < CoordinatorHandle.MAX_QUEUED; i++) {
-      answers.add(world.groups().ask("g", new Heartbeat("nobody", null, 1)));
-    }
-    assertEquals(
-        new Refused(Errors.COORDINATOR_NOT_AVAILABLE),
-        world.ask("g", new Heartbeat("nobody", null, 1)));
-    finish(held);
-    for (CompletionStage<GroupResponse> answer : answers) {
-      assertEquals(
-          new HeartbeatAnswered(Errors.UNKNOWN_MEMBER_ID),
-          answer.toCompletableFuture().get(30, TimeUnit.SECONDS));
-    }
+    Joined first = world.join("g");
+    assertEquals(Errors.NONE, commit("other", "t", 1));
+    CompletableFuture<GroupResponse> parked = send("g", CoordinatorWorld.newMember());
+    CompletableFuture<GroupResponse> commit = held("other", commitOf("t", 2));
+
+    world.clockMs.addAndGet(5_000);
+
+    assertEquals("it may still be lost", 1, fetch("other", "t"));
+    assertEquals(ASK_AGAIN, get(commit));
+    world.ask("g", new Leave(List.of(new Leaver(first.memberId(), null))));
+    assertEquals(Errors.NONE, ((Joined) get(parked)).error());
+    world.commitWrites();
+    assertEquals(2, fetch("other", "t"));
   }
 
   @Test
-  public void topicDeletionsAreExemptFromTheQueueLimit() {
+  public void aSessionEndsWhileCommitsAreBeingWritten() {
+    world.lead(1, 1);
+    Joined silent = world.join("g");
+    CompletableFuture<GroupResponse> parked = send("g", CoordinatorWorld.newMember());
+    held("g", new CommitOffsets(silent.memberId(), null, 1, -1, commitOf("t", 1).offsets(), true));
+
+    world.clockMs.addAndGet(30_000);
+    send("g", new Describe());
+
+    await(parked::isDone);
+    assertEquals(1, ((Joined) parked.join()).members().size());
+  }
+
+  @Test
+  public void thousandsOfMembersJoinWithinOneCommit() throws Exception {
     world.lead(1, 1);
     world.makeTopic("t");
-    Append held = heldWrite();
-    for (int i = 0; i < CoordinatorHandle.MAX_QUEUED; i++) {
-      world.groups().ask("g", new Heartbeat("nobody", null, 1));
+    List<CompletableFuture<GroupResponse>> joins = new ArrayList<>();
+    joins.add(held("g", joinOf("first")));
+    for (int i = 0; i < 5_000; i++) {
+      joins.add(send("g", joinOf("m" + i)));
     }
+
+    // Each has its subscription, an epoch and its assignment.
+    await(() -> world.file(0).view().log().logEndOffset() >= 3 * joins.size());
+    assertFalse(joins.stream().anyMatch(CompletableFuture::isDone));
+    assertEquals(List.of(), world.groups().list());
+    world.commitWrites();
+
+    for (CompletableFuture<GroupResponse> join : joins) {
+      assertTrue(get(join) instanceof ConsumerResponse.Heartbeat);
+    }
+  }
+
+  @Test
+  public void aFetchWaitsForTheCommitsBeforeItAndNoOthers() throws Exception {
+    world.lead(1, 1);
+    assertEquals(Errors.NONE, commit("g", "t", 1));
+    held("g", commitOf("t", 2));
+    CompletableFuture<GroupResponse> fetch = send("g", fetchOf("t"));
+    held("g", commitOf("t", 3));
+    assertFalse(fetch.isDone());
+
+    world.commitWrites();
+
+    assertEquals(2, ((OffsetsFetched) get(fetch)).offsets().get(0).offset());
+  }
+
+  @Test
+  public void aDeletionIncludesTheCommitsThatAreBeingWritten() throws Exception {
+    world.lead(1, 1);
+    held("g", commitOf("t", 1));
+    CompletableFuture<GroupResponse> deletion = held("g", new Delete());
+
+    world.commitWrites();
+
+    assertEquals(new Deleted(Errors.NONE), get(deletion));
+    assertEquals(-1, fetch("g", "t"));
+  }
+
+  @Test
+  public void writesBehindAnOverdueOneAreLimited() {
+    world.lead(1, 1);
+    List<OffsetToCommit> many = new ArrayList<>();
+    for (int i = 0; i < PartitionWriter.MAX_OVERDUE_RECORDS; i++) {
+      many.add(new OffsetToCommit(Uuid.ZERO_UUID, "t", i, 1, -1, ""));
+    }
+    held("g", new CommitOffsets("", null, -1, -1, many, true));
+    world.clockMs.addAndGet(5_000);
+
+    assertEquals(ASK_AGAIN, world.ask("other", commitOf("t", 1)));
+
+    world.commitWrites();
+    assertEquals(COMMITTED, world.ask("other", commitOf("t", 1)));
+  }
+
+  @Test
+  public void aNewTopicOfTheSameNameKeepsItsOffsets() {
+    world.lead(1, 1);
+    world.ask("g", commitOf(world.makeTopic("t"), "t", 1), OffsetsCommitted.class);
+    world.ask("g", commitOf(world.makeTopic("u"), "u", 1), OffsetsCommitted.class);
+    world.refusal = Errors.NOT_ENOUGH_REPLICAS;
+    int before = world.appends.size();
     world.deleteTopic("t");
-    // The host broadcasts the deletion before it starts the next group.
-    CommitOffsets nothing = new CommitOffsets("", null, -1, -1, List.of(), true);
-    world.ask("other", nothing, OffsetsCommitted.class);
-    finish(held);
+    await(() -> world.appends.size() > before);
+    Uuid again = world.makeTopic("t");
+    world.refusal = Errors.NONE;
+
+    assertEquals(COMMITTED, world.ask("g", commitOf(again, "t", 2)));
+    world.deleteTopic("u");
+    await(() -> fetch("g", "u") == -1);
+    // The next leader looks for deleted topics once more.
+    world.follow(2);
+    world.lead(1, 3);
+
+    assertEquals(2, fetch("g", "t"));
+  }
+
+  @Test
+  public void offsetsOfATopicThatWasMadeAgainUnderAnotherLeaderAreDeleted() {
+    world.lead(1, 1);
+    world.ask("g", commitOf(world.makeTopic("t"), "t", 1), OffsetsCommitted.class);
+    world.follow(2);
+    world.deleteTopic("t");
+    world.makeTopic("t");
+
+    world.lead(1, 3);
+
     await(() -> fetch("g", "t") == -1);
   }
 
-  /** Starts a write of the group's members, which blocks the group. */
-  private Append heldWrite() {
-    assertEquals(Errors.NONE, commit("g", "t", 0));
-    Joined joined = world.ask("g", CoordinatorWorld.newMember(), Joined.class);
+  /** Sends a request, and returns when its write is in the log, where it stays uncommitted. */
+  private CompletableFuture<GroupResponse> held(String group, GroupRequest request) {
+    await(() -> world.groups().list(0) != null);
+    world.holdWrites();
     int before = world.appends.size();
-    world.appendsEnd = null;
-    world.groups().ask("g", new Sync(joined.memberId(), null, 1, null, null, Map.of()));
+    CompletableFuture<GroupResponse> answer = send(group, request);
     await(() -> world.appends.size() > before);
-    world.appendsEnd = Errors.NONE;
-    return world.appends.get(before);
+    return answer;
   }
 
-  private static void finish(Append held) {
-    held.listener().completed(new AppendResult(Errors.NONE, "", 1, -1, 0, List.of()));
+  private CompletableFuture<GroupResponse> send(String group, GroupRequest request) {
+    return world.groups().ask(group, request).toCompletableFuture();
+  }
+
+  private static GroupResponse get(CompletableFuture<GroupResponse> answer) throws Exception {
+    return answer.get(30, TimeUnit.SECONDS);
+  }
+
+  private static GroupRequest joinOf(String memberId) {
+    return new ConsumerRequest.Heartbeat(
+        memberId, 0, null, null, "c", "h", 60_000, List.of("t"), null, null, Set.of());
   }
 
   @Test
@@ -201,30 +292,19 @@ public class GroupCoordinatorsTest extends JUnitSuite {
     world.lead(1, 1);
     assertEquals(Errors.NONE, commit("g", "t", 1));
     Joined joined = world.ask("g", CoordinatorWorld.newMember(), Joined.class);
-    world.appendsEnd = Errors.NOT_ENOUGH_REPLICAS;
+    world.refusal = Errors.NOT_ENOUGH_REPLICAS;
     assertEquals(
         new Refused(Errors.COORDINATOR_NOT_AVAILABLE),
         world.ask("g", new Sync(joined.memberId(), null, 1, null, null, Map.of())));
     assertEquals(1, fetch("g", "t"));
     assertEquals(new Refused(Errors.COORDINATOR_NOT_AVAILABLE), world.ask("g", commitOf("t", 2)));
-    world.appendsEnd = Errors.NONE;
+    world.refusal = Errors.NONE;
     assertEquals("what was not stored is lost", Errors.NONE, commit("g", "t", 2));
     assertEquals(2, fetch("g", "t"));
   }
 
   @Test
-  public void aWriteWithAnUnknownOutcomeIsReadBack() {
-    world.lead(1, 1);
-    assertEquals(Errors.NONE, commit("g", "t", 1));
-    world.storesRefused = true;
-    world.appendsEnd = Errors.REQUEST_TIMED_OUT;
-    assertTrue(world.ask("g", commitOf("t", 2)) instanceof Refused);
-    world.appendsEnd = Errors.NONE;
-    assertEquals(2, fetch("g", "t"));
-  }
-
-  @Test
-  public void aGroupWhoseActorFailsIsReadBack() {
+  public void aListenerThatFailsCostsNothing() {
     world.lead(1, 1);
     AtomicBoolean fails = new AtomicBoolean(true);
     world
@@ -255,15 +335,12 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   public void aPendingWriteDoesNotDelayALeaderChange() throws Exception {
     world.lead(1, 1);
     assertEquals(Errors.NONE, commit("g", "t", 1));
-    world.appendsEnd = null;
-    CompletableFuture<GroupResponse> hanging =
-        world.groups().ask("g", commitOf("t", 2)).toCompletableFuture();
-    await(() -> world.appends.size() == 2);
+    CompletableFuture<GroupResponse> hanging = held("g", commitOf("t", 2));
     world.follow(2);
     assertEquals(new Refused(Errors.NOT_COORDINATOR), hanging.get(30, TimeUnit.SECONDS));
-    world.appendsEnd = Errors.NONE;
+    world.commitWrites();
     world.lead(1, 3);
-    assertEquals(1, fetch("g", "t"));
+    assertEquals(2, fetch("g", "t"));
   }
 
   @Test
@@ -324,10 +401,10 @@ public class GroupCoordinatorsTest extends JUnitSuite {
     assertEquals(Errors.NONE, commit("g", "t", 1));
     assertEquals(Errors.NONE, commit("g", "u", 1));
     int before = world.appends.size();
-    world.appendsEnd = Errors.NOT_ENOUGH_REPLICAS;
+    world.refusal = Errors.NOT_ENOUGH_REPLICAS;
     world.deleteTopic("t");
     await(() -> world.appends.size() > before);
-    world.appendsEnd = Errors.NONE;
+    world.refusal = Errors.NONE;
     await(() -> fetch("g", "t") == -1);
     assertEquals(1, fetch("g", "u"));
   }
@@ -368,13 +445,12 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   }
 
   private static CommitOffsets commitOf(String topic, long offset) {
+    return commitOf(Uuid.ZERO_UUID, topic, offset);
+  }
+
+  private static CommitOffsets commitOf(Uuid topicId, String topic, long offset) {
     return new CommitOffsets(
-        "",
-        null,
-        -1,
-        -1,
-        List.of(new OffsetToCommit(Uuid.ZERO_UUID, topic, 0, offset, -1, "")),
-        true);
+        "", null, -1, -1, List.of(new OffsetToCommit(topicId, topic, 0, offset, -1, "")), true);
   }
 
   private long fetch(String group, String topic) {

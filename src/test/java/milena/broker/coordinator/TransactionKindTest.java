@@ -36,8 +36,6 @@ public class TransactionKindTest extends JUnitSuite {
   private final AtomicLong clockMs = new AtomicLong(1_000);
   private final Coordinated<TransactionRequest, TransactionResponse, TransactionView> id =
       new TransactionKind(clockMs::get, clockMs::get, MAX_WAIT_MS).create("id", 1);
-  private final CoordinatorHandle<TransactionRequest, TransactionResponse> handle =
-      new CoordinatorHandle<>(Refused::new);
   private int stored;
 
   @Before
@@ -100,7 +98,7 @@ public class TransactionKindTest extends JUnitSuite {
   }
 
   private PendingReply<TransactionResponse> ask(TransactionRequest request) {
-    PendingReply<TransactionResponse> reply = new PendingReply<>(handle);
+    PendingReply<TransactionResponse> reply = new PendingReply<>();
     carryOut(id.decide(request, reply));
     return reply;
   }
@@ -108,8 +106,8 @@ public class TransactionKindTest extends JUnitSuite {
   private void carryOut(Decision<TransactionResponse> decision) {
     List<Decision.StoredRecord> records = decision.records();
     stored += records.size();
-    decision.apply().accept(0);
-    decision.reply();
+    decision.committed().accept(0);
+    decision.replies().forEach(reply -> reply.to().complete(reply.response()));
   }
 
   private ProducerIdAndEpoch producer() {

@@ -12,7 +12,6 @@ import milena.record.RecordCursor;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRecords;
 import milena.share.state.ShareStateRequest;
-import milena.share.state.ShareStateRequest.Initialize;
 import milena.share.state.ShareStateResponse;
 import milena.share.state.ShareStateResponse.Refused;
 import org.apache.kafka.common.internals.Topic;
@@ -44,11 +43,6 @@ record ShareStateKind(int updatesPerSnapshot, LongSupplier wallMs)
   }
 
   @Override
-  public boolean mayCreate(ShareStateRequest request) {
-    return request instanceof Initialize;
-  }
-
-  @Override
   public ShareStateResponse refused(Errors error) {
     return new Refused(error);
   }
@@ -76,7 +70,7 @@ record ShareStateKind(int updatesPerSnapshot, LongSupplier wallMs)
                   found
                       .computeIfAbsent(
                           read.key(), key -> new StoredShareState(key, ShareStateKind.this))
-                      .apply(read.event(), record.offset()));
+                      .load(read.event(), record.offset()));
     }
 
     @Override
@@ -91,7 +85,7 @@ record ShareStateKind(int updatesPerSnapshot, LongSupplier wallMs)
           new HashMap<>();
       found.forEach(
           (key, state) -> {
-            if (state.exists()) {
+            if (state.view() != null) {
               existing.put(key.coordinatorKey(), state);
             }
           });

@@ -11,6 +11,7 @@ import milena.share.state.ShareState;
 import milena.share.state.ShareStateDecision;
 import milena.share.state.ShareStateDecisions;
 import milena.share.state.ShareStateEvent;
+import milena.share.state.ShareStateEvent.Snapshot;
 import milena.share.state.ShareStateEvent.Update;
 import milena.share.state.ShareStateRecords;
 import milena.share.state.ShareStateRequest;
@@ -22,10 +23,11 @@ final class StoredShareState
   private final SharePartitionKey key;
   private final ShareStateKind kind;
 
-  /** Null if nothing is stored. */
+  /** As last decided; null if there is none. */
   private ShareState state;
 
-  private long snapshotOffset;
+  /** As committed; null if nothing is. */
+  private ShareStateView view;
 
   StoredShareState(SharePartitionKey key, ShareStateKind kind) {
     this.key = key;
@@ -33,15 +35,15 @@ final class StoredShareState
   }
 
   /** Applies what is stored at this offset. */
-  void apply(ShareStateEvent event, long offset) {
+  void load(ShareStateEvent event, long offset) {
     state = ShareState.after(state, event);
-    if (!(event instanceof Update)) {
-      snapshotOffset = offset;
-    }
+    committed(event, offset);
   }
 
-  boolean exists() {
-    return state != null;
+  private void committed(ShareStateEvent event, long offset) {
+    if (!(event instanceof Update)) {
+      view = event instanceof Snapshot ? new ShareStateView(key, offset) : null;
+    }
   }
 
   @Override
@@ -52,38 +54,24 @@ final class StoredShareState
             state, request, kind.updatesPerSnapshot(), kind.wallMs().getAsLong());
     List<Reply<ShareStateResponse>> replies = List.of(new Reply<>(from, decided.response()));
     ShareStateEvent event = decided.event();
-    return event == null
-        ? Decision.answer(replies)
-        : Decision.store(
-            List.of(
-                new StoredRecord(
-                    ShareStateRecords.key(key, event), ShareStateRecords.value(event))),
-            offset -> apply(event, offset),
-            replies);
+    if (event == null) {
+      return Decision.answer(replies);
+    }
+    StoredRecord stored =
+        new StoredRecord(ShareStateRecords.key(key, event), ShareStateRecords.value(event));
+    ShareState before = state;
+    state = ShareState.after(before, event);
+    return new Decision<>(
+        List.of(stored),
+        null,
+        true,
+        offset -> committed(event, offset),
+        () -> state = before,
+        replies);
   }
-
-  /** A snapshot would lack updates that are still being written. */
-  @Override
-  public boolean overlaps(ShareStateRequest request) {
-    return false;
-  }
-
-  @Override
-  public long nextDeadlineMs() {
-    return Long.MAX_VALUE;
-  }
-
-  @Override
-  public Decision<ShareStateResponse> tick(long pausedMs) {
-    return Decision.answer(List.of());
-  }
-
-  /** The state changes only when it is stored. */
-  @Override
-  public void restore() {}
 
   @Override
   public ShareStateView view() {
-    return state == null ? null : new ShareStateView(key, snapshotOffset);
+    return view;
   }
 }

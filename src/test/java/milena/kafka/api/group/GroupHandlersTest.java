@@ -216,6 +216,26 @@ public class GroupHandlersTest extends JUnitSuite {
   }
 
   @Test
+  public void aSyncDuringALoadIsToldToJoinAgain() {
+    try (CoordinatorWorld loading = new CoordinatorWorld(GroupConfig.DEFAULTS)) {
+      loading.lead(1, 1);
+      loading.follow(2);
+      loading.file(0).write("uncommitted", 0);
+      loading.lead(1, 3);
+      CoordinatorWorld.await(loading.groups()::isLoading);
+
+      SyncGroupResponseData synced =
+          call(
+              new SyncGroupHandler(new GroupAccess(loading.groups())),
+              (short) 5,
+              syncOf("g", new JoinGroupResponseData().setMemberId("m"), (short) 5),
+              new SyncGroupResponseData());
+
+      assertEquals(Errors.REBALANCE_IN_PROGRESS.code(), synced.errorCode());
+    }
+  }
+
+  @Test
   public void invalidJoinsAreRefused() {
     JoinGroupRequestData impatient = joinOf("bounded", "").setSessionTimeoutMs(1);
     assertEquals(

@@ -1,0 +1,115 @@
+package milena.broker.coordinator;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import milena.broker.coordinator.PartitionWriter.Marker;
+import milena.common.ProducerIdAndEpoch;
+import milena.record.ControlRecord;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The producers' transactions in one partition of an internal topic. It has their markers written,
+ * and tells the coordinators that have records in them. Thread-safe.
+ */
+final class OpenTransactions {
+  private final Shell shell;
+  private final Function<String, CoordinatorHandle<?, ?, ?>> handles;
+
+  /** The coordinators with committed records in a producer's open transaction, by producer id. */
+  private final Map<Long, Set<String>> members = new HashMap<>();
+
+  private final Set<CompletableFuture<Errors>> unanswered = new LinkedHashSet<>();
+  private boolean isClosed;
+
+  /**
+   * @param handles finds a coordinator by its id; null if nothing is left of it
+   */
+  OpenTransactions(Shell shell, Function<String, CoordinatorHandle<?, ?, ?>> handles) {
+    this.shell = shell;
+    this.handles = handles;
+  }
+
+  /** The coordinator with this id has records in the producer's open transaction. */
+  synchronized void join(long producerId, String id) {
+    members.computeIfAbsent(producerId, absent -> new HashSet<>()).add(id);
+  }
+
+  /** As {@link Coordinators#writeMarker}. */
+  CompletionStage<Errors> end(
+      PartitionWriter writer, ControlRecord marker, ProducerIdAndEpoch producer, int version) {
+    CompletableFuture<Errors> done = new CompletableFuture<>();
+    synchronized (this) {
+      if (isClosed) {
+        return CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER);
+      }
+      unanswered.add(done);
+    }
+    Runnable cancelTimer =
+        shell.schedule(shell.writeTimeoutMs(), () -> done.complete(Errors.REQUEST_TIMED_OUT));
+    done.thenRun(() -> forget(done, cancelTimer));
+    writer.write(
+        new Marker(
+            marker.toBatch(producer.producerId(), producer.producerEpoch(), shell.wallMs()),
+            version,
+            new PartitionWriter.Outcome() {
+              @Override
+              public void committed(long offset) {
+                tell(producer.producerId(), marker.committed(), offset, done);
+              }
+
+              @Override
+              public void refused(Errors error) {
+                done.complete(error);
+              }
+            }));
+    return done;
+  }
+
+  private synchronized void forget(CompletableFuture<Errors> marker, Runnable cancelTimer) {
+    unanswered.remove(marker);
+    cancelTimer.run();
+  }
+
+  private synchronized Set<String> remove(long producerId) {
+    return Objects.requireNonNullElse(members.remove(producerId), Set.of());
+  }
+
+  /** Tells the coordinators that the transaction has ended, and waits for them. */
+  private void tell(
+      long producerId, boolean committed, long offset, CompletableFuture<Errors> done) {
+    AtomicInteger left = new AtomicInteger(1);
+    Runnable noted =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            done.complete(Errors.NONE);
+          }
+        };
+    for (String id : remove(producerId)) {
+      CoordinatorHandle<?, ?, ?> handle = handles.apply(id);
+      if (handle != null) {
+        left.incrementAndGet();
+        handle.transactionEnded(producerId, committed, offset, noted);
+      }
+    }
+    noted.run();
+  }
+
+  /** Refuses all unanswered and later markers. */
+  void close() {
+    List<CompletableFuture<Errors>> left;
+    synchronized (this) {
+      isClosed = true;
+      left = List.copyOf(unanswered);
+    }
+    left.forEach(marker -> marker.complete(Errors.NOT_LEADER_OR_FOLLOWER));
+  }
+}
