@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import milena.log.LogView.TimestampAndOffset;
 import milena.record.RecordBatch;
-import milena.record.RecordCursor;
+import milena.record.RecordTimes;
 import org.apache.kafka.common.InvalidRecordException;
 
 /**
@@ -91,24 +91,20 @@ final class TimestampSearch {
     long timestampMs = -1;
     long offset = -1;
     SegmentFile file = segments[i].file().retain();
-    try (RecordCursor records = new RecordCursor()) {
+    try {
       BatchHeaders headers = headersFrom(i, fromOffset);
       while (headers.next()) {
         RecordBatch batch = headers.header();
         if (batch.lastOffset() < fromOffset || batch.maxTimestamp() <= timestampMs) {
           continue;
         }
-        if (batch.baseOffset() >= fromOffset) {
-          timestampMs = batch.maxTimestamp();
+        long largestMs =
+            batch.baseOffset() >= fromOffset
+                ? batch.maxTimestamp()
+                : largestIn(headers.readWhole(), fromOffset);
+        if (largestMs > timestampMs) {
+          timestampMs = largestMs;
           offset = batch.lastOffset();
-          continue;
-        }
-        records.start(headers.readWhole());
-        while (records.next()) {
-          if (records.offset() >= fromOffset && records.timestamp() > timestampMs) {
-            timestampMs = records.timestamp();
-            offset = records.offset();
-          }
         }
       }
       requireEnd(i, headers);
@@ -118,6 +114,18 @@ final class TimestampSearch {
     } finally {
       file.release();
     }
+  }
+
+  private static long largestIn(RecordBatch batch, long fromOffset) {
+    long largestMs = -1;
+    try (RecordTimes records = new RecordTimes(batch)) {
+      while (records.next()) {
+        if (records.offset() >= fromOffset) {
+          largestMs = Math.max(largestMs, records.timestampMs());
+        }
+      }
+    }
+    return largestMs;
   }
 
   /** The segment's first record at or past both the offset and the timestamp. */
@@ -130,7 +138,7 @@ final class TimestampSearch {
   private Optional<TimestampAndOffset> search(
       int i, long scanFrom, long fromOffset, long timestampMs) throws IOException {
     SegmentFile file = segments[i].file().retain();
-    try (RecordCursor records = new RecordCursor()) {
+    try {
       BatchHeaders headers = headersFrom(i, scanFrom);
       while (headers.next()) {
         RecordBatch header = headers.header();
@@ -138,11 +146,12 @@ final class TimestampSearch {
           continue;
         }
         int epoch = header.partitionLeaderEpoch();
-        records.start(headers.readWhole());
-        while (records.next()) {
-          if (records.timestamp() >= timestampMs && records.offset() >= fromOffset) {
-            return Optional.of(
-                new TimestampAndOffset(records.timestamp(), records.offset(), epoch));
+        try (RecordTimes records = new RecordTimes(headers.readWhole())) {
+          while (records.next()) {
+            if (records.timestampMs() >= timestampMs && records.offset() >= fromOffset) {
+              return Optional.of(
+                  new TimestampAndOffset(records.timestampMs(), records.offset(), epoch));
+            }
           }
         }
       }

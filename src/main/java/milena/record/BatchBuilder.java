@@ -247,6 +247,11 @@ public final class BatchBuilder implements AutoCloseable {
     return recordCount;
   }
 
+  /** Bytes of the batch so far, without those that the codec still holds. */
+  int sizeInBytes() {
+    return out.position();
+  }
+
   /** Bytes of the batch so far, before compression. */
   public int plainSizeInBytes() {
     return plainSize;

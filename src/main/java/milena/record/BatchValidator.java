@@ -121,7 +121,7 @@ public final class BatchValidator implements AutoCloseable {
         consecutive = true;
       }
       int sizeBefore = batch.sizeInBytes();
-      ByteBuffer made = madeAnew(batch, config, nowMs);
+      ByteBuffer made = madeAnew(batch, config, origin, nowMs);
       if (made == null) {
         stamp(batch, config, nowMs);
         if (rebuilt != null) {
@@ -301,7 +301,8 @@ public final class BatchValidator implements AutoCloseable {
   }
 
   /** Rebuilds the batch as the topic requires; null if it is fine as it is. */
-  private ByteBuffer madeAnew(RecordBatch batch, LogConfig config, long nowMs) {
+  private ByteBuffer madeAnew(
+      RecordBatch batch, LogConfig config, AppendOrigin origin, long nowMs) {
     CompressionType has = batch.compressionType();
     Compression wanted =
         config.compression().isPresent()
@@ -319,7 +320,9 @@ public final class BatchValidator implements AutoCloseable {
           .timestampsOf(config.timestampType(), nowMs)
           .leaderEpoch(RecordBatch.NO_LEADER_EPOCH);
       cursor.start(batch);
-      while (cursor.next()) {
+      // A batch that has become too large is refused, so the rest of it needn't fill the heap.
+      int bytesMax = origin.isClient() ? config.maxMessageBytes() : Integer.MAX_VALUE;
+      while (builder.sizeInBytes() <= bytesMax && cursor.next()) {
         builder.append(cursor.timestamp(), cursor.key(), cursor.value(), cursor.headers());
       }
       return builder.build();

@@ -37,11 +37,17 @@ import org.xerial.snappy.SnappyError;
  * </pre>
  *
  * where a key or value of size -1 is null. Steps throw {@link InvalidRecordException} where the
- * bytes can't be records, or there are fewer or more of them than the header says.
+ * bytes can't be records, or there are fewer or more of them than the header says. So they do for a
+ * record that would take more than an eighth of the heap, as one in a small compressed batch may.
  */
 public final class RecordCursor implements AutoCloseable {
   private static final Header[] NO_HEADERS = new Header[0];
   private static final int FIRST_ROOM = 4096;
+  private static final int KEPT_ROOM = 1 << 20;
+  private static final long RECORD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+  /** The heap that a copied header takes beside its bytes. */
+  private static final long HEADER_BYTES = 100;
 
   private final BufferSupplier codecBuffers = BufferSupplier.create();
   private InputStream expanded;
@@ -161,6 +167,7 @@ public final class RecordCursor implements AutoCloseable {
       if (size < 0) {
         throw new InvalidRecordException("A record can't have the size " + size);
       }
+      requireRoomFor(size);
       int have = 0;
       while (have < size) {
         if (have == room.capacity()) {
@@ -178,6 +185,13 @@ public final class RecordCursor implements AutoCloseable {
       recordEnd = size;
     } catch (IOException | SnappyError e) {
       throw Decompression.failed(e);
+    }
+  }
+
+  private static void requireRoomFor(long bytes) {
+    if (bytes > RECORD_BYTES_MAX) {
+      throw new InvalidRecordException(
+          "A record takes " + bytes + " bytes, more than an eighth of the heap");
     }
   }
 
@@ -239,6 +253,7 @@ public final class RecordCursor implements AutoCloseable {
     if (headerCount == 0) {
       return NO_HEADERS;
     }
+    requireRoomFor(headerCount * HEADER_BYTES);
     ByteBuffer from = body.duplicate().position(headersFrom);
     Header[] headers = new Header[headerCount];
     for (int i = 0; i < headerCount; i++) {
@@ -265,8 +280,11 @@ public final class RecordCursor implements AutoCloseable {
     codecBuffers.close();
   }
 
-  /** Releases the batch but keeps the buffers. */
+  /** Releases the batch but keeps the buffers, unless they are large. */
   void release() {
+    if (room.capacity() > KEPT_ROOM) {
+      room = ByteBuffer.allocate(0);
+    }
     if (expanded != null) {
       try {
         expanded.close();

@@ -8,9 +8,9 @@ import org.apache.kafka.common.utils.BufferSupplier;
 import org.xerial.snappy.SnappyError;
 
 /**
- * Scans a batch's records for validation: their structure, offset and timestamp deltas, and whether
- * they have a key. Skips keys, values and headers, and allocates nothing per record. Compressed
- * batches are read through a small window, so that their expanded size doesn't matter.
+ * Scans a batch's records: their structure, offset and timestamp deltas, and whether they have a
+ * key. Skips keys, values and headers, and allocates nothing per record. Compressed batches are
+ * read through a small window, so that their expanded size doesn't matter.
  *
  * <p>All methods throw {@link InvalidRecordException} for invalid records.
  */

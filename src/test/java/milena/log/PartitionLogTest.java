@@ -7,8 +7,10 @@ import static org.junit.Assert.assertTrue;
 import java.io.EOFException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
@@ -266,6 +268,23 @@ public class PartitionLogTest extends JUnitSuite {
       Assert.assertThrows(OffsetOutOfLogException.class, () -> before.read(0, 1, 100, true));
       assertEquals(1, log.view().logStartOffset());
       assertEquals(new AppendOutcome.Appended(1, 1), append(log, TestBatches.plain(NOW, "new")));
+    }
+  }
+
+  @Test
+  public void theSearchForTheLargestTimeBeginsAtTheIndex() throws Exception {
+    try (PartitionLog log = openNew()) {
+      for (int i = 0; i < 20; i++) {
+        append(log, TestBatches.plain(i == 18 ? NOW + 1 : NOW, "x".repeat(1_000), "y"));
+      }
+      log.writeStaged();
+      // A scan from the segment's start would fail here.
+      try (FileChannel segment =
+          FileChannel.open(
+              directory.resolve("00000000000000000000.log"), StandardOpenOption.WRITE)) {
+        segment.write(ByteBuffer.allocate(100));
+      }
+      assertEquals(36, log.view().offsetOfMaxTimestamp().orElseThrow().offset());
     }
   }
 }

@@ -186,7 +186,7 @@ final class LeaderRole {
   private BatchValidator.Outcome validate(Append append, BatchValidator validator, long nowMs) {
     try {
       return validator.validate(append.records(), log.get().config(), append.origin(), nowMs);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.error("Could not validate an append to {}.", log.get().name(), e);
       return null;
     }
@@ -199,7 +199,7 @@ final class LeaderRole {
     } catch (IOException e) {
       refuse(append, Errors.KAFKA_STORAGE_ERROR, null);
       throw e;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       refuse(append, Errors.UNKNOWN_SERVER_ERROR, null);
       throw e;
     }

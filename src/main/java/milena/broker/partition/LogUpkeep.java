@@ -233,7 +233,7 @@ final class LogUpkeep {
       context
           .getLog()
           .error(
-              "Stopped compacting {}, which is damaged: {}",
+              "Stopped compacting {}, which can't be read: {}",
               log.name(),
               FileErrors.describe((IOException) failure));
     } else if (failure instanceof IOException error) {

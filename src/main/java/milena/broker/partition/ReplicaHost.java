@@ -47,8 +47,12 @@ public record ReplicaHost(
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
 
-  /** The limit of an array's size. */
-  private static final int MAX_KEYS = 40_000_000;
+  /**
+   * The keys of all compactions may take a quarter of the heap, and must fit into an array. While
+   * their table grows, they take up to four times their size.
+   */
+  private static final long KEY_BYTES_MAX =
+      Math.min(Runtime.getRuntime().maxMemory() / 4 / 4, 960_000_000);
 
   private static final long ALONE_LAG_MAX_MS = 30_000;
 
@@ -146,10 +150,10 @@ public record ReplicaHost(
   /** The limits of a compaction that starts now. */
   CompactionLimits compactionLimits(Compaction compaction) {
     Upkeep now = upkeep.current();
-    double bytes = now.compactionBufferBytes() * now.compactionLoadFactor();
+    double bytes =
+        Math.min(KEY_BYTES_MAX, now.compactionBufferBytes() * now.compactionLoadFactor());
     double keys = bytes / Math.max(1, now.compactionThreads()) / CompactionLimits.KEY_BYTES;
-    return new CompactionLimits(
-        (int) Math.max(1, Math.min(MAX_KEYS, keys)), pace.until(compaction::isCancelled));
+    return new CompactionLimits((int) Math.max(1, keys), pace.until(compaction::isCancelled));
   }
 
   long nowMs() {
