@@ -144,6 +144,7 @@ final class BrokerActors {
     BrokerConfig broker = config.broker();
     ActorRef<NodeGuardian.Command> self = context.getSelf();
     loaded = read;
+    read.directories().forEach(new DiskWatch(config.problems())::failed);
     core.metrics().add(new DirectoryGauges(read.directories()));
     replication.connect(
         // Fetchers share the replicas' dispatcher, which saves thread switches.
@@ -242,6 +243,7 @@ final class BrokerActors {
   }
 
   private void onDirectoryFailed(ReplicaDirectory directory) {
+    new DiskWatch(config.problems()).failed(directory);
     reconciler.tell(new ReplicaReconciler.DirectoryFailed(directory));
     lifecycle.tell(new BrokerLifecycle.DirectoryFailed(directory.id()));
   }

@@ -13,10 +13,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestSender;
 import milena.kafka.client.BrokerConnections;
+import milena.kafka.client.LinkCheck;
 import milena.kafka.lag.LagMetrics;
 import milena.kafka.lag.TopicMetrics;
 import milena.kafka.security.ClientSecurity;
@@ -158,6 +160,11 @@ final class BrokerNetwork {
                 .thenApplyAsync(Function.identity(), parts.blocking());
     parts.metrics().add(new LagMetrics(config.nodeId(), brokers, parts.images(), eventLoop()));
     parts.metrics().add(new TopicMetrics(parts.images(), parts.registry()));
+  }
+
+  /** Finds the brokers to which this one can't connect. */
+  LinkCheck linkCheck(Problems problems) {
+    return new LinkCheck(connections, config.listeners().interBroker(), problems);
   }
 
   /** Judges clients; empty if they may do everything, or before the node is up. */

@@ -2,11 +2,14 @@ package milena.node;
 
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import milena.broker.membership.Absences;
-import milena.common.config.QuorumConfig;
+import milena.kafka.client.LinkCheck;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 
@@ -17,28 +20,46 @@ final class ProblemWatch {
   private final NodeCore core;
   private final RunState state;
   private final Absences absences;
+  private final Optional<LinkCheck> links;
+  private final DiskWatch disks;
+  private final Set<Path> directories = new HashSet<>();
+  private CompletableFuture<Void> diskLook = CompletableFuture.completedFuture(null);
 
-  private ProblemWatch(NodeCore core, RunState state) {
+  private ProblemWatch(NodeCore core, RunState state, Optional<BrokerNetwork> network) {
     this.core = core;
     this.state = state;
-    this.absences =
-        new Absences(
-            core.problems(),
-            core.config().quorum().voters().stream().map(QuorumConfig.Voter::id).toList());
+    this.absences = new Absences(core.problems(), () -> core.log().voters().keySet());
+    this.links = network.map(each -> each.linkCheck(core.problems()));
+    this.disks = new DiskWatch(core.problems());
+    if (core.config().isBroker()) {
+      directories.addAll(core.config().directories().logs());
+    }
+    if (core.config().isController()) {
+      directories.add(core.config().directories().metadata());
+    }
   }
 
-  /** It ends with the node's actor system. */
-  static void start(NodeCore core, RunState state) {
-    ProblemWatch watch = new ProblemWatch(core, state);
+  /**
+   * It ends with the node's actor system.
+   *
+   * @param network empty on a node that is only a controller
+   */
+  static void start(NodeCore core, RunState state, Optional<BrokerNetwork> network) {
+    ProblemWatch watch = new ProblemWatch(core, state, network);
     core.system()
         .scheduler()
         .scheduleWithFixedDelay(INTERVAL, INTERVAL, watch::look, core.system().executionContext());
   }
 
-  private void look() {
-    if (state.isRunning()) {
-      ClusterImage image = core.images().current();
-      absences.look(image, core.log().quorum(), silent(image), Set.copyOf(core.refusing()));
+  private synchronized void look() {
+    if (!state.isRunning()) {
+      return;
+    }
+    ClusterImage image = core.images().current();
+    absences.look(image, core.log().quorum().leader(), silent(image), Set.copyOf(core.refusing()));
+    links.ifPresent(each -> each.look(image));
+    if (diskLook.isDone()) { // a disk that hangs gets one thread at most
+      diskLook = CompletableFuture.runAsync(() -> disks.look(directories), core.blocking());
     }
   }
 

@@ -5,6 +5,8 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -150,7 +152,7 @@ final class RunningNode {
     if (!state.started()) {
       throw removedException(); // after it had joined
     }
-    ProblemWatch.start(core, state);
+    ProblemWatch.start(core, state, network);
     SharedSettings.compare(
         settings, new ControllerClient(core.controller(), core.system().scheduler()));
     LOG.info(
@@ -388,7 +390,20 @@ final class RunningNode {
     if (cause instanceof LaterReleaseException) {
       fail(cause.getMessage(), null);
     } else {
+      reportDisk(cause);
       fail("the metadata log has failed", cause);
+    }
+  }
+
+  private void reportDisk(Throwable failure) {
+    Throwable root = failure;
+    while (root != null && root.getCause() != null) {
+      root = root.getCause();
+    }
+    if (root instanceof IOException cause) {
+      Path directory = config.broker().directories().metadata();
+      new DiskWatch(config.problems())
+          .failed(directory, "The metadata log in %s can't be written".formatted(directory), cause);
     }
   }
 

@@ -1,12 +1,11 @@
 package milena.broker.membership;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import milena.broker.raft.QuorumState;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
 import milena.common.Problems;
@@ -28,14 +27,14 @@ public final class Absences {
   private static final String MAJORITY = "majority";
 
   private final Problems problems;
-  private final List<Integer> voters;
+  private final Supplier<Set<Integer>> voters;
   private final Map<Integer, Integer> looksWithout = new HashMap<>();
   private int looksWithoutLeader;
 
   /**
-   * @param voters the ids of the controllers in the settings
+   * @param voters the ids of the controllers, as far as this node knows them
    */
-  public Absences(Problems problems, List<Integer> voters) {
+  public Absences(Problems problems, Supplier<Set<Integer>> voters) {
     this.problems = problems;
     this.voters = voters;
   }
@@ -43,18 +42,15 @@ public final class Absences {
   /**
    * Called every second.
    *
+   * @param leader of the metadata log; negative if this node knows none
    * @param silent the nodes that don't answer the actor cluster's heartbeats
    * @param refusing the brokers whose port refuses connections
    */
-  public void look(
-      ClusterImage image, QuorumState quorum, Set<Integer> silent, Set<Integer> refusing) {
-    boolean hasLeader = quorum.leader() >= 0 && !silent.contains(quorum.leader());
+  public void look(ClusterImage image, int leader, Set<Integer> silent, Set<Integer> refusing) {
+    boolean hasLeader = leader >= 0 && !silent.contains(leader);
     looksWithoutLeader = hasLeader ? 0 : Math.min(looksWithoutLeader + 1, LOOKS_WITHOUT_LEADER);
     Set<Integer> down = new TreeSet<>(image.brokers().keySet());
-    quorum.progress().forEach(voter -> down.add(voter.nodeId()));
-    if (!hasLeader) {
-      down.addAll(voters);
-    }
+    down.addAll(voters.get());
     down.removeAll(image.membership().nodes().keySet());
     for (int node : silent) {
       BrokerImage broker = image.brokers().get(node);
@@ -74,13 +70,11 @@ public final class Absences {
     if (looksWithoutLeader == 0) {
       problems.end(MAJORITY, "The controllers have a majority again.");
     } else if (looksWithoutLeader == LOOKS_WITHOUT_LEADER) {
-      String ids = voters.stream().map(String::valueOf).collect(Collectors.joining(", "));
+      String ids =
+          voters.get().stream().sorted().map(String::valueOf).collect(Collectors.joining(", "));
       String text =
-          "The controllers have no majority, so no leader can be replaced and nothing can be"
-              + " changed. Start those that are down, or mend the network between them"
-              + (ids.isEmpty()
-                  ? "."
-                  : ": %d of %s must run.".formatted(voters.size() / 2 + 1, ids));
+          "There is no majority of the controllers%s, so no leader can be replaced and nothing can be changed. Start those that are down, or mend the network between them."
+              .formatted(ids.isEmpty() ? "" : " " + ids);
       problems.report(MAJORITY, new Problem(Kind.NO_MAJORITY, Problem.CLUSTER, text));
     }
   }

@@ -80,6 +80,8 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
       int leader,
       ReplicaFetchers.Setup setup) {
     super(context);
+    // Otherwise the first timer names the logger after a class of Akka, whose INFO lines are off.
+    context.setLoggerName(ReplicaFetcher.class);
     this.leader = leader;
     this.setup = setup;
     this.timers = timers;

@@ -54,6 +54,9 @@ final class BrokerConnection implements FetcherConnection {
   /** The request that awaits its response, or null; used on the event loop. */
   private Call<?> pending;
 
+  /** Whether the broker has answered more than a login; used on the event loop. */
+  private boolean wasAnswered;
+
   /**
    * @param security null for a connection without TLS and SASL
    * @param blocking runs the steps of logins and of TLS handshakes
@@ -127,6 +130,19 @@ final class BrokerConnection implements FetcherConnection {
     Call<ApiMessage> call = callWithoutRecords(request, version);
     write(serialize(request, call, 0), call);
     return call;
+  }
+
+  /** Runs the action when the connection ends before the broker has served any request. */
+  void ifNeverAnswered(Runnable action) {
+    connecting
+        .channel()
+        .closeFuture()
+        .addListener(
+            closed -> {
+              if (!wasAnswered) {
+                action.run();
+              }
+            });
   }
 
   /** Whether it can carry another request: it is open, or still connecting. */
@@ -258,6 +274,7 @@ final class BrokerConnection implements FetcherConnection {
         context.close();
         return;
       }
+      wasAnswered |= call.api != ApiKeys.SASL_HANDSHAKE && call.api != ApiKeys.SASL_AUTHENTICATE;
       try {
         call.answered(frame);
       } catch (RuntimeException e) {

@@ -5,6 +5,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +32,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
   private final int receiveBufferBytes;
   private final Supplier<ClientSecurity> security;
   private final ThreadPoolExecutor logins;
+  private final Set<Endpoint> unanswered = ConcurrentHashMap.newKeySet();
 
   /** Created for the first connection: a single broker has none. */
   private EventLoopGroup group;
@@ -91,7 +94,17 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
     if (receiveBufferBytes > 0) {
       bootstrap.option(ChannelOption.SO_RCVBUF, receiveBufferBytes);
     }
-    return new BrokerConnection(bootstrap, endpoint, clientId, timeoutMs, security.get(), logins);
+    BrokerConnection connection =
+        new BrokerConnection(bootstrap, endpoint, clientId, timeoutMs, security.get(), logins);
+    connection.ifNeverAnswered(() -> unanswered.add(endpoint));
+    return connection;
+  }
+
+  /** Where connections have ended without an answer since the last call. */
+  Set<Endpoint> takeUnanswered() {
+    Set<Endpoint> taken = Set.copyOf(unanswered);
+    unanswered.removeAll(taken);
+    return taken;
   }
 
   /** The event loops. They run tasks between their work on connections. */

@@ -1,0 +1,40 @@
+package milena.cli.client;
+
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+
+/** Says whether the cluster is well, and if not, why. */
+@Command(
+    name = "health",
+    description = {
+      "Checks the cluster and lists its problems. Exit code 1 if it has any.",
+      "Finds nodes that are down or refuse each other, controllers without a majority, full disks,"
+          + " partitions without a leader or with replicas out of sync, and too few brokers for"
+          + " consumer groups. Notices name clients that keep failing, and what you may not see;"
+          + " they don't change the exit code."
+    })
+final class HealthCommand extends ClientCommand {
+  @Override
+  int run() throws Exception {
+    Findings findings = new Findings();
+    try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
+      if (new HealthCheck(brokers, findings).run() == HealthCheck.Groups.IN_DOUBT) {
+        try (Admin admin = admin()) {
+          BrokerChecks.whyGroupsFail(admin)
+              .ifPresent(why -> findings.add(Findings.ERROR, "no groups", why));
+        }
+      }
+    }
+    Rows rows = findings.rows(!json);
+    if (json) {
+      showJson(Map.of("healthy", findings.isHealthy(), "findings", rows.asMaps()));
+    } else if (rows.isEmpty()) {
+      out().println("All is well.");
+      out().flush();
+    } else {
+      rows.print(out());
+    }
+    return findings.isHealthy() ? 0 : 1;
+  }
+}
