@@ -7,7 +7,7 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Creates partitions with replicas that the controller or a client has chosen. */
+/** Creates the partitions of one request, with replicas that the controller or a client chose. */
 final class PartitionPlans {
   private final ClusterImage image;
   private final ReplicaPlacement placement;
@@ -17,12 +17,11 @@ final class PartitionPlans {
     this.placement = new ReplicaPlacement(image, start);
   }
 
-  List<PartitionImage> placed(int firstIndex, int count, int replicationFactor) {
-    List<PartitionImage> partitions = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      partitions.add(partition(placement.place(firstIndex + i, replicationFactor)));
-    }
-    return partitions;
+  /** New partitions for a topic that has these. */
+  List<PartitionImage> placed(List<PartitionImage> present, int count, int replicationFactor) {
+    return placement.place(present, count, replicationFactor).stream()
+        .map(this::partition)
+        .toList();
   }
 
   /** A partition on brokers that the client chose. */

@@ -48,11 +48,12 @@ public final class TopicDecisions {
       ClusterImage image, List<NewTopic> wanted, RandomGenerator random) {
     Draft draft = new Draft(image);
     Map<String, String> unified = namesThatCollide(image);
+    PartitionPlans plans = new PartitionPlans(image, random.nextInt());
     List<CreatedTopic> answers = new ArrayList<>(wanted.size());
     int made = 0;
     for (NewTopic topic : wanted) {
       try {
-        CreatedTopic created = create(draft, unified, topic, random, made);
+        CreatedTopic created = create(draft, plans, unified, topic, random, made);
         made += created.partitions();
         answers.add(created);
       } catch (Refusal refusal) {
@@ -64,6 +65,7 @@ public final class TopicDecisions {
 
   private CreatedTopic create(
       Draft draft,
+      PartitionPlans plans,
       Map<String, String> unified,
       NewTopic topic,
       RandomGenerator random,
@@ -72,7 +74,6 @@ public final class TopicDecisions {
     Map<String, String> settings = settings(draft.image(), topic);
     int asked = topic.assignments().isEmpty() ? topic.partitions() : topic.assignments().size();
     requireRoom(madeBefore + Math.max(asked, 1));
-    PartitionPlans plans = new PartitionPlans(draft.image(), random.nextInt());
     List<PartitionImage> partitions =
         topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic);
     require(policies.onCreation(topic, partitions));
@@ -150,7 +151,7 @@ public final class TopicDecisions {
           "Number of partitions was set to an invalid non-positive value.");
     }
     return plans.placed(
-        0,
+        List.of(),
         topic.partitions() == -1 ? defaults.partitions() : topic.partitions(),
         topic.replicationFactor() == -1 ? defaults.replicationFactor() : topic.replicationFactor());
   }
@@ -205,10 +206,11 @@ public final class TopicDecisions {
       ClusterImage image, List<NewPartitions> wanted, RandomGenerator random) {
     Draft draft = new Draft(image);
     List<Outcome> answers = new ArrayList<>(wanted.size());
+    PartitionPlans plans = new PartitionPlans(image, random.nextInt());
     int added = 0;
     for (NewPartitions more : wanted) {
       try {
-        added += grow(draft, more, random, added);
+        added += grow(draft, plans, more, added);
         answers.add(Outcome.SUCCESS);
       } catch (Refusal refusal) {
         answers.add(refusal.outcome());
@@ -218,7 +220,7 @@ public final class TopicDecisions {
   }
 
   private static int grow(
-      Draft draft, NewPartitions wanted, RandomGenerator random, int addedBefore) {
+      Draft draft, PartitionPlans plans, NewPartitions wanted, int addedBefore) {
     TopicImage topic = draft.image().topic(wanted.topic());
     if (topic == null) {
       throw new Refusal(
@@ -238,12 +240,11 @@ public final class TopicDecisions {
     int added = wanted.count() - present;
     requireRoom(addedBefore + added);
     int replicationFactor = topic.partitions().get(0).replicasWanted().size();
-    PartitionPlans plans = new PartitionPlans(draft.image(), random.nextInt());
     List<PartitionImage> partitions =
         wanted
             .assignments()
             .map(lists -> grownByHand(plans, lists, present, added, replicationFactor))
-            .orElseGet(() -> plans.placed(present, added, replicationFactor));
+            .orElseGet(() -> plans.placed(topic.partitions(), added, replicationFactor));
     draft.add(new TopicEvent.PartitionsAdded(topic.id(), partitions));
     return added;
   }

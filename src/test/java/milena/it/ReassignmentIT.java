@@ -1,6 +1,7 @@
 package milena.it;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -128,6 +130,54 @@ public class ReassignmentIT extends JUnitSuite {
     List<String> all = new ArrayList<>(List.of("--bootstrap-server", cluster.bootstrapServers()));
     all.addAll(List.of(arguments));
     return StockTool.kafka(TOOL, all.toArray(String[]::new));
+  }
+
+  private static StockTool milena(MilenaCluster cluster, String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("--bootstrap", cluster.bootstrapServers()));
+    return ToolProcess.milena("", all.toArray(String[]::new));
+  }
+
+  @Test
+  public void aBrokerIsTakenOutUnderLoad() throws Exception {
+    try (MilenaCluster cluster =
+            MilenaCluster.builder().nodes(4).config("offsets.topic.num.partitions", "4").start();
+        Admin admin = admin(cluster)) {
+      create(cluster, admin);
+      admin
+          .alterConsumerGroupOffsets(
+              "g", Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0)))
+          .all()
+          .get();
+      try (Writer writer = new Writer(cluster)) {
+        milena(cluster, "reassign", "drain", "1", "--throttle", "50000000")
+            .printed(
+                "Broker 1 has no replicas and may be stopped.",
+                "remove-controller --controller-id 1");
+        writer.stop();
+      }
+      Await.until(
+          "broker 1 has nothing",
+          () ->
+              admin
+                  .describeTopics(List.of(TOPIC, "__consumer_offsets"))
+                  .allTopicNames()
+                  .get()
+                  .values()
+                  .stream()
+                  .flatMap(topic -> topic.partitions().stream())
+                  .allMatch(partition -> Set.copyOf(ids(partition.isr())).equals(Set.of(2, 3, 4))));
+      assertEquals(
+          3, partitions(admin).stream().map(each -> each.replicas().get(0)).distinct().count());
+      cluster.stopNode(1);
+      Await.until(
+          "the cluster forgets it",
+          () -> milena(cluster, "reassign", "drain", "1").output().contains("has forgotten it"));
+      StockTool another = milena(cluster, "reassign", "drain", "2");
+      assertEquals(1, another.exitCode());
+      assertTrue(another.errors(), another.errors().contains("only 2 brokers would remain"));
+      assertEquals(Map.of(), underWay(admin));
+    }
   }
 
   @Test

@@ -2,7 +2,9 @@ package milena.cli.client;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -41,20 +43,28 @@ final class BrokerChecks {
     }
   }
 
+  /** All brokers by ascending id, also those that are down. */
+  static Map<Integer, Node> byId(Admin admin) throws ExecutionException, InterruptedException {
+    Map<Integer, Node> nodes = new TreeMap<>();
+    describe(admin).nodes().get().forEach(node -> nodes.put(node.id(), node));
+    return nodes;
+  }
+
+  static CommandFailure noBroker(int id, Collection<Integer> known) {
+    return new CommandFailure(
+        "There is no broker %d, only %s."
+            .formatted(id, known.stream().map(String::valueOf).collect(Collectors.joining(", "))));
+  }
+
   /**
    * @throws CommandFailure when there is no such broker, or it is down
    */
   static void requireUp(Admin admin, int id) throws ExecutionException, InterruptedException {
-    Collection<Node> nodes = describe(admin).nodes().get();
-    Optional<Node> broker = nodes.stream().filter(node -> node.id() == id).findFirst();
-    if (broker.isEmpty()) {
-      throw new CommandFailure(
-          "There is no broker %d, only %s."
-              .formatted(
-                  id,
-                  nodes.stream().map(Node::idString).sorted().collect(Collectors.joining(", "))));
+    Map<Integer, Node> nodes = byId(admin);
+    if (!nodes.containsKey(id)) {
+      throw noBroker(id, nodes.keySet());
     }
-    if (broker.get().isFenced()) {
+    if (nodes.get(id).isFenced()) {
       throw new CommandFailure(
           "Broker " + id + " is down or unreachable, and only it can answer this.");
     }

@@ -3,6 +3,7 @@ package milena.cli.client;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,11 +14,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import milena.common.ClientText;
+import milena.common.FileErrors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -65,7 +69,7 @@ abstract class ClientCommand implements Callable<Integer> {
       return run();
     } catch (ExecutionException | CompletionException e) {
       throw e.getCause() instanceof CommandFailure known ? known : complaint(e.getCause());
-    } catch (KafkaException e) {
+    } catch (KafkaException | FileSystemException e) {
       throw complaint(e);
     }
   }
@@ -104,9 +108,14 @@ abstract class ClientCommand implements Callable<Integer> {
     if (json) {
       showJson(answer);
     } else {
-      out().println(sentence);
-      out().flush();
+      say(sentence);
     }
+  }
+
+  /** Prints one line. Names in it may come from clients, so its control characters are escaped. */
+  void say(String line) {
+    out().println(ClientText.escaped(line));
+    out().flush();
   }
 
   /**
@@ -193,7 +202,30 @@ abstract class ClientCommand implements Callable<Integer> {
                   .formatted(cluster.bootstrap())
               : root.getMessage() + ".");
     }
-    String message = root.getMessage();
-    return new CommandFailure(message == null ? root.getClass().getSimpleName() : message);
+    String message =
+        root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
+    if (failure instanceof SslAuthenticationException) {
+      return new CommandFailure(
+          "TLS with %s has failed. Check that the port speaks TLS, and the certificates in --client-config (%s)"
+              .formatted(cluster.bootstrap(), message));
+    }
+    if (root instanceof FileSystemException file) {
+      return new CommandFailure(
+          "The file " + file.getFile() + " can't be used: " + FileErrors.reason(file) + ".");
+    }
+    // The root alone, such as "Tag number over 30", doesn't say what was being done.
+    Throwable step = failure.getCause();
+    if (String.valueOf(failure.getMessage()).matches("Failed to (create|construct).*")
+        && step != null) {
+      while (step.getCause() != null
+          && String.valueOf(step.getMessage()).matches(".*Failed to create new.*")) {
+        step = step.getCause();
+      }
+      return new CommandFailure(
+          "The client's settings can't be used: "
+              + (step == root ? "" : step.getMessage() + ": ")
+              + message);
+    }
+    return new CommandFailure(message);
   }
 }

@@ -1,10 +1,15 @@
 package milena.cli.client;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
 import java.util.Properties;
+import java.util.stream.Stream;
 import milena.common.FileErrors;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Option;
@@ -34,6 +39,8 @@ final class ClusterOptions {
       paramLabel = "SECONDS",
       description = "How long to wait for a response (default 30).")
   private Integer timeoutSeconds;
+
+  private boolean isChecked;
 
   /** Fills in options that were given before the subcommand. */
   void complete(ClusterOptions noun) {
@@ -66,11 +73,16 @@ final class ClusterOptions {
     return timeoutSeconds;
   }
 
-  /** The common client settings. */
+  /**
+   * The common client settings.
+   *
+   * @throws CommandFailure when they, or the brokers' addresses, can't work
+   */
   Properties properties() {
     Properties all = new Properties();
     if (file != null) {
-      try (Reader reader = Files.newBufferedReader(file)) {
+      try (Reader reader =
+          TextInput.of(Files.newInputStream(file), StandardCharsets.UTF_8).reader()) {
         all.load(reader);
       } catch (IllegalArgumentException e) {
         throw new CommandFailure(
@@ -85,7 +97,38 @@ final class ClusterOptions {
     String timeoutMs = Integer.toString(1000 * timeoutSeconds());
     all.putIfAbsent("default.api.timeout.ms", timeoutMs);
     all.putIfAbsent("request.timeout.ms", timeoutMs);
+    if (!isChecked) {
+      isChecked = true;
+      check(all);
+    }
     return all;
+  }
+
+  /** Finds the mistakes that Kafka's client doesn't explain. */
+  private void check(Properties settings) {
+    if (!settings.getProperty("security.protocol", "").toUpperCase(Locale.ROOT).contains("SSL")) {
+      Stream.of(bootstrap().split(","))
+          .parallel()
+          .flatMap(address -> PortCheck.problem(address.strip()).stream())
+          .findFirst()
+          .ifPresent(
+              problem -> {
+                throw new CommandFailure(problem);
+              });
+      return;
+    }
+    for (String name : List.of("ssl.truststore.location", "ssl.keystore.location")) {
+      String store = settings.getProperty(name, "").strip();
+      if (!store.isEmpty()) {
+        try (InputStream in = Files.newInputStream(Path.of(store))) {
+          in.read(); // a folder fails only here
+        } catch (IOException e) {
+          throw new CommandFailure(
+              "%s in %s: the file %s can't be read: %s."
+                  .formatted(name, file, Path.of(store).toAbsolutePath(), FileErrors.reason(e)));
+        }
+      }
+    }
   }
 
   Admin admin() {

@@ -1,8 +1,13 @@
 package milena.cli.client;
 
-/** A command can't be carried out. The message is the one line that the user sees; exit code 1. */
+import milena.common.ClientText;
+
+/**
+ * A command can't be carried out; exit code 1. The message is the one line that the user sees, with
+ * its control characters escaped.
+ */
 public class CommandFailure extends RuntimeException {
   public CommandFailure(String message) {
-    super(message);
+    super(ClientText.escaped(message));
   }
 }

@@ -105,8 +105,7 @@ public final class ConfigsCommand extends ClusterCommandGroup {
                         e.isSensitive() ? "(secret)" : e.value(),
                         e.source().name().toLowerCase(Locale.ROOT).replace('_', ' ')));
         if (rows.isEmpty() && !json) {
-          out().println("Nothing is set for " + what() + "; --all shows the defaults.");
-          out().flush();
+          say("Nothing is set for " + what() + "; --all shows the defaults.");
         } else {
           show(rows);
         }

@@ -194,15 +194,15 @@ final class GroupDescription extends ClientCommand {
 
   private void show(ConsumerGroupDescription described, long lag, Rows rows, Rows standings) {
     String assignor = described.partitionAssignor();
-    out()
-        .printf(
-            "%s  %s, %d members, assignor %s, coordinator %d, lag %d%n",
-            group,
-            described.groupState(),
-            described.members().size(),
-            assignor.isEmpty() ? "none" : assignor,
-            described.coordinator().id(),
-            lag);
+    say(
+        "%s  %s, %d members, assignor %s, coordinator %d, lag %d"
+            .formatted(
+                group,
+                described.groupState(),
+                described.members().size(),
+                assignor.isEmpty() ? "none" : assignor,
+                described.coordinator().id(),
+                lag));
     rows.print(out());
     if (!standings.isEmpty()) {
       out().println();

@@ -8,8 +8,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.util.stream.Collectors;
+import milena.common.ClientText;
 
-/** Reads and writes JSON made of maps, lists and plain values. */
+/**
+ * Reads and writes JSON made of maps, lists and plain values. It also escapes the control
+ * characters that JSON allows in strings, since terminals obey some.
+ */
 final class Json {
   /** Numbers keep all their digits, and null fields stay. */
   private static final ObjectMapper MAPPER =
@@ -25,7 +30,12 @@ final class Json {
   /** On several lines, for answers. */
   static String pretty(Object value) {
     try {
-      return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
+      return MAPPER
+          .writerWithDefaultPrettyPrinter()
+          .writeValueAsString(value)
+          .lines()
+          .map(ClientText::escaped)
+          .collect(Collectors.joining("\n"));
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(e);
     }
@@ -34,7 +44,7 @@ final class Json {
   /** On one line, for records. */
   static String line(Object value) {
     try {
-      return MAPPER.writeValueAsString(value);
+      return ClientText.escaped(MAPPER.writeValueAsString(value));
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(e);
     }

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -186,14 +187,22 @@ public final class ProduceCommand extends ClientCommand {
       InputStream in,
       Progress progress)
       throws Exception {
-    // Latin-1 maps each byte to one character, so lines are written exactly as read.
-    BufferedReader reader =
-        new BufferedReader(new InputStreamReader(in, StandardCharsets.ISO_8859_1), 1 << 16);
+    boolean isJson = format == LineFormat.json;
+    // Latin-1 maps each byte to one character, so values are written exactly as read.
+    Charset exact = StandardCharsets.ISO_8859_1;
+    TextInput text =
+        isJson
+            ? TextInput.of(in, exact)
+            : new TextInput(new BufferedReader(new InputStreamReader(in, exact), 1 << 16), exact);
+    Charset charset = text.charset().equals(exact) ? exact : StandardCharsets.UTF_8;
+    BufferedReader reader = text.reader();
     long number = 0;
     for (String line = reader.readLine(); line != null; line = reader.readLine()) {
       number++;
       try {
-        send(producer, input, line.getBytes(StandardCharsets.ISO_8859_1), progress);
+        if (!isJson || !line.isBlank()) {
+          send(producer, input, line.getBytes(charset), progress);
+        }
       } catch (CommandFailure e) {
         throw new CommandFailure("Line %d of %s: %s".formatted(number, name, e.getMessage()));
       }

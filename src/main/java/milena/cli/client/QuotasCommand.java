@@ -120,7 +120,7 @@ public final class QuotasCommand extends ClusterCommandGroup {
 
   /** Base of the subcommands that change quotas. */
   abstract static class Changing extends ClientCommand {
-    @Mixin private Entity entity;
+    @Mixin Entity entity;
 
     void alter(List<ClientQuotaAlteration.Op> changes) throws Exception {
       try (Admin admin = admin()) {
@@ -154,8 +154,22 @@ public final class QuotasCommand extends ClusterCommandGroup {
 
     @Override
     int run() throws Exception {
+      Map<String, Double> before;
+      try (Admin admin = admin()) {
+        before =
+            admin
+                .describeClientQuotas(ClientQuotaFilter.all())
+                .entities()
+                .get()
+                .getOrDefault(entity.parse(), Map.of());
+      }
       alter(quotas.stream().map(key -> new ClientQuotaAlteration.Op(key, null)).toList());
-      tell("Unset " + String.join(", ", quotas) + ".", Map.of("unset", quotas));
+      List<String> unset = quotas.stream().filter(before::containsKey).toList();
+      tell(
+          unset.isEmpty()
+              ? "There was no such quota; 'milena quotas list' shows all."
+              : "Unset " + String.join(", ", unset) + ".",
+          Map.of("unset", unset));
       return 0;
     }
   }

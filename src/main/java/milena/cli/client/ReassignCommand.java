@@ -4,18 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.common.FileErrors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -30,26 +27,28 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     usageHelpAutoWidth = true,
-    synopsisSubcommandLabel = "(plan | start | status | cancel)",
+    synopsisSubcommandLabel = "(plan | start | status | cancel | drain)",
     footer = {
       "",
       "Examples:",
       "  milena reassign plan --topic orders --brokers 1,2,3,4 > plan.json",
       "  milena reassign start plan.json --throttle 50000000 --rollback back.json",
-      "  milena reassign status --clear-throttle"
+      "  milena reassign status --clear-throttle",
+      "  milena reassign drain 4      (takes broker 4 out of the cluster)"
     },
     subcommands = {
       ReassignCommand.Plan.class,
       ReassignCommand.Start.class,
       ReassignCommand.Status.class,
-      ReassignCommand.Cancel.class
+      ReassignCommand.Cancel.class,
+      DrainCommand.class
     })
 public final class ReassignCommand extends ClusterCommandGroup {
   @Command(
       name = "plan",
       description = {
-        "Prints a plan (JSON) that spreads topics evenly over brokers with the fewest moves.",
-        "Changes nothing."
+        "Prints a plan (JSON) that gives each broker its share of replicas, leaders and bytes, with the fewest moves.",
+        "Changes nothing. To take a broker out, use 'drain'."
       })
   static final class Plan extends ClientCommand {
     @Option(
@@ -70,7 +69,8 @@ public final class ReassignCommand extends ClusterCommandGroup {
     int run() throws Exception {
       try (Admin admin = admin()) {
         Map<Integer, String> racks = new TreeMap<>();
-        for (Node node : admin.describeCluster().nodes().get()) {
+        Collection<Node> up = admin.describeCluster().nodes().get();
+        for (Node node : up) {
           if (brokers.isEmpty() || brokers.contains(node.id())) {
             racks.put(node.id(), node.rack());
           }
@@ -81,7 +81,8 @@ public final class ReassignCommand extends ClusterCommandGroup {
           throw new CommandFailure("These brokers are not up: " + missing + ".");
         }
         Collection<String> which = topics.isEmpty() ? admin.listTopics().names().get() : topics;
-        showJson(ReassignmentPlan.spread(current(admin, which), racks).asMap());
+        Map<TopicPartition, Long> bytes = Moves.bytes(admin, up.stream().map(Node::id).toList());
+        showJson(Moves.wanted(admin, which).spread(bytes, racks).asMap());
         return 0;
       }
     }
@@ -107,24 +108,30 @@ public final class ReassignCommand extends ClusterCommandGroup {
     @Override
     int run() throws Exception {
       ReassignmentPlan plan = readPlan(file);
+      if (throttle != null) {
+        Numbers.requirePositive(throttle, "--throttle");
+      }
       try (Admin admin = admin()) {
         Map<TopicPartition, List<Integer>> before =
-            current(admin, topicsOf(plan.replicas().keySet()));
+            Moves.settled(admin, topicsOf(plan.replicas().keySet())).replicas();
         before.keySet().retainAll(plan.replicas().keySet());
+        for (TopicPartition each : plan.replicas().keySet()) {
+          if (!before.containsKey(each)) {
+            throw new CommandFailure(
+                "The plan names " + each + ", but there is no such partition.");
+          }
+        }
         if (rollback != null) {
           Files.writeString(rollback, Json.pretty(new ReassignmentPlan(before).asMap()) + "\n");
         }
         if (throttle != null) {
           MoveThrottles.set(admin, plan, before, throttle);
         }
-        Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
-        plan.replicas()
-            .forEach(
-                (p, brokers) -> moves.put(p, Optional.of(new NewPartitionReassignment(brokers))));
-        admin.alterPartitionReassignments(moves).all().get();
+        Moves.start(admin, plan);
+        int count = plan.replicas().size();
         tell(
-            "Started to move " + moves.size() + " partitions; see 'milena reassign status'.",
-            Map.of("started", moves.size()));
+            "Started to move " + count + " partitions; see 'milena reassign status'.",
+            Map.of("started", count));
         return 0;
       }
     }
@@ -144,7 +151,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
             admin.listPartitionReassignments().reassignments().get();
         Rows rows = new Rows("topic", "partition", "replicas", "adding", "removing");
         moving.entrySet().stream()
-            .sorted(Map.Entry.comparingByKey(ReassignCommand::byName))
+            .sorted(Map.Entry.comparingByKey(GroupsCommand.BY_NAME))
             .forEach(
                 e ->
                     rows.add(
@@ -154,7 +161,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
                         e.getValue().addingReplicas(),
                         e.getValue().removingReplicas()));
         if (moving.isEmpty() && clear) {
-          MoveThrottles.clear(admin, admin.listTopics().names().get());
+          MoveThrottles.clear(admin, TopicsCommand.all(admin));
         }
         if (moving.isEmpty() && !json) {
           out().println("No moves in progress.");
@@ -196,15 +203,13 @@ public final class ReassignCommand extends ClusterCommandGroup {
           moving.retainAll(planned);
           topics.addAll(topicsOf(planned));
         }
-        Map<TopicPartition, Optional<NewPartitionReassignment>> none = new HashMap<>();
-        moving.forEach(p -> none.put(p, Optional.empty()));
-        admin.alterPartitionReassignments(none).all().get();
+        Moves.cancel(admin, moving);
         if (!preserve && others.isEmpty()) {
           MoveThrottles.clear(admin, topics);
         }
         tell(
-            "Cancelled the moves of " + none.size() + " partitions.",
-            Map.of("cancelled", none.size()));
+            "Cancelled the moves of " + moving.size() + " partitions.",
+            Map.of("cancelled", moving.size()));
         return 0;
       }
     }
@@ -212,7 +217,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
 
   private static ReassignmentPlan readPlan(Path file) {
     try {
-      return ReassignmentPlan.read(Files.readString(file), file.toString());
+      return ReassignmentPlan.read(Files.readAllBytes(file), file.toString());
     } catch (IOException e) {
       throw new CommandFailure(
           "The plan " + file + " can't be read: " + FileErrors.reason(e) + ".");
@@ -223,23 +228,5 @@ public final class ReassignCommand extends ClusterCommandGroup {
     return partitions.stream()
         .map(TopicPartition::topic)
         .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  private static Map<TopicPartition, List<Integer>> current(Admin admin, Collection<String> topics)
-      throws Exception {
-    Map<TopicPartition, List<Integer>> current = new HashMap<>();
-    for (var topic : TopicsCommand.describe(admin, topics)) {
-      for (var partition : topic.partitions()) {
-        current.put(
-            new TopicPartition(topic.name(), partition.partition()),
-            partition.replicas().stream().map(Node::id).toList());
-      }
-    }
-    return current;
-  }
-
-  private static int byName(TopicPartition one, TopicPartition other) {
-    int byTopic = one.topic().compareTo(other.topic());
-    return byTopic != 0 ? byTopic : Integer.compare(one.partition(), other.partition());
   }
 }

@@ -1,17 +1,19 @@
 package milena.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import milena.metadata.Balance;
+import milena.metadata.Balance.Part;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -31,98 +33,110 @@ record ReassignmentPlan(Map<TopicPartition, List<Integer>> replicas) {
   }
 
   /**
-   * Spreads partitions evenly over brokers with the fewest moves: a replica stays unless its broker
-   * is not among {@code racks} or holds more than its share. Replicas of one partition are put into
-   * different racks while there are any.
+   * Gives each broker its share of replicas, leaders and bytes within one replica, as far as racks
+   * allow, and moves as few replicas as that takes.
    *
-   * @param current the present replicas
+   * @param bytes the size of each partition; 0 if it is missing
    * @param racks the brokers to use with their racks, null for no rack
    * @throws CommandFailure when there are fewer brokers than replicas
    */
-  static ReassignmentPlan spread(
-      Map<TopicPartition, List<Integer>> current, Map<Integer, String> racks) {
-    int total = current.values().stream().mapToInt(List::size).sum();
-    int share = (total + racks.size() - 1) / Math.max(1, racks.size());
-    Load load = new Load(racks, share);
-    TreeMap<TopicPartition, List<Integer>> planned = new TreeMap<>(BY_NAME);
-    TreeMap<TopicPartition, List<Integer>> ordered = new TreeMap<>(BY_NAME);
-    ordered.putAll(current);
-    // Place the replicas that stay first, so that the others see how full each broker is.
-    ordered.forEach(
-        (partition, replicas) -> {
-          if (replicas.size() > racks.size()) {
+  ReassignmentPlan spread(Map<TopicPartition, Long> bytes, Map<Integer, String> racks) {
+    List<Part> parts = parts(bytes, racks, false);
+    Balance copies = new Balance(racks, parts).evenCounts().evenBytes();
+    Balance leaders = leaders(parts, copies, racks);
+    while (tradeLeaders(parts.size(), copies, leaders, racks.keySet())) {
+      leaders = leaders(parts, copies, racks);
+    }
+    return planned(copies, leaders.evenBytes());
+  }
+
+  /** Like {@link #spread}, but moves only the replicas of brokers that are not to be used. */
+  ReassignmentPlan drained(Map<TopicPartition, Long> bytes, Map<Integer, String> racks) {
+    List<Part> parts = parts(bytes, racks, true);
+    Balance copies = new Balance(racks, parts).evenCounts().evenBytes();
+    return planned(copies, leaders(parts, copies, racks));
+  }
+
+  private List<Part> parts(
+      Map<TopicPartition, Long> bytes, Map<Integer, String> racks, boolean isPinned) {
+    List<Part> parts = new ArrayList<>();
+    replicas.forEach(
+        (partition, brokers) -> {
+          if (brokers.size() > racks.size()) {
             throw new CommandFailure(
-                partition
-                    + " has "
-                    + replicas.size()
-                    + " replicas for "
-                    + racks.size()
-                    + " brokers.");
+                ("Topic %s has %d replicas, but only %d brokers would remain. Start another broker"
+                        + " first, or give the topic fewer replicas with 'milena reassign start'.")
+                    .formatted(partition.topic(), brokers.size(), racks.size()));
           }
-          planned.put(partition, new ArrayList<>(replicas.stream().filter(load::keeps).toList()));
+          parts.add(
+              new Part(
+                  partition.topic(),
+                  bytes.getOrDefault(partition, 0L),
+                  brokers,
+                  isPinned ? brokers : List.of(),
+                  racks.keySet()));
         });
-    planned.forEach(
-        (partition, kept) -> {
-          while (kept.size() < ordered.get(partition).size()) {
-            kept.add(load.take(kept));
-          }
-        });
-    Map<Integer, Integer> leaders = new HashMap<>();
-    planned.values().forEach(replicas -> leadWithTheIdlest(replicas, leaders));
+    return parts;
+  }
+
+  /** Chooses each partition's leader among its replicas, and changes as few as possible. */
+  private static Balance leaders(List<Part> parts, Balance copies, Map<Integer, String> racks) {
+    List<Part> leads = new ArrayList<>();
+    for (Part part : parts) {
+      List<Integer> brokers = copies.brokersOf(leads.size());
+      int leader = brokers.contains(part.brokers().get(0)) ? part.brokers().get(0) : -1;
+      leads.add(new Part(part.topic(), part.bytes(), List.of(leader), List.of(), brokers));
+    }
+    return new Balance(racks, leads).evenCounts();
+  }
+
+  /**
+   * A broker leads too much if it has too many partitions with few replicas. It then trades some
+   * for partitions that it only follows. Returns whether any broker did.
+   */
+  private static boolean tradeLeaders(
+      int parts, Balance copies, Balance leaders, Set<Integer> ids) {
+    int[] leader = IntStream.range(0, parts).map(p -> leaders.brokersOf(p).get(0)).toArray();
+    Map<Integer, Integer> led = new TreeMap<>();
+    ids.forEach(id -> led.put(id, 0));
+    Arrays.stream(leader).forEach(id -> led.merge(id, 1, Integer::sum));
+    List<Integer> order = ids.stream().sorted(Comparator.comparing(led::get)).toList();
+    for (int i = order.size() - 1; i > 0; i--) {
+      int busy = order.get(i);
+      for (int idle : order) {
+        // Only part of the way, since leaders are chosen anew after it.
+        int gap = led.get(busy) - led.get(idle);
+        int most = gap < 2 ? 0 : Math.max(1, gap / 4);
+        int traded = 0;
+        while (traded < most
+            && copies.trade(busy, idle, p -> leader[p] == busy, p -> leader[p] != idle)) {
+          traded++;
+        }
+        if (traded > 0) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private ReassignmentPlan planned(Balance copies, Balance leaders) {
+    Map<TopicPartition, List<Integer>> planned = new HashMap<>();
+    for (TopicPartition partition : replicas.keySet()) {
+      int p = planned.size();
+      planned.put(
+          partition,
+          Stream.concat(leaders.brokersOf(p).stream(), copies.brokersOf(p).stream())
+              .distinct()
+              .toList());
+    }
     return new ReassignmentPlan(planned);
   }
 
-  private static void leadWithTheIdlest(List<Integer> replicas, Map<Integer, Integer> leaders) {
-    int leader =
-        replicas.stream()
-            .min(Comparator.comparingInt(b -> leaders.getOrDefault(b, 0)))
-            .orElseThrow();
-    replicas.remove((Integer) leader);
-    replicas.add(0, leader);
-    leaders.merge(leader, 1, Integer::sum);
-  }
-
-  /** How many replicas each broker has been given. */
-  private static final class Load {
-    private final Map<Integer, Integer> replicas = new TreeMap<>();
-    private final Map<Integer, String> racks;
-    private final int share;
-
-    Load(Map<Integer, String> racks, int share) {
-      this.racks = racks;
-      this.share = share;
-      racks.keySet().forEach(b -> replicas.put(b, 0));
-    }
-
-    boolean keeps(int broker) {
-      if (replicas.getOrDefault(broker, share) >= share) {
-        return false;
-      }
-      replicas.merge(broker, 1, Integer::sum);
-      return true;
-    }
-
-    /** The least loaded broker, if possible in a rack that has none of {@code taken}. */
-    int take(List<Integer> taken) {
-      Set<String> used = new HashSet<>();
-      taken.stream().map(racks::get).filter(Objects::nonNull).forEach(used::add);
-      int broker =
-          replicas.keySet().stream()
-              .filter(b -> !taken.contains(b))
-              .min(
-                  Comparator.comparing((Integer b) -> used.contains(racks.get(b)))
-                      .thenComparing(replicas::get))
-              .orElseThrow();
-      replicas.merge(broker, 1, Integer::sum);
-      return broker;
-    }
-  }
-
   /** Reads {@code {"version":1,"partitions":[{"topic":..,"partition":..,"replicas":[..]}]}}. */
-  static ReassignmentPlan read(String json, String where) {
+  static ReassignmentPlan read(byte[] json, String where) {
     Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
-    for (JsonNode entry :
-        Json.read(json.getBytes(StandardCharsets.UTF_8), where).path("partitions")) {
+    for (JsonNode entry : Json.read(json, where).path("partitions")) {
       if (!entry.path("topic").isTextual()
           || !entry.path("partition").isInt()
           || !entry.path("replicas").isArray()) {
@@ -139,10 +153,21 @@ record ReassignmentPlan(Map<TopicPartition, List<Integer>> replicas) {
         }
       }
       List<Integer> brokers = new ArrayList<>();
-      entry.path("replicas").forEach(broker -> brokers.add(broker.asInt()));
-      replicas.put(
-          new TopicPartition(entry.path("topic").asText(), entry.path("partition").asInt()),
-          brokers);
+      entry
+          .path("replicas")
+          .forEach(
+              broker ->
+                  brokers.add(
+                      broker.isIntegralNumber() || broker.isTextual() ? broker.asInt(-1) : -1));
+      TopicPartition partition =
+          new TopicPartition(entry.path("topic").asText(), entry.path("partition").asInt());
+      if (brokers.isEmpty() || brokers.stream().anyMatch(id -> id < 0)) {
+        throw new CommandFailure(
+            where + " needs broker ids for " + partition + ", not " + entry.path("replicas") + ".");
+      }
+      if (replicas.put(partition, brokers) != null) {
+        throw new CommandFailure(where + " names " + partition + " twice.");
+      }
     }
     if (replicas.isEmpty()) {
       throw new CommandFailure(where + " has no partitions.");

@@ -1,5 +1,6 @@
 package milena.cli.client;
 
+import java.io.Console;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
+import milena.common.ClientText;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
@@ -29,24 +32,42 @@ interface RecordFormat {
    * @throws UsageError when the text is not in {@link #SYNTAX}
    */
   static RecordFormat parse(String text) {
+    return parse(text, isTerminal());
+  }
+
+  /**
+   * @param forTerminal whether control characters are escaped; programs get records unchanged
+   */
+  static RecordFormat parse(String text, boolean forTerminal) {
+    UnaryOperator<String> shown = forTerminal ? ClientText::escaped : UnaryOperator.identity();
     return switch (text) {
-      case "value" -> record -> text(record.value());
-      case "full" -> template("%t-%p@%o  %T  %k  %v  %h");
+      case "value" -> record -> shown.apply(text(record.value()));
+      case "full" -> template("%t-%p@%o  %T  %k  %v  %h", shown);
       case "json" -> record -> Json.line(asMap(record));
       default -> {
         if (text.indexOf('%') < 0) {
           throw new UsageError("'" + text + "' is not a format. It can be " + spoken() + ".");
         }
-        yield template(text);
+        yield template(text, shown);
       }
     };
+  }
+
+  private static boolean isTerminal() {
+    try {
+      // From Java 22 on, there can be a console without a terminal.
+      return System.console() != null
+          && (boolean) Console.class.getMethod("isTerminal").invoke(System.console());
+    } catch (ReflectiveOperationException e) {
+      return true;
+    }
   }
 
   private static String spoken() {
     return SYNTAX.replace("%%", "%");
   }
 
-  private static RecordFormat template(String template) {
+  private static RecordFormat template(String template, UnaryOperator<String> shown) {
     String plain = unescaped(template);
     for (int i = plain.indexOf('%'); i >= 0; i = plain.indexOf('%', i + 2)) {
       if (i + 1 == plain.length() || "tpoTkvh%".indexOf(plain.charAt(i + 1)) < 0) {
@@ -58,7 +79,7 @@ interface RecordFormat {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < plain.length(); i++) {
         char c = plain.charAt(i);
-        line.append(c == '%' ? part(plain.charAt(++i), record) : String.valueOf(c));
+        line.append(c == '%' ? shown.apply(part(plain.charAt(++i), record)) : String.valueOf(c));
       }
       return line.toString();
     };
@@ -84,7 +105,7 @@ interface RecordFormat {
 
   private static String headers(Headers headers) {
     StringJoiner all = new StringJoiner(",");
-    headers.forEach(h -> all.add(h.key() + "=" + text(h.value())));
+    headers.forEach(h -> all.add(ClientText.escaped(h.key()) + "=" + text(h.value())));
     return all.toString();
   }
 

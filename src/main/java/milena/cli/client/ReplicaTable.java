@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import milena.common.ClientText;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -33,7 +34,7 @@ record ReplicaTable(TopicDescription topic, Map<String, String> configs) {
             + replicas
             + ", id "
             + topic.topicId());
-    configs.forEach((name, value) -> out.println("  " + name + " = " + value));
+    configs.forEach((name, value) -> out.println(ClientText.escaped("  " + name + " = " + value)));
     TreeSet<Integer> brokers = new TreeSet<>();
     topic.partitions().forEach(p -> p.replicas().forEach(r -> brokers.add(r.id())));
     List<String> columns = new ArrayList<>(List.of("partition"));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import milena.common.ClientText;
 
 /** A table, printed with aligned columns or as a JSON list of objects. */
 final class Rows {
@@ -81,7 +82,12 @@ final class Rows {
     return line.toString().stripTrailing();
   }
 
+  /** Clients choose many of the names, which must not forge rows or steer the terminal. */
   private static String text(Object cell) {
+    return ClientText.escaped(raw(cell));
+  }
+
+  private static String raw(Object cell) {
     if (cell == null) {
       return "-";
     }

@@ -242,4 +242,9 @@ public final class TopicsCommand extends ClusterCommandGroup {
       throw e;
     }
   }
+
+  /** The names of all topics that the user may see, also the internal ones. */
+  static Set<String> all(Admin admin) throws ExecutionException, InterruptedException {
+    return admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+  }
 }

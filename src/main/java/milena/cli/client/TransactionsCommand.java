@@ -116,17 +116,16 @@ public final class TransactionsCommand extends ClusterCommandGroup {
           answer.put("partitions", rows.asMaps());
           showJson(answer);
         } else {
-          out()
-              .println(
-                  "%s  %s%s, time-out %s s, producer %d in epoch %d, coordinator %d"
-                      .formatted(
-                          id,
-                          described.state(),
-                          seconds == null ? "" : " for " + seconds + " s",
-                          described.transactionTimeoutMs() / 1000.0,
-                          described.producerId(),
-                          described.producerEpoch(),
-                          described.coordinatorId()));
+          say(
+              "%s  %s%s, time-out %s s, producer %d in epoch %d, coordinator %d"
+                  .formatted(
+                      id,
+                      described.state(),
+                      seconds == null ? "" : " for " + seconds + " s",
+                      described.transactionTimeoutMs() / 1000.0,
+                      described.producerId(),
+                      described.producerEpoch(),
+                      described.coordinatorId()));
           rows.print(out());
         }
         return 0;

@@ -1,9 +1,7 @@
 package milena.cli.client;
 
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,8 +104,7 @@ public final class UsersCommand extends ClusterCommandGroup {
         char[] typed = console.readPassword("Password: ");
         return typed == null ? null : new String(typed);
       }
-      return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-          .readLine();
+      return TextInput.of(System.in, StandardCharsets.UTF_8).reader().readLine();
     }
   }
 
@@ -119,17 +116,25 @@ public final class UsersCommand extends ClusterCommandGroup {
     @Override
     int run() throws Exception {
       try (Admin admin = admin()) {
-        for (UserScramCredentialsDescription user :
-            admin.describeUserScramCredentials(users).all().get().values()) {
-          for (ScramCredentialInfo info : user.credentialInfos()) {
+        Map<String, UserScramCredentialsDescription> known =
+            admin.describeUserScramCredentials().all().get();
+        List<String> found = users.stream().distinct().filter(known::containsKey).toList();
+        for (String user : found) {
+          for (ScramCredentialInfo info : known.get(user).credentialInfos()) {
             admin
                 .alterUserScramCredentials(
-                    List.of(new UserScramCredentialDeletion(user.name(), info.mechanism())))
+                    List.of(new UserScramCredentialDeletion(user, info.mechanism())))
                 .all()
                 .get();
           }
         }
-        tell("Deleted " + String.join(", ", users) + ".", Map.of("deleted", users));
+        if (!found.isEmpty()) {
+          tell("Deleted " + String.join(", ", found) + ".", Map.of("deleted", found));
+        }
+        List<String> missing = users.stream().filter(user -> !found.contains(user)).toList();
+        if (!missing.isEmpty()) {
+          throw new CommandFailure("There is no user " + String.join(", ", missing) + ".");
+        }
         return 0;
       }
     }

@@ -33,6 +33,14 @@ public class RecordFormatTest extends JUnitSuite {
   }
 
   @Test
+  public void recordsCannotSteerATerminal() {
+    ConsumerRecord<byte[], byte[]> record = record(bytes("\u001b[31m"), bytes("a\nb\u009b"));
+    assertEquals("\\u001b[31m\ta\\nb\\u009b", RecordFormat.parse("%k\\t%v", true).line(record));
+    assertEquals("a\nb\u009b", RecordFormat.parse("value", false).line(record));
+    assertEquals(-1, RecordFormat.parse("json", false).line(record).indexOf(0x9b));
+  }
+
+  @Test
   public void binaryDataIsShownAsBase64() {
     assertEquals("base64:/wAB", RecordFormat.parse("%v").line(record(null, NO_TEXT)));
     assertEquals("", RecordFormat.parse("value").line(record(bytes("k"), null)));

@@ -1,0 +1,111 @@
+package milena.cli.client;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/** Asks a cluster where its replicas are, and tells it to move them. */
+final class Moves {
+  /** Controllers refuse requests that change more than 10,000 partitions. */
+  private static final int PARTITIONS_PER_REQUEST = 2_000;
+
+  private Moves() {}
+
+  /** The replicas of these topics, as they will be when the moves in progress have ended. */
+  static ReassignmentPlan wanted(Admin admin, Collection<String> topics) throws Exception {
+    return replicas(admin, topics, PartitionReassignment::removingReplicas);
+  }
+
+  /** The replicas of these topics, as they were before the moves in progress began. */
+  static ReassignmentPlan settled(Admin admin, Collection<String> topics) throws Exception {
+    return replicas(admin, topics, PartitionReassignment::addingReplicas);
+  }
+
+  private static ReassignmentPlan replicas(
+      Admin admin,
+      Collection<String> topics,
+      Function<PartitionReassignment, List<Integer>> without)
+      throws Exception {
+    // Asked first: a move that ends meanwhile is then known in one way or the other.
+    Map<TopicPartition, PartitionReassignment> moving =
+        ifAllowed(admin.listPartitionReassignments().reassignments());
+    Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
+    for (var topic : TopicsCommand.describe(admin, topics)) {
+      for (var partition : topic.partitions()) {
+        TopicPartition name = new TopicPartition(topic.name(), partition.partition());
+        PartitionReassignment move = moving.get(name);
+        replicas.put(
+            name,
+            move == null
+                ? partition.replicas().stream().map(Node::id).toList()
+                : move.replicas().stream()
+                    .filter(id -> !without.apply(move).contains(id))
+                    .toList());
+      }
+    }
+    return new ReassignmentPlan(replicas);
+  }
+
+  /** The largest replica of each partition on these brokers; empty if the user may not ask. */
+  static Map<TopicPartition, Long> bytes(Admin admin, Collection<Integer> brokers)
+      throws Exception {
+    Map<TopicPartition, Long> bytes = new HashMap<>();
+    for (var directories : ifAllowed(admin.describeLogDirs(brokers).allDescriptions()).values()) {
+      for (var directory : directories.values()) {
+        directory
+            .replicaInfos()
+            .forEach((name, replica) -> bytes.merge(name, replica.size(), Math::max));
+      }
+    }
+    return bytes;
+  }
+
+  private static <K, V> Map<K, V> ifAllowed(KafkaFuture<Map<K, V>> answer) throws Exception {
+    try {
+      return answer.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof AuthorizationException) {
+        return Map.of();
+      }
+      throw e;
+    }
+  }
+
+  /** Begins to move partitions to these brokers. */
+  static void start(Admin admin, ReassignmentPlan plan) throws Exception {
+    alter(
+        admin,
+        plan.replicas().keySet(),
+        p -> Optional.of(new NewPartitionReassignment(plan.replicas().get(p))));
+  }
+
+  static void cancel(Admin admin, Collection<TopicPartition> partitions) throws Exception {
+    alter(admin, partitions, any -> Optional.empty());
+  }
+
+  private static void alter(
+      Admin admin,
+      Collection<TopicPartition> partitions,
+      Function<TopicPartition, Optional<NewPartitionReassignment>> target)
+      throws Exception {
+    List<TopicPartition> all = new ArrayList<>(partitions);
+    for (int first = 0; first < all.size(); first += PARTITIONS_PER_REQUEST) {
+      Map<TopicPartition, Optional<NewPartitionReassignment>> some = new HashMap<>();
+      all.subList(first, Math.min(all.size(), first + PARTITIONS_PER_REQUEST))
+          .forEach(partition -> some.put(partition, target.apply(partition)));
+      admin.alterPartitionReassignments(some).all().get();
+    }
+  }
+}
