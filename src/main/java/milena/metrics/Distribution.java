@@ -42,6 +42,16 @@ public final class Distribution {
     }
   }
 
+  /** The sum of all values, right to 3 %. */
+  double sum() {
+    AtomicLongArray present = counts;
+    double sum = 0;
+    for (int i = 0; present != null && i < BUCKETS; i++) {
+      sum += present.get(i) * middleOf(i);
+    }
+    return sum;
+  }
+
   /** Small values have a bucket each; then the highest bits of a value choose its bucket. */
   static int bucketOf(long value) {
     long bounded = Math.max(0, Math.min(value, MAX));

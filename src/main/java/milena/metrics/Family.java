@@ -6,7 +6,7 @@ import java.util.Locale;
 /**
  * A metric's names and meaning. Its series differ in their labels.
  *
- * @param name for Prometheus
+ * @param name for Prometheus; null if only JMX shows it
  * @param help a sentence for people
  * @param bean for JMX; null if Kafka has no such metric
  * @param labels the names of the labels
@@ -75,6 +75,12 @@ public record Family(String name, Kind kind, String help, Bean bean, List<String
       String help,
       String... labels) {
     return new Family(name, kind, help, new Bean(group, type, attribute, true), List.of(labels));
+  }
+
+  /** An attribute for JMX alone, since Prometheus gets its values from another family. */
+  public static Family onlyAttribute(
+      String group, String type, String attribute, String... labels) {
+    return attribute(Kind.GAUGE, null, group, type, attribute, "", labels);
   }
 
   /** A metric that Kafka doesn't have, by its name for Prometheus. */

@@ -3,7 +3,9 @@ package milena.metrics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -18,6 +20,30 @@ public final class RequestMeters implements Metrics.Source {
       Family.counter(GROUP, TYPE, "RequestsPerSec", "Requests served.", LABEL, "version");
   private static final Family ERRORS =
       Family.counter(GROUP, TYPE, "ErrorsPerSec", "Error codes in responses.", LABEL, "error");
+
+  private static final Family PARKED =
+      Family.gauge(
+          "kafka.server",
+          "DelayedOperationPurgatory",
+          "PurgatorySize",
+          "Requests that wait for followers or for records; an average.",
+          "delayedOperation");
+  private static final Family QUEUED =
+      Family.gauge(
+          GROUP,
+          "RequestChannel",
+          "RequestQueueSize",
+          "Requests that wait for a handler; an average.");
+  private static final Family ANSWERED =
+      Family.gauge(
+          GROUP,
+          "RequestChannel",
+          "ResponseQueueSize",
+          "Responses that wait for their turn; an average.");
+
+  /** Boards ask for these by name, so they are shown before their first request. */
+  private static final Set<String> ALWAYS_SHOWN =
+      Set.of("Produce", "FetchConsumer", "FetchFollower");
 
   private final RequestMeter[] byApi;
   private final RequestMeter fetchOfFollowers = new RequestMeter(ApiKeys.FETCH);
@@ -36,6 +62,19 @@ public final class RequestMeters implements Metrics.Source {
     shown.add(new Shown("Fetch", fetch, fetchOfFollowers));
     shown.add(new Shown("FetchConsumer", fetch));
     shown.add(new Shown("FetchFollower", fetchOfFollowers));
+  }
+
+  /** Adds the numbers of waiting requests, which need a clock. */
+  public void showWaiting(Metrics metrics, LongSupplier clockMs) {
+    List<RequestMeter> all =
+        shown.stream().flatMap(each -> each.meters.stream()).distinct().toList();
+    List<RequestMeter> fetches = List.of(of(ApiKeys.FETCH), fetchOfFollowers);
+    metrics.add(new WaitingRequests(all, m -> m.queued, clockMs, QUEUED));
+    metrics.add(new WaitingRequests(all, m -> m.answered, clockMs, ANSWERED));
+    metrics.add(new WaitingRequests(fetches, m -> m.remote, clockMs, PARKED, "Fetch"));
+    metrics.add(
+        new WaitingRequests(
+            List.of(of(ApiKeys.PRODUCE)), m -> m.remote, clockMs, PARKED, "Produce"));
   }
 
   public RequestMeter of(ApiKeys api) {
@@ -88,7 +127,7 @@ public final class RequestMeters implements Metrics.Source {
     }
 
     void read(Samples samples) {
-      boolean isUsed = false;
+      boolean isUsed = ALWAYS_SHOWN.contains(request);
       for (int version = 0; version < meters.get(0).versions(); version++) {
         int asked = version;
         long requests = sum(meter -> meter.requests(asked));

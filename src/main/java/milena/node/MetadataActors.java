@@ -31,6 +31,7 @@ import milena.broker.raft.MetadataFollower;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.MetadataLogs;
 import milena.broker.raft.QuorumGauges;
+import milena.broker.raft.QuorumTraffic;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RatisMetadataLog;
 import milena.common.config.BrokerConfig;
@@ -107,6 +108,8 @@ final class MetadataActors {
   private Metrics metrics(MetadataLog log) {
     Metrics metrics = new Metrics();
     metrics.add(new DiskTraffic());
+    metrics.add(QuorumTraffic.of(context.getSystem()));
+    metrics.add(new NodeGauges(log, System.currentTimeMillis()));
     int nodeId = config.broker().nodeId();
     metrics.add(new QuorumGauges(nodeId, log, System::currentTimeMillis, counts.commitTimes()));
     if (config.broker().isController()) {

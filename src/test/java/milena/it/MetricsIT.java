@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import milena.node.MilenaNode;
@@ -41,6 +42,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.AfterClass;
@@ -221,6 +224,9 @@ public class MetricsIT extends JUnitSuite {
     assertEquals(7, value(page, "kafka_consumergroup_current_offset" + labels), 0);
     assertEquals(end - 7, value(page, "kafka_consumergroup_lag" + labels), 0);
     assertTrue(value(page, "kafka_consumergroup_lag_seconds" + labels) > 0);
+    String ofTopic = "{consumergroup=\"billing\",topic=\"orders\"}";
+    assertEquals(end - 7, value(page, "kafka_consumergroup_lag_sum" + ofTopic), 0);
+    assertEquals(1, value(page, "kafka_brokers"), 0);
   }
 
   @Test
@@ -262,6 +268,60 @@ public class MetricsIT extends JUnitSuite {
 
   private static AlterConfigOp set(String name, String value) {
     return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+  }
+
+  @Test
+  public void jmxHasTheMBeansThatKafkaDocuments() throws Exception {
+    String partition = ",topic=orders,partition=2 Value";
+    Set<String> missing =
+        new TreeSet<>(
+            List.of(
+                "kafka.log:type=Log,name=LogEndOffset" + partition,
+                "kafka.log:type=Log,name=RetentionSizeInPercent" + partition,
+                "kafka.cluster:type=Partition,name=UnderMinIsr" + partition,
+                "kafka.network:type=RequestChannel,name=RequestQueueSize Value",
+                "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=FetchFollower Count",
+                "kafka.network:type=SocketServer,name=ExpiredConnectionsKilledCount Value",
+                "kafka.server:type=DelayedOperationPurgatory,name=PurgatorySize,delayedOperation=Fetch Value",
+                "kafka.server:type=app-info version",
+                "kafka.server:type=broker-metadata-metrics last-applied-record-offset",
+                "kafka.server:type=group-coordinator-metrics offset-commit-rate",
+                "kafka.server:type=raft-channel-metrics request-rate",
+                "kafka.server:type=socket-server-metrics,listener=PLAINTEXT,networkProcessor=0 connection-creation-rate",
+                "kafka.server:type=Produce,client-id=limited byte-rate"));
+    try (Admin admin = Admin.create(client)) {
+      ClientQuotaEntity limited = new ClientQuotaEntity(Map.of("client-id", "limited"));
+      ClientQuotaAlteration.Op rate = new ClientQuotaAlteration.Op("producer_byte_rate", 1e6);
+      admin
+          .alterClientQuotas(List.of(new ClientQuotaAlteration(limited, List.of(rate))))
+          .all()
+          .get();
+    }
+    Map<String, Object> settings = new HashMap<>(client);
+    settings.put("client.id", "limited");
+    try (KafkaProducer<byte[], byte[]> producer =
+        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+      Await.until(
+          "JMX has all",
+          () -> {
+            producer.send(new ProducerRecord<>("limited", new byte[1])).get();
+            missing.removeIf(MetricsIT::isShownByJmx);
+            return missing.isEmpty();
+          });
+    } catch (AssertionError e) {
+      throw new AssertionError("JMX lacks " + missing, e);
+    }
+  }
+
+  private static boolean isShownByJmx(String nameAndAttribute) {
+    String[] parts = nameAndAttribute.split(" ");
+    try {
+      return ManagementFactory.getPlatformMBeanServer()
+              .getAttribute(new ObjectName(parts[0]), parts[1])
+          != null;
+    } catch (JMException e) {
+      return false;
+    }
   }
 
   @Test

@@ -76,6 +76,10 @@ public final class ReplicaGauges implements Metrics.Source {
   private static final Family LOG_START = log("LogStartOffset", "Offset of the first record.");
   private static final Family LOG_END = log("LogEndOffset", "Offset of the next record.");
   private static final Family SEGMENTS = log("NumLogSegments", "Segments of the log.");
+  private static final Family RETENTION_USED =
+      log(
+          "RetentionSizeInPercent",
+          "Size of the log in percent of retention.bytes; 0 without a limit.");
   private static final Family IS_UNDER_REPLICATED =
       partition("UnderReplicated", "1 if a replica is not in sync.");
   private static final Family IS_UNDER_MIN_ISR =
@@ -133,6 +137,7 @@ public final class ReplicaGauges implements Metrics.Source {
     private final long nowMs = host.nowMs();
     private final int minInSync;
     private final Map<String, Integer> minInSyncOf = new HashMap<>();
+    private final Map<String, Long> retentionBytesOf = new HashMap<>();
     private final Map<String, Long> sizes = new TreeMap<>();
     private int all;
     private int leaders;
@@ -194,6 +199,10 @@ public final class ReplicaGauges implements Metrics.Source {
         samples.add(LOG_START, view.log().logStartOffset(), labels);
         samples.add(LOG_END, view.log().logEndOffset(), labels);
         samples.add(SEGMENTS, view.log().segmentCount(), labels);
+        long limit =
+            retentionBytesOf.computeIfAbsent(
+                topic, name -> settings.topic(image, name).retentionBytes());
+        samples.add(RETENTION_USED, limit > 0 ? view.log().sizeInBytes() * 100 / limit : 0, labels);
       } else {
         sizes.merge(topic, view.log().sizeInBytes(), Long::sum);
       }

@@ -66,16 +66,20 @@ final class ActorTransport implements RaftRpc.Transport {
       return failed("Voter " + peer + " is unknown");
     }
     String cluster = clusterId.get().orElse(null);
+    QuorumTraffic traffic = QuorumTraffic.of(system);
+    traffic.sent(request.length);
     return AskPattern.<Call, Answer>ask(
             endpoint.get(),
             replyTo -> new Call(kind, request, replyTo, cluster),
             limit,
             system.scheduler())
         .thenCompose(
-            answer ->
-                answer.reply() == null
-                    ? failed("Voter " + peer + " failed: " + answer.failure())
-                    : CompletableFuture.completedFuture(answer.reply()));
+            answer -> {
+              traffic.answered(answer.reply() == null ? 0 : answer.reply().length);
+              return answer.reply() == null
+                  ? failed("Voter " + peer + " failed: " + answer.failure())
+                  : CompletableFuture.completedFuture(answer.reply());
+            });
   }
 
   private static CompletionStage<byte[]> failed(String why) {

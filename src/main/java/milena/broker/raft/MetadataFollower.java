@@ -107,6 +107,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     }
     boolean inSnapshot = snapshot != NO_SNAPSHOT;
     timers.startSingleTimer(Due.TIMED_OUT, inSnapshot ? SNAPSHOT_TIMEOUT : TIMEOUT);
+    QuorumTraffic.of(getContext().getSystem()).sent(0);
     feeds
         .next(turn)
         .tell(
@@ -134,7 +135,15 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     return this;
   }
 
+  private static int bytesOf(MetadataFeed.Answer answer) {
+    if (answer instanceof MetadataFeed.Entries entries) {
+      return entries.entries().stream().mapToInt(entry -> entry.length).sum();
+    }
+    return answer instanceof MetadataFeed.Chunk chunk ? chunk.bytes().length : 0;
+  }
+
   private Behavior<Object> onAnswer(MetadataFeed.Answer answer) {
+    QuorumTraffic.of(getContext().getSystem()).answered(bytesOf(answer));
     if (answer.number() != number) {
       return this;
     }

@@ -89,6 +89,7 @@ public final class RaftEndpoint {
     private final ActorRef<Message> self;
     private final Executor threads;
     private final Voter voter;
+    private final QuorumTraffic traffic;
     private final Supplier<Optional<String>> clusterId;
     private final Runnable check;
     private final LogWriteQueue<Address, Call> queue = new LogWriteQueue<>();
@@ -105,6 +106,7 @@ public final class RaftEndpoint {
       this.threads =
           context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(BLOCKING));
       this.voter = voter;
+      this.traffic = QuorumTraffic.of(context.getSystem());
       this.clusterId = clusterId;
       this.check = check;
     }
@@ -173,7 +175,9 @@ public final class RaftEndpoint {
 
     private Answer answer(Call call) {
       try {
-        return new Answer(voter.serve(call.kind(), call.request()), null);
+        byte[] reply = voter.serve(call.kind(), call.request());
+        traffic.served(call.request().length, reply.length);
+        return new Answer(reply, null);
       } catch (IOException | RuntimeException e) {
         return new Answer(null, e.toString());
       }

@@ -37,7 +37,7 @@ final class CollectedMetrics implements Samples {
 
   @Override
   public boolean shows(Family family) {
-    return true;
+    return family.name() != null;
   }
 
   @Override
@@ -47,7 +47,9 @@ final class CollectedMetrics implements Samples {
 
   @Override
   public void add(Family family, double value, String... labels) {
-    of(family).add(value, Series.PLAIN, labels);
+    if (shows(family)) {
+      of(family).add(value, Series.PLAIN, labels);
+    }
   }
 
   @Override

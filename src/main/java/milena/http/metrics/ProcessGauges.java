@@ -2,6 +2,7 @@ package milena.http.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
+import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -10,6 +11,8 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.lang.management.RuntimeMXBean;
 import java.lang.management.ThreadMXBean;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
@@ -53,6 +56,14 @@ final class ProcessGauges implements Metrics.Source {
   private static final Family FILES_OPEN = gauge("process_open_fds", "Open files and connections.");
   private static final Family FILES_MAX =
       gauge("process_files_max_files", "The most open files and connections.");
+  private static final Family FDS_MAX =
+      gauge("process_max_fds", "The most open files and connections.");
+  private static final Family RESIDENT =
+      gauge("process_resident_memory_bytes", "Memory of this process that is in RAM.");
+  private static final Family LOAD =
+      gauge("system_load_average_1m", "Threads of the machine that run or wait to.");
+  private static final Family THREADS_DAEMON =
+      gauge("jvm_threads_daemon_threads", "Threads that don't keep the JVM alive.");
   private static final Family UPTIME = gauge("process_uptime_seconds", "Age of this process.");
   private static final Family STARTED =
       gauge("process_start_time_seconds", "When this process started, in Unix time.");
@@ -72,10 +83,12 @@ final class ProcessGauges implements Metrics.Source {
       samples.add(COLLECTIONS, gc.getCollectionCount(), gc.getName());
       samples.add(COLLECTION_TIME, gc.getCollectionTime() / 1e3, gc.getName());
     }
+    GcPauses.OF_THIS_JVM.read(samples);
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     samples.add(THREADS, threads.getThreadCount());
     samples.add(THREADS_CURRENT, threads.getThreadCount());
     samples.add(THREADS_PEAK, threads.getPeakThreadCount());
+    samples.add(THREADS_DAEMON, threads.getDaemonThreadCount());
     long[] deadlocked = threads.findDeadlockedThreads();
     samples.add(THREADS_DEADLOCKED, deadlocked == null ? 0 : deadlocked.length);
     samples.add(CLASSES, ManagementFactory.getClassLoadingMXBean().getLoadedClassCount());
@@ -83,6 +96,7 @@ final class ProcessGauges implements Metrics.Source {
     samples.add(UPTIME, runtime.getUptime() / 1e3);
     samples.add(STARTED, runtime.getStartTime() / 1e3);
     readSystem(samples);
+    readResidentMemory(samples);
   }
 
   private static void readMemory(Samples samples) {
@@ -105,10 +119,24 @@ final class ProcessGauges implements Metrics.Source {
     samples.add(SYSTEM_CPU, system.getCpuLoad());
     samples.add(PROCESS_CPU, system.getProcessCpuLoad());
     samples.add(CPU_TIME, system.getProcessCpuTime() / 1e9);
+    samples.add(LOAD, system.getSystemLoadAverage());
     if (system instanceof UnixOperatingSystemMXBean unix) {
       samples.add(FILES, unix.getOpenFileDescriptorCount());
       samples.add(FILES_OPEN, unix.getOpenFileDescriptorCount());
       samples.add(FILES_MAX, unix.getMaxFileDescriptorCount());
+      samples.add(FDS_MAX, unix.getMaxFileDescriptorCount());
+    }
+  }
+
+  private static void readResidentMemory(Samples samples) {
+    try {
+      for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
+        if (line.startsWith("VmRSS:")) {
+          samples.add(RESIDENT, Long.parseLong(line.replaceAll("\\D", "")) * 1024);
+        }
+      }
+    } catch (IOException e) {
+      // Only Linux tells.
     }
   }
 }

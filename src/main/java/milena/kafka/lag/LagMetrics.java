@@ -1,6 +1,7 @@
 package milena.kafka.lag;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import milena.kafka.api.RequestSender;
@@ -37,6 +38,21 @@ public final class LagMetrics implements Metrics.Source {
           "The age of the next record that a consumer group will read; 0 if it has read all.",
           LABELS);
 
+  private static final Family OFFSET_SUM =
+      Family.own(
+          Kind.GAUGE,
+          "kafka_consumergroup_current_offset_sum",
+          "The sum of a group's offsets in a topic.",
+          LABELS);
+  private static final Family LAG_SUM =
+      Family.own(
+          Kind.GAUGE,
+          "kafka_consumergroup_lag_sum",
+          "How many records of a topic a group has yet to read.",
+          LABELS);
+  private static final Family MEMBERS =
+      Family.own(Kind.GAUGE, "kafka_consumergroup_members", "The members of a group.", LABELS);
+
   private static final Family BROKER =
       Family.own(Kind.GAUGE, "kafka_broker_info", "This broker.", "id");
 
@@ -52,6 +68,7 @@ public final class LagMetrics implements Metrics.Source {
   /** Null while nobody reads. */
   private List<GroupLag> groups;
 
+  private volatile Map<String, Integer> members = Map.of();
   private long readNanos;
 
   /**
@@ -79,8 +96,11 @@ public final class LagMetrics implements Metrics.Source {
       }
       now = groups;
     }
+    members.forEach((group, count) -> samples.add(MEMBERS, count, group));
     for (GroupLag group : now) {
       for (PartitionLag each : group.byTopic()) {
+        samples.add(OFFSET_SUM, each.position(), group.group(), each.topic());
+        samples.add(LAG_SUM, each.records(), group.group(), each.topic());
         if (!samples.wantsPartitionsOf(each.topic())) {
           add(samples, each, group.group(), each.topic());
         }
@@ -104,12 +124,15 @@ public final class LagMetrics implements Metrics.Source {
 
   private void takeNext() {
     survey
-        .take()
+        .countMembers()
+        .thenAccept(counted -> members = counted)
+        .thenCompose(counted -> survey.take())
         .whenComplete(
             (taken, failure) -> {
               synchronized (this) {
                 if (System.nanoTime() - readNanos > UNREAD_NANOS) {
                   groups = null;
+                  members = Map.of();
                   return;
                 }
                 groups = failure == null ? taken : groups;

@@ -41,11 +41,20 @@ final class LagSurvey {
     this.times = new RecordTimes(offsets);
   }
 
-  /** Asks the brokers; one call at a time. */
-  CompletionStage<List<GroupLag>> take() {
+  /** The members of each group. Not while {@link #take} is under way. */
+  CompletionStage<Map<String, Integer>> countMembers() {
+    return list().thenCompose(new GroupSizes(coordinator, brokers)::of);
+  }
+
+  private CompletionStage<List<ListedGroup>> list() {
     return brokers
         .send(coordinator, new ListGroupsRequestData(), LIST_GROUPS_VERSION)
-        .thenApply(listed -> ((ListGroupsResponseData) listed).groups())
+        .thenApply(listed -> ((ListGroupsResponseData) listed).groups());
+  }
+
+  /** Asks the brokers; one call at a time. */
+  CompletionStage<List<GroupLag>> take() {
+    return list()
         .thenCompose(this::positions)
         .thenCompose(
             groups -> {

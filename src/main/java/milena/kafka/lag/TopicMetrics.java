@@ -20,6 +20,9 @@ import milena.metrics.Samples;
  */
 public record TopicMetrics(ImageSource images, PartitionRegistry registry)
     implements Metrics.Source {
+  private static final Family BROKERS =
+      Family.own(
+          Kind.GAUGE, "kafka_brokers", "The brokers of the cluster that serve; the same on each.");
   private static final Family PARTITIONS =
       Family.own(
           Kind.GAUGE, "kafka_topic_partitions", "The number of a topic's partitions.", "topic");
@@ -42,7 +45,11 @@ public record TopicMetrics(ImageSource images, PartitionRegistry registry)
 
   @Override
   public void read(Samples samples) {
+    if (!samples.shows(PARTITIONS)) {
+      return;
+    }
     ClusterImage image = images.current();
+    samples.add(BROKERS, image.brokers().values().stream().filter(each -> !each.fenced()).count());
     for (PartitionHandle replica : registry.all()) {
       PartitionView view = replica.view();
       TopicImage topic = image.topic(view.id().topicId());

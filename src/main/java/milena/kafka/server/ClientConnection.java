@@ -257,6 +257,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     SaslRenewal renewal = client.renewal();
     if (renewal != null && next.handler != null && !renewal.admits(next.handler.api())) {
       requests.abandonAll();
+      server().loginCounters().add(client.listenerName(), LoginCounters.End.EXPIRED);
       close("its login has expired");
       return false;
     }

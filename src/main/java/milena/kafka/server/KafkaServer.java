@@ -166,6 +166,7 @@ public final class KafkaServer implements AutoCloseable {
   /** Shows what the server counts and knows. */
   public void show(Metrics metrics) {
     metrics.add(context.meters());
+    context.meters().showWaiting(metrics, context::nowMs);
     metrics.add(new ServerGauges(context, group));
     metrics.add(new ConnectionGauges(context, group));
     metrics.add(context.loginCounters());

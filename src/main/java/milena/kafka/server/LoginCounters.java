@@ -16,7 +16,8 @@ final class LoginCounters implements Metrics.Source {
     LOGGED_IN("successful-authentication-total", "Clients that have logged in."),
     REFUSED("failed-authentication-total", "Logins that were refused."),
     RENEWED("successful-reauthentication-total", "Logins that were renewed."),
-    NOT_RENEWED("failed-reauthentication-total", "Renewals of logins that were refused.");
+    NOT_RENEWED("failed-reauthentication-total", "Renewals of logins that were refused."),
+    EXPIRED("expired-connections-killed-count", "Connections closed since their login expired.");
 
     private final Family family;
 
@@ -24,6 +25,13 @@ final class LoginCounters implements Metrics.Source {
       this.family = ConnectionGauges.family(Kind.COUNTER, name, help, "listener");
     }
   }
+
+  private static final Family ALL_EXPIRED =
+      Family.gauge(
+          "kafka.network",
+          "SocketServer",
+          "ExpiredConnectionsKilledCount",
+          "Connections closed since their login expired, on all listeners.");
 
   private final Map<String, Map<End, LongAdder>> byListener = new ConcurrentHashMap<>();
 
@@ -41,6 +49,9 @@ final class LoginCounters implements Metrics.Source {
 
   @Override
   public void read(Samples samples) {
+    samples.add(
+        ALL_EXPIRED,
+        byListener.values().stream().mapToLong(counts -> counts.get(End.EXPIRED).sum()).sum());
     byListener.forEach(
         (listener, counts) ->
             counts.forEach((end, count) -> samples.add(end.family, count.sum(), listener)));

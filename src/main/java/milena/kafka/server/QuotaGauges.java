@@ -48,6 +48,13 @@ record QuotaGauges(ServerContext server) implements Metrics.Source {
               Family used = each.type() == QuotaType.REQUEST_TIME ? TIME : BYTES;
               samples.add(used, each.perSecond(), labels);
               samples.add(PAUSE, each.pauseMs(), labels);
+              String rate = each.type() == QuotaType.REQUEST_TIME ? "request-time" : "byte-rate";
+              samples.add(bean(labels[0], rate), each.perSecond(), labels[1], labels[2]);
+              samples.add(bean(labels[0], "throttle-time"), each.pauseMs(), labels[1], labels[2]);
             });
+  }
+
+  private static Family bean(String resource, String attribute) {
+    return Family.onlyAttribute("kafka.server", resource, attribute, "user", "client-id");
   }
 }

@@ -1,5 +1,6 @@
 package milena.metrics.jmx;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import javax.management.Attribute;
@@ -10,8 +11,10 @@ import javax.management.JMException;
 import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanInfo;
 import javax.management.ObjectName;
+import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Recent;
+import milena.metrics.RecentRate;
 
 /** One MBean, with the attributes that Kafka's has. */
 final class MetricBean implements DynamicMBean {
@@ -31,6 +34,9 @@ final class MetricBean implements DynamicMBean {
 
   /** Null unless this is a counter. */
   private GrowthRates rates;
+
+  /** By the names of the attributes that count; null while there is none. */
+  private Map<String, RecentRate> attributeRates;
 
   /** Null until it is registered. Guarded by {@link #all}, like the next. */
   ObjectName name;
@@ -52,6 +58,21 @@ final class MetricBean implements DynamicMBean {
       Map<String, Object> several = new ConcurrentSkipListMap<>(known);
       several.put(attribute, value);
       attributes = several;
+    }
+  }
+
+  /**
+   * Shows one of several attributes. As in Kafka, {@code x-total} or {@code x-count} has an {@code
+   * x-rate}.
+   */
+  void show(Family family, double value, long nowMs) {
+    String attribute = family.bean().name();
+    show(attribute, value);
+    if (family.kind() == Kind.COUNTER) {
+      attributeRates = attributeRates == null ? new HashMap<>() : attributeRates;
+      RecentRate rate =
+          attributeRates.computeIfAbsent(attribute, any -> new RecentRate(value, nowMs));
+      show(attribute.replaceFirst("(-total|-count)?$", "-rate"), rate.perSecond(value, nowMs));
     }
   }
 

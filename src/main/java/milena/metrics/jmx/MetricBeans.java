@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import javax.management.InstanceAlreadyExistsException;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
@@ -32,6 +33,7 @@ public final class MetricBeans implements AutoCloseable {
 
   private static final int BEANS_PER_FRESH_MS = 10;
 
+  private static final String PROCESSOR = "networkProcessor";
   private static final Logger LOG = LoggerFactory.getLogger(MetricBeans.class);
 
   private final Metrics metrics;
@@ -135,8 +137,10 @@ public final class MetricBeans implements AutoCloseable {
       name.append(",name=").append(key.name());
     }
     for (int i = 0; i < key.labels().size(); i++) {
-      name.append(',').append(key.tags().get(i)).append('=');
-      name.append(Sanitizer.jmxSanitize(key.labels().get(i)));
+      if (!key.labels().get(i).isEmpty()) {
+        name.append(',').append(key.tags().get(i)).append('=');
+        name.append(Sanitizer.jmxSanitize(key.labels().get(i)));
+      }
     }
     return new ObjectName(name.toString());
   }
@@ -161,7 +165,8 @@ public final class MetricBeans implements AutoCloseable {
       if (family.isState()) {
         bean(family).show(family.bean().name(), labels[0]);
       } else if (family.bean().isAttribute()) {
-        bean(family, labels).show(family.bean().name(), value);
+        bean(family, labels).show(family, value, readMs);
+        addToFirstProcessor(family, value, labels);
       } else {
         bean(family, labels).show(family.kind(), value, readMs);
       }
@@ -172,6 +177,28 @@ public final class MetricBeans implements AutoCloseable {
       if (shows(family)) {
         bean(family, labels).show(values.read(readMs));
       }
+    }
+
+    /**
+     * Kafka counts connections and logins by network processor, and exporters' rules need that in
+     * the name. So a listener's sums also appear as those of its first processor.
+     */
+    private void addToFirstProcessor(Family family, double value, String[] labels) {
+      if (family.bean().type().equals("socket-server-metrics")
+          && !family.labels().contains(PROCESSOR)) {
+        Key key = Key.of(family, labels);
+        bean(new Key(
+                key.group(),
+                key.type(),
+                null,
+                plus(key.tags(), PROCESSOR),
+                plus(key.labels(), "0")))
+            .show(family, value, readMs);
+      }
+    }
+
+    private static List<String> plus(List<String> list, String last) {
+      return Stream.concat(list.stream(), Stream.of(last)).toList();
     }
 
     private boolean lacksRoom(Family family, String[] labels) {
@@ -191,8 +218,11 @@ public final class MetricBeans implements AutoCloseable {
     }
 
     private MetricBean bean(Family family, String... labels) {
-      MetricBean bean =
-          beans.computeIfAbsent(Key.of(family, labels), any -> new MetricBean(MetricBeans.this));
+      return bean(Key.of(family, labels));
+    }
+
+    private MetricBean bean(Key key) {
+      MetricBean bean = beans.computeIfAbsent(key, any -> new MetricBean(MetricBeans.this));
       bean.reading = readings;
       return bean;
     }

@@ -1,0 +1,38 @@
+package milena.node;
+
+import milena.broker.raft.MetadataLog;
+import milena.metrics.Family;
+import milena.metrics.Family.Kind;
+import milena.metrics.Metrics;
+import milena.metrics.Samples;
+import org.apache.kafka.common.utils.AppInfoParser;
+
+/** Shows what any node tells of itself: its version of Kafka, its start, and its metadata. */
+record NodeGauges(MetadataLog log, long startMs) implements Metrics.Source {
+  private static final Family VERSION =
+      Family.state(
+          "kafka_server_app_info",
+          "kafka.server",
+          "app-info",
+          "version",
+          "1 for the version of Apache Kafka whose protocol this node speaks.");
+  private static final Family STARTED =
+      attribute("app-info", "start-time-ms", "When this node started, in Unix time.");
+  private static final Family APPLIED =
+      attribute(
+          "broker-metadata-metrics",
+          "last-applied-record-offset",
+          "Number of the last metadata event applied here.");
+
+  private static Family attribute(String type, String name, String help) {
+    String own = "kafka_server_" + type.replace("-", "") + "_" + name.replace('-', '_');
+    return Family.attribute(Kind.GAUGE, own, "kafka.server", type, name, help);
+  }
+
+  @Override
+  public void read(Samples samples) {
+    samples.add(VERSION, 1, AppInfoParser.getVersion());
+    samples.add(STARTED, startMs);
+    samples.add(APPLIED, log.image().lastSequence());
+  }
+}
