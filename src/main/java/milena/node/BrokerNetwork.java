@@ -23,6 +23,7 @@ import milena.kafka.lag.LagMetrics;
 import milena.kafka.lag.TopicMetrics;
 import milena.kafka.security.ClientSecurity;
 import milena.kafka.security.SecureListener;
+import milena.kafka.server.FailingClients;
 import milena.kafka.server.KafkaServer;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
@@ -165,6 +166,11 @@ final class BrokerNetwork {
   /** Finds the brokers to which this one can't connect. */
   LinkCheck linkCheck(Problems problems) {
     return new LinkCheck(connections, config.listeners().interBroker(), problems);
+  }
+
+  /** The counts of clients that fail, also at the console. */
+  FailingClients failingClients() {
+    return server.join().failingClients();
   }
 
   /** Judges clients; empty if they may do everything, or before the node is up. */

@@ -15,6 +15,7 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.SettingsException;
+import milena.common.config.SimilarNames;
 import milena.common.config.ThrottleConfig;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.StartupApis;
@@ -53,8 +54,10 @@ final class KafkaListeners {
       KafkaServer server = KafkaServer.bind(settings(config, images));
       server.serve(StartupApis.of(served, open));
       return server;
-    } catch (IOException | SettingsException e) {
+    } catch (IOException e) {
       throw new CannotStart(e.getMessage(), e);
+    } catch (SettingsException e) {
+      throw refusal(config, e);
     }
   }
 
@@ -92,8 +95,15 @@ final class KafkaListeners {
       }
       RemotingTls.setup(config);
     } catch (SettingsException e) {
-      throw new CannotStart(e.getMessage(), e);
+      throw refusal(config, e);
     }
+  }
+
+  private static CannotStart refusal(BrokerConfig config, SettingsException cause) {
+    String hint = SimilarNames.ofStrayPrefix(config);
+    return hint.isEmpty()
+        ? new CannotStart(cause.getMessage(), cause)
+        : new CannotStart(cause.getMessage() + hint);
   }
 
   /**

@@ -34,6 +34,7 @@ import milena.broker.raft.QuorumGauges;
 import milena.broker.raft.QuorumTraffic;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RatisMetadataLog;
+import milena.common.Problem;
 import milena.common.config.BrokerConfig;
 import milena.common.config.LogConfig;
 import milena.common.config.SettingsRules;
@@ -198,6 +199,18 @@ final class MetadataActors {
         images,
         !directories.holdPartitions(),
         new VoterAdmission.Listener() {
+          @Override
+          public void onWaiting(String why) {
+            if (why == null) {
+              config.problems().end("voter", null);
+            } else {
+              config
+                  .problems()
+                  .report(
+                      "voter", new Problem(Problem.Kind.STARTING, config.broker().nodeId(), why));
+            }
+          }
+
           /** Kafka's add-controller reads the cluster's id from the waiting node's directory. */
           @Override
           public void onAccepted(String clusterId) {

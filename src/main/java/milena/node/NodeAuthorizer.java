@@ -12,6 +12,7 @@ import milena.kafka.api.ImageWaits;
 import milena.kafka.api.security.AclAuthorizer;
 import milena.metadata.AclImage;
 import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
 import milena.security.AclDecisions;
 import milena.security.AclRules;
 import org.apache.kafka.common.ClusterResource;
@@ -95,26 +96,38 @@ final class NodeAuthorizer implements AutoCloseable {
     }
     BrokerImage broker = parts.images().current().brokers().get(config.nodeId());
     String listener = config.listeners().interBroker();
-    AclImage acls = parts.images().current().security().acls();
-    boolean mayReplicate =
-        own.get()
-            .decide(
-                new AclRules(acls.byPattern(), acls.byPrincipal()),
-                self,
-                broker.listeners().get(listener).host(),
-                AclOperation.CLUSTER_ACTION,
-                ResourceType.CLUSTER,
-                Resource.CLUSTER_NAME)
-            .isAllowed();
-    if (!mayReplicate) {
-      throw new CannotStart(
-          "This broker replicates through the listener %s as %s, which super.users doesn't name:"
-                  .formatted(listener, self)
-              + " replication would stop. Add it there"
-              + (self.equals(KafkaPrincipal.ANONYMOUS)
-                  ? ", or let the listener ask brokers for a login or a certificate."
-                  : "."));
+    Optional<String> refusal =
+        whyNoReplication(
+            config, parts.images().current(), self, broker.listeners().get(listener).host());
+    if (refusal.isPresent()) {
+      throw new CannotStart(refusal.get());
     }
+  }
+
+  /** Why Milena's own authorizer would refuse this broker's fetches; empty if it wouldn't. */
+  static Optional<String> whyNoReplication(
+      BrokerConfig config, ClusterImage image, KafkaPrincipal self, String host) {
+    AclImage acls = image.security().acls();
+    AclRules rules = new AclRules(acls.byPattern(), acls.byPrincipal());
+    return AclSettings.of(config)
+        .map(
+            own ->
+                own.decide(
+                    rules,
+                    self,
+                    host,
+                    AclOperation.CLUSTER_ACTION,
+                    ResourceType.CLUSTER,
+                    Resource.CLUSTER_NAME))
+        .filter(verdict -> !verdict.isAllowed())
+        .map(
+            verdict ->
+                "This broker replicates through the listener %s as %s, which super.users doesn't name:"
+                        .formatted(config.listeners().interBroker(), self)
+                    + " replication would stop. Add it there"
+                    + (self.equals(KafkaPrincipal.ANONYMOUS)
+                        ? ", or let the listener ask brokers for a login or a certificate."
+                        : "."));
   }
 
   private void start(

@@ -58,13 +58,15 @@ record NodeConfig(
   static SettingsReport check(Settings settings) {
     try {
       BrokerConfig.Parsed parsed = parse(settings);
-      of(parsed.config(), settings.config());
+      NodeConfig config = of(parsed.config(), settings.config());
       KafkaListeners.requireSecure(parsed.config());
       AclSettings.of(parsed.config());
-      List<String> warnings = new ArrayList<>(parsed.warnings());
+      SettingsReport credentials = CredentialsCheck.of(config);
+      List<String> warnings = new ArrayList<>(credentials.warnings());
+      warnings.addAll(parsed.warnings());
       warnings.addAll(settings.unknownOwn());
       warnings.addAll(SettingsRemarks.idle(parsed));
-      return new SettingsReport(List.of(), warnings);
+      return new SettingsReport(credentials.problems(), warnings);
     } catch (CannotStart e) {
       List<String> problems =
           e.getCause() instanceof SettingsException wrong

@@ -43,13 +43,16 @@ final class NodeHttp implements AutoCloseable {
   /** The run that is up; null while there is none. */
   private volatile RunningNode run;
 
+  /** The latest run that began to start; null before the first. */
+  private volatile RunningNode starting;
+
   private NodeHttp(HttpServer server, boolean mayWrite) {
     this.server = server;
     this.mayWrite = mayWrite;
     server.serve("/health/live", request -> health(Optional::empty));
     server.serve(
         "/health/started",
-        request -> health(() -> hasStarted ? Optional.empty() : Optional.of("it is starting")));
+        request -> health(() -> hasStarted ? Optional.empty() : Optional.of(whyStarting())));
     server.serve("/health/ready", request -> health(this::obstacle));
     server.serve(CONSOLE, NO_CONSOLE);
     server.serve(METRICS, NO_METRICS);
@@ -128,6 +131,11 @@ final class NodeHttp implements AutoCloseable {
     }
   }
 
+  /** A run begins to start. */
+  void starting(RunningNode next) {
+    starting = next;
+  }
+
   /** A run serves clients. */
   void up(RunningNode started) {
     run = started;
@@ -161,7 +169,15 @@ final class NodeHttp implements AutoCloseable {
 
   private Optional<String> obstacle() {
     RunningNode current = run;
-    return current == null ? Optional.of("it is starting") : current.obstacle();
+    return current == null ? Optional.of(whyStarting()) : current.obstacle();
+  }
+
+  private String whyStarting() {
+    return "it is starting"
+        + Optional.ofNullable(starting)
+            .flatMap(RunningNode::awaited)
+            .map(why -> ". " + why)
+            .orElse("");
   }
 
   private static CompletionStage<HttpAnswer> health(Supplier<Optional<String>> obstacle) {

@@ -69,6 +69,7 @@ final class NodeRuns {
       while (true) {
         RunningNode next = RunningNode.of(settings, this::ended, this::restart);
         starting = next;
+        http.ifPresent(port -> port.starting(next));
         if (ended) {
           throw new CannotStart("The node was stopped before it restarted.");
         }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.broker.membership.Absences;
 import milena.kafka.client.LinkCheck;
+import milena.kafka.server.FailingClients;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 
@@ -21,6 +22,7 @@ final class ProblemWatch {
   private final RunState state;
   private final Absences absences;
   private final Optional<LinkCheck> links;
+  private final Optional<FailingClients> clients;
   private final DiskWatch disks;
   private final Set<Path> directories = new HashSet<>();
   private CompletableFuture<Void> diskLook = CompletableFuture.completedFuture(null);
@@ -30,6 +32,7 @@ final class ProblemWatch {
     this.state = state;
     this.absences = new Absences(core.problems(), () -> core.log().voters().keySet());
     this.links = network.map(each -> each.linkCheck(core.problems()));
+    this.clients = network.map(BrokerNetwork::failingClients);
     this.disks = new DiskWatch(core.problems());
     if (core.config().isBroker()) {
       directories.addAll(core.config().directories().logs());
@@ -58,6 +61,7 @@ final class ProblemWatch {
     ClusterImage image = core.images().current();
     absences.look(image, core.log().quorum().leader(), silent(image), Set.copyOf(core.refusing()));
     links.ifPresent(each -> each.look(image));
+    clients.ifPresent(each -> each.report(core.problems()));
     if (diskLook.isDone()) { // a disk that hangs gets one thread at most
       diskLook = CompletableFuture.runAsync(() -> disks.look(directories), core.blocking());
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RaftSettings;
+import milena.common.Problem;
 import milena.common.config.BrokerConfig;
 import milena.http.HttpHandler;
 import milena.kafka.api.ApiRegistry;
@@ -123,20 +124,27 @@ final class RunningNode {
           logFactory.giveUp(failure);
           return null;
         });
+    // On a thread of its own: if Akka is interrupted while it starts, it prints a stack trace.
     system =
-        NodeSystem.start(
-            NodeGuardian.create(config, peers, directories, policies, endListener(), up),
-            config.own(),
-            config.remoting(),
-            roles(),
-            RemotingTls.setup(settings));
+        StartupThread.run(
+                "actors",
+                () ->
+                    NodeSystem.start(
+                        NodeGuardian.create(
+                            config, peers, directories, policies, endListener(), up),
+                        config.own(),
+                        config.remoting(),
+                        roles(),
+                        RemotingTls.setup(settings)))
+            .join();
     logFactory.connect(system);
     system.getWhenTerminated().thenRun(this::onSystemStopped);
     Optional<BrokerActors.Endpoints> endpoints =
         network.isPresent() ? Optional.of(network.get().endpoints()) : Optional.empty();
     MetadataLog log = metadataLog.get();
     system.tell(new NodeGuardian.Begin(log, founding(log), endpoints));
-    NodeGuardian.Up parts = new StartupWait(settings, this::controllerId, LOG).await(up);
+    NodeGuardian.Up parts =
+        new StartupWait(settings, this::controllerId, config.problems()).await(up);
     core = parts.core();
     broker = parts.broker();
     if (network.isPresent()) {
@@ -232,6 +240,14 @@ final class RunningNode {
         parts ->
             readiness.obstacle(
                 parts.images().current(), parts.registration().fenced(), System.nanoTime()));
+  }
+
+  /** What a start waits for, if it has said so. */
+  Optional<String> awaited() {
+    return config.problems().own().stream()
+        .filter(each -> each.kind() == Problem.Kind.STARTING)
+        .map(Problem::text)
+        .findFirst();
   }
 
   NodeCore core() {

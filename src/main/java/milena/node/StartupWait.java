@@ -7,27 +7,30 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
+import milena.common.Problem;
+import milena.common.Problems;
 import milena.common.config.BrokerConfig;
-import org.slf4j.Logger;
 
 /**
- * Waits until the cluster has accepted a node, and regularly logs what is missing: a node started
- * before the others would otherwise wait silently.
+ * Waits until the cluster has accepted a node, and reports what is missing: a node started before
+ * the others would otherwise wait silently.
  */
 final class StartupWait {
-  private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final String KEY = "start";
 
   private final BrokerConfig config;
   private final IntSupplier quorumLeader;
-  private final Logger log;
+  private final Problems problems;
+  private Problem reported;
 
   /**
    * @param quorumLeader the leader of the metadata log, -1 if unknown
    */
-  StartupWait(BrokerConfig config, IntSupplier quorumLeader, Logger log) {
+  StartupWait(BrokerConfig config, IntSupplier quorumLeader, Problems problems) {
     this.config = config;
     this.quorumLeader = quorumLeader;
-    this.log = log;
+    this.problems = problems;
   }
 
   /**
@@ -51,38 +54,43 @@ final class StartupWait {
     while (true) {
       Duration waited = Duration.ofNanos(System.nanoTime() - began);
       Duration next =
-          limit
-              .map(l -> l.minus(waited))
-              .filter(l -> l.compareTo(LOG_INTERVAL) < 0)
-              .orElse(LOG_INTERVAL);
+          limit.map(l -> l.minus(waited)).filter(l -> l.compareTo(INTERVAL) < 0).orElse(INTERVAL);
       try {
-        return started.get(next.toMillis(), TimeUnit.MILLISECONDS);
+        T up = started.get(next.toMillis(), TimeUnit.MILLISECONDS);
+        problems.end(KEY, null);
+        return up;
       } catch (TimeoutException e) {
-        if (next != LOG_INTERVAL) {
+        if (next != INTERVAL) {
           throw e;
         }
-        logReason(limit);
+        report(limit);
       }
     }
   }
 
-  private void logReason(Optional<Duration> limit) {
+  /** Says nothing where another part knows better why the node waits. */
+  private void report(Optional<Duration> limit) {
     String until =
         limit.map(l -> "gives up after " + l.toSeconds() + " s").orElse("goes on waiting");
     int leader = quorumLeader.getAsInt();
-    if (leader < 0) {
-      log.warn(
-          "Node {} waits for a leader of the metadata log: most of the controllers {} must run and"
-              + " be reachable. It {}.",
-          config.nodeId(),
-          controllers(),
-          until);
+    String what =
+        leader < 0
+            ? "a leader of the metadata log: a majority of the controllers %s must run and be reachable"
+                .formatted(controllers())
+            : "the controller, node %d, to accept it".formatted(leader);
+    Problem waiting =
+        new Problem(
+            Problem.Kind.STARTING,
+            config.nodeId(),
+            "Node %d waits for %s. It %s.".formatted(config.nodeId(), what, until));
+    boolean isExplained =
+        problems.own().stream()
+            .anyMatch(each -> each.kind() == Problem.Kind.STARTING && !each.equals(reported));
+    if (isExplained) {
+      problems.end(KEY, null);
     } else {
-      log.warn(
-          "Node {} waits for the controller, node {}, to accept it. It {}.",
-          config.nodeId(),
-          leader,
-          until);
+      reported = waiting;
+      problems.report(KEY, waiting);
     }
   }
 

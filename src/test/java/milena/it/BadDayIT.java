@@ -109,6 +109,12 @@ public class BadDayIT extends JUnitSuite {
       String health = healthWith("Broker 1 can't connect to broker 2").output();
       assertTrue(health, health.contains("certificate"));
       assertFalse(health, health.contains("mistyped"));
+      Await.until(
+          "health counts the failed logins",
+          () ->
+              milena("cluster", "health")
+                  .output()
+                  .matches("(?s).*user broker at 127.0.0.1 has failed \\d+ times.*"));
       Await.until("both nodes log it", () -> log.containing("Broker 1 can't connect").size() == 2);
 
       actAs("ann", first, trusted);

@@ -2,12 +2,12 @@ package milena.node;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.testing.CombinedNode;
 import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
-import org.slf4j.LoggerFactory;
 
 public class StartupWaitTest extends JUnitSuite {
 
@@ -15,8 +15,7 @@ public class StartupWaitTest extends JUnitSuite {
   @Test
   public void aStartTakesNoLongerThanItMay() {
     BrokerConfig node = CombinedNode.config("server.max.startup.time.ms=1");
-    StartupWait admittance =
-        new StartupWait(node, () -> -1, LoggerFactory.getLogger(StartupWaitTest.class));
+    StartupWait admittance = new StartupWait(node, () -> -1, new Problems(1));
     Assert.assertThrows(TimeoutException.class, () -> admittance.await(new CompletableFuture<>()));
   }
 }

@@ -37,7 +37,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
   public static final String NAME = "voter";
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
-  private static final int CHECKS_PER_WARNING = 100;
+  private static final int CHECKS_PER_WARNING = 50;
 
   /** Longer than an election takes. */
   private static final Duration ELECTION = Duration.ofSeconds(3);
@@ -69,6 +69,9 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
 
     /** Another node has this id. */
     void onRefused(String why);
+
+    /** Why this voter can't vote yet; null when it can. */
+    default void onWaiting(String why) {}
   }
 
   /** Finds the other voters. */
@@ -222,25 +225,12 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     if (!mayBootstrap) {
       knowing.add(run.id());
     }
-    if (knowing.isEmpty()) {
-      getContext()
-          .getLog()
-          .warn(
-              "The directory of the metadata log is empty. A new cluster begins when all its voters"
-                  + " have been started; of {}, {} have not answered.",
-              others.ids(),
-              bootstrap.silent(now));
-    } else {
-      getContext()
-          .getLog()
-          .warn(
-              "The directory of the metadata log is empty, but the voters {} have something of a"
-                  + " cluster. This one joins when they elect a leader: start those that don't"
-                  + " answer, {}, with their disks. If most voters have lost theirs, see"
-                  + " docs/reliability.md.",
-              knowing,
-              bootstrap.silent(now));
-    }
+    listener.onWaiting(
+        knowing.isEmpty()
+            ? "Node %d waits for the controllers %s. A new cluster begins when all its voters have been started; from then on a majority is enough."
+                .formatted(run.id(), bootstrap.silent(now))
+            : "Node %d has an empty metadata log, but the voters %s have something of a cluster. It joins when they elect a leader: start those that don't answer, %s, with their disks. If most voters have lost theirs, see docs/reliability.md."
+                .formatted(run.id(), knowing, bootstrap.silent(now)));
   }
 
   private Behavior<Object> onStanding(Standing standing) {
@@ -279,14 +269,13 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     isOutside = log.mayVote() && !hasLeader;
     if (log.mayVote() && hasLeader) {
       timers.cancel(Due.ANNOUNCE);
+      listener.onWaiting(null);
     } else {
       if (announced && !hasLeader) {
-        getContext()
-            .getLog()
-            .warn(
-                "This controller waits to become a voter of the cluster. List it in"
-                    + " controller.quorum.voters of the others, or add it with"
-                    + " 'kafka-metadata-quorum.sh add-controller'.");
+        listener.onWaiting(
+            "This controller waits to become a voter of the cluster. List it in"
+                + " controller.quorum.voters of the others, or add it with"
+                + " 'kafka-metadata-quorum.sh add-controller'.");
       }
       announced = false;
       askOthers();
@@ -340,6 +329,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    listener.onWaiting(null);
     getContext().getLog().info("This voter {} and votes from now on", why);
   }
 }

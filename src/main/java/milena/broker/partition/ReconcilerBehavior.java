@@ -34,7 +34,6 @@ import milena.broker.partition.ReplicaReconciler.ReplicaStopped;
 import milena.broker.partition.ReplicaReconciler.Setup;
 import milena.broker.partition.ReplicaReconciler.StopAll;
 import milena.broker.partition.ReplicaReconciler.UpkeepFinished;
-import milena.common.FileErrors;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.BrokerImage;
@@ -294,13 +293,6 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
 
   private Behavior<Command> onDirectoryFailed(DirectoryFailed failed) {
     ReplicaDirectory directory = failed.directory();
-    getContext()
-        .getLog()
-        .error(
-            "Log directory {} is offline, with {} replicas: {}. Fix it and restart the node.",
-            directory,
-            directory.replicas(),
-            directory.failure().map(FileErrors::reason).orElse("?"));
     moves.cancelAllTo(directory);
     for (Map.Entry<TopicIdPartition, Local> entry : locals.entrySet()) {
       if (entry.getValue().directory == directory && !openings.isWaiting(entry.getKey())) {

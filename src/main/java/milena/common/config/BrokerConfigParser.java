@@ -182,9 +182,8 @@ final class BrokerConfigParser {
       } else if (listeners.bound().stream()
           .noneMatch(each -> name.startsWith(BrokerSettings.ofListener(each.name(), "")))) {
         warnings.add(
-            name
-                + " has no effect: listeners has no such listener (its name must be in lower case"
-                + " here)");
+            SimilarNames.strayPrefix(
+                name, listeners.bound().stream().map(ListenersConfig.Listener::name).toList()));
       }
     }
   }

@@ -1,11 +1,15 @@
 package milena.common.config;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Suggests settings for mistyped names. */
 public final class SimilarNames {
+  private static final String LISTENER = "listener.name.";
+
   private SimilarNames() {}
 
   /** The warning for an unknown broker setting. */
@@ -28,6 +32,41 @@ public final class SimilarNames {
   /** The warning for a setting that isn't among the known ones. */
   public static String unknown(String name, Collection<String> known) {
     return name + " is unknown and ignored" + question(name, known);
+  }
+
+  /**
+   * A sentence to append about the first setting under the prefix of a listener that doesn't exist;
+   * "" if there is none. Such a setting is often why a listener can't start.
+   */
+  public static String ofStrayPrefix(BrokerConfig config) {
+    List<String> listeners = List.copyOf(config.security().keySet());
+    return config.layers().given().keySet().stream()
+        .filter(name -> name.startsWith(LISTENER) && name.indexOf('.', LISTENER.length()) > 0)
+        .filter(
+            name ->
+                listeners.stream()
+                    .noneMatch(each -> name.startsWith(BrokerSettings.ofListener(each, ""))))
+        .sorted()
+        .findFirst()
+        .map(name -> ". " + strayPrefix(name, listeners))
+        .orElse("");
+  }
+
+  /** The warning for a setting under the prefix of a listener that doesn't exist. */
+  static String strayPrefix(String name, Collection<String> listeners) {
+    int end = name.indexOf('.', LISTENER.length());
+    String given = name.substring(LISTENER.length(), end).toLowerCase(Locale.ROOT);
+    return name
+        + " has no effect: listeners has no such listener"
+        + listeners.stream()
+            .min(Comparator.comparing(each -> edits(given, each.toLowerCase(Locale.ROOT))))
+            .filter(nearest -> edits(given, nearest.toLowerCase(Locale.ROOT)) <= 3)
+            .map(
+                nearest ->
+                    ". Did you mean "
+                        + BrokerSettings.ofListener(nearest, name.substring(end + 1))
+                        + "?")
+            .orElse("");
   }
 
   /** ". Did you mean x?", or nothing when no name is similar. */

@@ -24,6 +24,9 @@ public interface Connection {
 
   void clientSoftware(String name, String version);
 
+  /** Counts a refusal by the access rules, such as "it lacks the permission WRITE ...". */
+  default void denied(String reason) {}
+
   /** Runs {@code action} on the event loop when the client has disconnected. */
   default void onClose(Runnable action) {}
 

@@ -3,6 +3,7 @@ package milena.kafka.security;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
 import milena.common.config.BrokerSettings;
 import milena.common.config.ListenerSecurity;
 import org.apache.kafka.common.config.ConfigException;
@@ -44,8 +45,15 @@ public final class SecurityValues {
     try {
       return JaasContext.loadServerContext(new ListenerName(listener), mechanism, values);
     } catch (IllegalArgumentException e) {
+      String setting =
+          "listener.name.%s.%s.sasl.jaas.config"
+              .formatted(listener, mechanism)
+              .toLowerCase(Locale.ROOT);
       throw new ConfigException(
           e.getMessage()
+              .replaceFirst(
+                  "Could not find a 'KafkaServer'.*",
+                  "it has no JAAS entry: set " + Matcher.quoteReplacement(setting))
               .replaceFirst("Value not specified.*", "a value in its JAAS entry needs quotes")
               .replaceFirst("(Invalid login module control flag) '.*'", "$1"));
     }

@@ -249,6 +249,11 @@ public final class TlsEngines implements AutoCloseable {
     return own().map(X509Certificate::getNotAfter).min(Comparator.naturalOrder());
   }
 
+  /** The hosts of the own certificates; empty if there is none. */
+  public Optional<CertificateHosts> hosts() {
+    return Optional.of(own().toList()).filter(own -> !own.isEmpty()).map(CertificateHosts::of);
+  }
+
   /** The subject of the own certificate; empty if there is none. */
   Optional<String> subject() {
     return own().findFirst().map(each -> each.getSubjectX500Principal().getName());

@@ -75,9 +75,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         return false;
       }
       case TOO_MANY_OF_ADDRESS -> {
-        server
-            .clientLog()
-            .info("Refused a connection from {}: max.connections.per.ip is reached", address);
+        server.refused(address, "max.connections.per.ip is reached");
         connection.unsafe().closeForcibly();
       }
       case ADMITTED -> {
@@ -102,9 +100,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
    * the client doesn't try again at once.
    */
   private void refuse(ChannelHandlerContext ctx, Channel connection, InetAddress address) {
-    server
-        .clientLog()
-        .info("Refused a connection from {}: it exceeds connection_creation_rate", address);
+    server.refused(address, "it exceeds connection_creation_rate");
     ctx.executor()
         .schedule(
             () -> {

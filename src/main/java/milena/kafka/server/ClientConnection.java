@@ -52,7 +52,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   /** Serves any client on this channel. */
   static void on(Channel channel, String listenerName, ServerContext server) {
-    ClientIdentity client = new ClientIdentity(server.connectionId(channel), listenerName, channel);
+    ClientIdentity client = new ClientIdentity(server, listenerName, channel);
     channel.pipeline().addLast(of(channel, server, client, false));
   }
 
@@ -280,7 +280,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   // Ends.
 
   private void close(String reason) {
-    server.clientLog().info("Closed the connection {}: {}", client.id(), reason);
+    server.closed(client, reason);
     answers.flush();
     context.close();
   }

@@ -18,6 +18,7 @@ final class ClientIdentity implements Connection {
   private final int port;
   private final EventLoop eventLoop;
   private final ChannelFuture closed;
+  private final FailingClients failing;
   private volatile Requester requester;
 
   /** Null unless the client has logged in with SASL. */
@@ -26,8 +27,12 @@ final class ClientIdentity implements Connection {
   private volatile String softwareName = "";
   private volatile String softwareVersion = "";
 
-  ClientIdentity(String id, String listenerName, Channel channel) {
-    this.id = id;
+  /** The user in the first token of a login; null if unknown. */
+  private volatile String claimed;
+
+  ClientIdentity(ServerContext server, String listenerName, Channel channel) {
+    this.id = server.connectionId(channel);
+    this.failing = server.failing();
     this.listenerName = listenerName;
     InetSocketAddress remote =
         channel.remoteAddress() instanceof InetSocketAddress known
@@ -47,6 +52,21 @@ final class ClientIdentity implements Connection {
   void identified(KafkaPrincipal principal, SecurityProtocol protocol, SaslRenewal session) {
     requester = new Requester(principal, requester.address(), protocol);
     renewal = session;
+  }
+
+  void claims(String user) {
+    claimed = user;
+  }
+
+  /** Who the client is, or else claims to be; null if unknown. */
+  String user() {
+    KafkaPrincipal principal = requester.principal();
+    return principal.equals(KafkaPrincipal.ANONYMOUS) ? claimed : principal.getName();
+  }
+
+  @Override
+  public void denied(String reason) {
+    failing.addDenial(user(), requester.address(), reason);
   }
 
   /** The SASL session; null without SASL. */

@@ -174,6 +174,11 @@ public final class KafkaServer implements AutoCloseable {
     metrics.add(samples -> context.blocked().show(samples, context.nowMs()));
   }
 
+  /** The counts of clients that fail. */
+  public FailingClients failingClients() {
+    return context.failing();
+  }
+
   /** The bound address of each listener, by name. */
   public Map<String, InetSocketAddress> addresses() {
     return listeners.addresses();

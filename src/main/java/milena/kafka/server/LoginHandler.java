@@ -58,7 +58,7 @@ final class LoginHandler extends ByteToMessageDecoder {
   /** Authenticates the client of this channel. */
   static void on(
       Channel channel, String listenerName, SecureListener listener, ServerContext server) {
-    ClientIdentity client = new ClientIdentity(server.connectionId(channel), listenerName, channel);
+    ClientIdentity client = new ClientIdentity(server, listenerName, channel);
     int port = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
     ChannelPipeline pipeline = channel.pipeline();
     listener
@@ -237,7 +237,7 @@ final class LoginHandler extends ByteToMessageDecoder {
   void fail(String reason) {
     if (!isOver) {
       isOver = true;
-      server.clientLog().info("Closed the connection {}: {}", client.id(), reason);
+      server.closed(client, reason);
       context.close();
     }
   }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslException;
 import milena.kafka.api.ConnectionClosing;
+import milena.kafka.security.ClaimedUser;
 import milena.kafka.security.SaslExchange;
 import milena.kafka.security.SaslLogin;
 import milena.kafka.security.SaslLogin.Evaluate;
@@ -58,6 +59,9 @@ final class SaslAttempt {
       return CompletableFuture.completedFuture(step);
     }
     String mechanism = login.mechanism();
+    if (exchange == null) {
+      client.claims(ClaimedUser.of(mechanism, token));
+    }
     return listener
         .ready()
         .thenApplyAsync(ready -> evaluate(mechanism, token), server.logins().logins())

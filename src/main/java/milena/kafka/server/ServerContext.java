@@ -1,6 +1,7 @@
 package milena.kafka.server;
 
 import io.netty.channel.Channel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,7 @@ record ServerContext(
     Logins logins,
     LoginFailures loginFailures,
     LoginCounters loginCounters,
+    FailingClients failing,
     SecureListeners secured,
     RateLimitedLog clientLog,
     RequestMeters meters,
@@ -73,11 +75,31 @@ record ServerContext(
         logins,
         new LoginFailures(),
         new LoginCounters(),
+        new FailingClients(nanos),
         new SecureListeners(),
         new RateLimitedLog(LoggerFactory.getLogger(KafkaServer.class)),
         new RequestMeters(),
         new AtomicLong(),
         nanos);
+  }
+
+  /** Counts a connection that its client's fault has closed, and logs the first of its kind. */
+  void closed(ClientIdentity client, String reason) {
+    String user = FailingClients.cut(client.user());
+    if (failing.add(user, client.requester().address(), reason)) {
+      clientLog.info(
+          "Closed the connection {}: {}{}",
+          client.id(),
+          reason,
+          user == null ? "" : " (user " + user + ")");
+    }
+  }
+
+  /** The same for a connection that a limit of its address has refused. */
+  void refused(InetAddress address, String reason) {
+    if (failing.add(null, address, reason)) {
+      clientLog.info("Refused a connection from {}: {}", address, reason);
+    }
   }
 
   ApiRegistry registry() {

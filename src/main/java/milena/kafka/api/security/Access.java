@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -101,6 +102,15 @@ public record Access(Authorizer authorizer, RequestContext context) {
     for (int i = 0; i < actions.size(); i++) {
       if (results.get(i) == AuthorizationResult.ALLOWED) {
         allowed.add(actions.get(i).resourcePattern().name());
+      } else if (isLogged && i == allowed.size()) { // the first refusal stands for the request
+        context
+            .connection()
+            .denied(
+                "it lacks the permission %s on the %s %s"
+                    .formatted(
+                        operation,
+                        type.name().toLowerCase(Locale.ROOT),
+                        actions.get(i).resourcePattern().name()));
       }
     }
     return allowed;

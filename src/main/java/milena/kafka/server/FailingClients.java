@@ -1,0 +1,163 @@
+package milena.kafka.server;
+
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import milena.common.Problem;
+import milena.common.Problems;
+
+/**
+ * Counts the failures of clients by address, user and reason, so that one which fails again and
+ * again is one problem with a count. Thread-safe.
+ */
+public final class FailingClients {
+  /** Failures that make a problem. */
+  static final int FAILURES = 5;
+
+  /** The same for refusals by access rules, which tools meet when they look around. */
+  static final int DENIALS = 20;
+
+  /** A client that hasn't failed for so long is forgotten. */
+  static final long QUIET_S = 30;
+
+  /** The failures of further addresses aren't counted. */
+  static final int ADDRESSES_MAX = 500;
+
+  /** Further users and reasons of an address share one count. */
+  static final int KINDS_MAX = 16;
+
+  /** Further clients wait for a place on the board. */
+  static final int SHOWN_MAX = 10;
+
+  /** The log repeats a count after this time, then after twice as long, up to an hour. */
+  static final long REPEAT_S = 15;
+
+  private static final long REPEAT_S_MAX = 3_600;
+  private static final int CHARS_MAX = 200;
+  private static final Kind VARIOUS = new Kind(null, "it fails under many names or in many ways");
+
+  private final LongSupplier nanos;
+  private final Map<InetAddress, Map<Kind, Count>> byAddress = new HashMap<>();
+  private int shown;
+
+  /**
+   * @param user null if unknown
+   */
+  private record Kind(String user, String reason) {}
+
+  private static final class Count {
+    private final int threshold;
+    private long failures;
+    private long lastS;
+
+    /** The count on the board; 0 while there is none. */
+    private long told;
+
+    private long repeatS = REPEAT_S;
+    private long loggedS;
+
+    Count(int threshold) {
+      this.threshold = threshold;
+    }
+  }
+
+  /**
+   * @param nanos as {@code System.nanoTime}
+   */
+  FailingClients(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  /**
+   * Counts a failure.
+   *
+   * @param user who the client is or claims to be; null if unknown
+   * @param reason such as "its login failed"
+   * @return whether it is news, and so worth a line in the log
+   */
+  public boolean add(String user, InetAddress address, String reason) {
+    return add(new Kind(cut(user), cut(reason)), address, FAILURES);
+  }
+
+  /** Counts a refusal by the access rules. */
+  void addDenial(String user, InetAddress address, String reason) {
+    add(new Kind(cut(user), cut(reason)), address, DENIALS);
+  }
+
+  private synchronized boolean add(Kind kind, InetAddress address, int threshold) {
+    if (byAddress.size() >= ADDRESSES_MAX && !byAddress.containsKey(address)) {
+      return true;
+    }
+    Map<Kind, Count> counts = byAddress.computeIfAbsent(address, any -> new LinkedHashMap<>());
+    boolean isNews = !counts.containsKey(kind);
+    Kind counted = kind;
+    if (isNews && counts.size() >= KINDS_MAX) {
+      counted = VARIOUS;
+      isNews = counts.keySet().stream().noneMatch(each -> each.reason().equals(kind.reason()));
+    }
+    Count count =
+        counts.computeIfAbsent(counted, any -> new Count(any == VARIOUS ? DENIALS : threshold));
+    count.failures++;
+    count.lastS = nowS();
+    return isNews;
+  }
+
+  /** Brings the board up to date, and forgets quiet clients. Called every second. */
+  public synchronized void report(Problems problems) {
+    byAddress.forEach(
+        (address, counts) ->
+            counts
+                .entrySet()
+                .removeIf(each -> !report(address, each.getKey(), each.getValue(), problems)));
+    byAddress.values().removeIf(Map::isEmpty);
+  }
+
+  /** Returns whether the client still fails. */
+  private boolean report(InetAddress address, Kind kind, Count count, Problems problems) {
+    long nowS = nowS();
+    boolean isQuiet = nowS - count.lastS >= QUIET_S;
+    boolean isShown = count.told > 0;
+    if (!isShown && (isQuiet || count.failures < count.threshold || shown >= SHOWN_MAX)) {
+      return !isQuiet;
+    }
+    String key = "client " + address + " " + kind;
+    String who =
+        "The client %sat %s"
+            .formatted(
+                kind.user() == null ? "" : "of the user " + kind.user() + " ",
+                address.getHostAddress());
+    if (isQuiet) {
+      shown--;
+      problems.end(key, "%s no longer fails, after %d times.".formatted(who, count.failures));
+    } else if (count.failures > count.told) {
+      Problem problem =
+          new Problem(
+              Problem.Kind.CLIENT,
+              problems.nodeId(),
+              "%s has failed %d times on node %d: %s. Correct its password, settings or permissions, or stop it."
+                  .formatted(who, count.failures, problems.nodeId(), kind.reason()));
+      if (isShown && nowS - count.loggedS < count.repeatS) {
+        problems.update(key, problem);
+      } else {
+        problems.report(key, problem);
+        count.repeatS = isShown ? Math.min(2 * count.repeatS, REPEAT_S_MAX) : REPEAT_S;
+        count.loggedS = nowS;
+      }
+      shown += isShown ? 0 : 1;
+      count.told = count.failures;
+    }
+    return !isQuiet;
+  }
+
+  private long nowS() {
+    return TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong());
+  }
+
+  /** Null stays null. */
+  static String cut(String text) {
+    return text == null || text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "...";
+  }
+}

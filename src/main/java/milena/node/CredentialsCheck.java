@@ -1,0 +1,159 @@
+package milena.node;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import javax.security.sasl.SaslException;
+import milena.broker.raft.RatisMetadataLog;
+import milena.broker.raft.StoredMetadata;
+import milena.common.config.BrokerConfig;
+import milena.common.config.ListenerSecurity;
+import milena.common.config.ListenersConfig.Listener;
+import milena.kafka.security.BrokerLogin;
+import milena.kafka.security.SaslOutcome;
+import milena.kafka.security.SecureListener;
+import milena.kafka.security.TlsEngines;
+import milena.metadata.ClusterImage;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * Foresees from a node's settings whether other nodes will accept its certificates, its password
+ * and its name. It connects to none of them.
+ */
+final class CredentialsCheck {
+  private final NodeConfig node;
+  private final BrokerConfig config;
+  private final List<String> problems = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  private CredentialsCheck(NodeConfig node) {
+    this.node = node;
+    this.config = node.broker();
+  }
+
+  /** Call it when all listeners are known to start. */
+  static SettingsReport of(NodeConfig node) {
+    CredentialsCheck check = new CredentialsCheck(node);
+    check.controller();
+    if (node.broker().isBroker()) {
+      check.broker();
+    }
+    return new SettingsReport(check.problems, check.warnings);
+  }
+
+  /** What would stop a cluster is only a warning for a node that may stay alone. */
+  private List<String> inCluster() {
+    return config.isController() && node.voters().size() == 1 ? warnings : problems;
+  }
+
+  private void controller() {
+    String listener = config.listeners().controllers().get(0);
+    node.voters().stream()
+        .filter(voter -> voter.id() == config.nodeId())
+        .forEach(
+            voter -> certificate(listener, voter.address().host(), "other nodes", inCluster()));
+  }
+
+  private void broker() {
+    String between = config.listeners().interBroker();
+    Map<String, Listener> advertised =
+        config.listeners().toAdvertise(Map.of(), NodeConfig.ownHost());
+    advertised.forEach(
+        (name, at) -> {
+          boolean isBetween = name.equals(between);
+          certificate(
+              name,
+              at.host(),
+              isBetween ? "other brokers" : "clients",
+              isBetween ? inCluster() : warnings);
+        });
+    for (Listener bound : config.listeners().forClients()) {
+      if (bound.name().equals(between)) {
+        String host = advertised.getOrDefault(between, bound).host();
+        try (SecureListener security =
+            KafkaListeners.serverListener(config, bound, new CompletableFuture<>()).security()) {
+          permission(
+              security == null ? Optional.of(KafkaPrincipal.ANONYMOUS) : security.ownPrincipal(),
+              host);
+          if (security != null && security.usesSasl()) {
+            password(security, host);
+          }
+        }
+      }
+    }
+  }
+
+  private void certificate(String listener, String host, String who, List<String> findings) {
+    ListenerSecurity settings = config.security().get(listener);
+    if (settings == null
+        || !settings.usesTls()
+        || settings.text("ssl.endpoint.identification.algorithm").orElse("").isEmpty()) {
+      return;
+    }
+    try (TlsEngines engines = TlsEngines.ofClient(settings.withSecrets())) {
+      engines
+          .hosts()
+          .filter(hosts -> !hosts.include(host))
+          .ifPresent(
+              hosts ->
+                  findings.add(
+                      "The certificate of listener %s is for %s, but %s dial %s and would refuse it. Use a certificate that names %4$s."
+                          .formatted(listener, hosts, who, host)));
+    }
+  }
+
+  /** Only PLAIN has the passwords of both sides in the settings. */
+  private void password(SecureListener security, String host) {
+    String listener = config.listeners().interBroker();
+    if (!config
+        .security()
+        .get(listener)
+        .text("sasl.mechanism.inter.broker.protocol")
+        .orElse("")
+        .equals("PLAIN")) {
+      return;
+    }
+    try {
+      BrokerLogin login = security.client().login(host);
+      SaslOutcome outcome =
+          security
+              .exchange(login.mechanism(), InetAddress.getLoopbackAddress(), null)
+              .evaluate(login.first());
+      if (outcome instanceof SaslOutcome.Refused) {
+        warnings.add(
+            "Listener %s refuses this broker's own user and password, and so will other brokers with the same users. Compare username and password with the user_ entries of its sasl.jaas.config."
+                .formatted(listener));
+      }
+    } catch (SaslException e) {
+      warnings.add(
+          "This broker can't try its login to listener %s: %s".formatted(listener, e.getMessage()));
+    }
+  }
+
+  /** A rule may stand in for {@code super.users}; only a controller has the rules on its disk. */
+  private void permission(Optional<KafkaPrincipal> self, String host) {
+    Path directory = config.directories().metadata();
+    ClusterImage stored = ClusterImage.EMPTY;
+    boolean isKnown = config.isController() || !Files.exists(directory.resolve("meta.properties"));
+    if (RatisMetadataLog.exists(directory)) {
+      try {
+        stored = StoredMetadata.read(directory);
+      } catch (IOException | RuntimeException e) {
+        isKnown = false;
+      }
+    }
+    Optional<String> refusal = Optional.empty();
+    if (self.isPresent()) {
+      refusal = NodeAuthorizer.whyNoReplication(config, stored, self.get(), host);
+    }
+    if (refusal.isPresent()) {
+      (isKnown ? inCluster() : warnings).add(refusal.get());
+    }
+  }
+}
