@@ -8,13 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.common.Problem;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.http.console.ClusterAccess;
+import milena.http.console.ReachableImage;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.Connection;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.changes.ChangeLog;
 import milena.kafka.api.security.Access;
 import milena.kafka.api.security.Permissions;
 import milena.metadata.ClusterImage;
@@ -34,6 +37,7 @@ final class ConsoleAccess implements ClusterAccess {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeParts parts;
+  private final ReachableImage images;
   private final BrokerLink link;
   private final Optional<Authorizer> authorizer;
   private final Connection connection;
@@ -46,12 +50,14 @@ final class ConsoleAccess implements ClusterAccess {
    */
   ConsoleAccess(
       NodeParts parts,
+      ReachableImage images,
       BrokerLink link,
       Optional<Authorizer> authorizer,
       Connection connection,
       String listener) {
     this.listener = listener;
     this.parts = parts;
+    this.images = images;
     this.link = link;
     this.authorizer = authorizer;
     this.connection = connection;
@@ -59,7 +65,12 @@ final class ConsoleAccess implements ClusterAccess {
 
   @Override
   public ClusterImage image() {
-    return parts.images().current();
+    return images.get();
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return parts.problems().all();
   }
 
   @Override
@@ -83,7 +94,7 @@ final class ConsoleAccess implements ClusterAccess {
   @Override
   public CompletionStage<ApiMessage> ask(int broker, ApiMessage request, short version) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
-    ApiHandler<ApiMessage> remote = new Forwarded(api, broker, link);
+    ApiHandler<ApiMessage> remote = ChangeLog.around(new Forwarded(api, broker, link));
     try {
       return serve(
           authorizer.<ApiHandler<?>>map(each -> guarded(each, remote)).orElse(remote),

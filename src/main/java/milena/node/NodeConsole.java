@@ -2,12 +2,14 @@ package milena.node;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.http.HttpHandler;
 import milena.http.console.Console;
 import milena.http.console.PasswordLogin;
+import milena.http.console.ReachableImage;
 import milena.security.Requester;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.server.authorizer.Authorizer;
@@ -40,11 +42,22 @@ final class NodeConsole {
         withPasswords
             .map(ListenerSecurity::listener)
             .orElseGet(() -> forClients(parts.config().listeners()));
+    ReachableImage images = new ReachableImage(parts.images()::current, parts.problems()::isDown);
+    BiFunction<Optional<Authorizer>, Requester, ConsoleAccess> access =
+        (rules, user) ->
+            new ConsoleAccess(
+                parts,
+                images,
+                link,
+                rules,
+                new InProcessConnection(
+                    "console", parts.config().listeners().interBroker(), user, network.eventLoop()),
+                listener);
     return new Console(
         parts.config().nodeId(),
         mayWrite,
-        access(parts, network, link, Optional.empty(), null, listener),
-        user -> access(parts, network, link, authorizer, user, listener),
+        access.apply(Optional.empty(), null),
+        user -> access.apply(authorizer, user),
         withPasswords.map(each -> new PasswordLogin(network.security(each.listener()))));
   }
 
@@ -62,21 +75,5 @@ final class NodeConsole {
         && (listener.usesSasl()
             || listener.usesTls()
                 && listener.text("ssl.client.auth").orElse("none").equals("required"));
-  }
-
-  private static ConsoleAccess access(
-      NodeParts parts,
-      BrokerNetwork network,
-      BrokerLink link,
-      Optional<Authorizer> authorizer,
-      Requester user,
-      String listener) {
-    return new ConsoleAccess(
-        parts,
-        link,
-        authorizer,
-        new InProcessConnection(
-            "console", parts.config().listeners().interBroker(), user, network.eventLoop()),
-        listener);
   }
 }

@@ -4,10 +4,11 @@ import { count } from './format.js';
 import { access, broker, brokers } from './cluster.js';
 import { group, groups } from './groups.js';
 import { clean, link, problem } from './parts.js';
+import { start } from './start.js';
 import { topic } from './topic.js';
 import { topics } from './topics.js';
 
-const pages = { topics, topic, groups, group, brokers, broker, access };
+const pages = { start, topics, topic, groups, group, brokers, broker, access };
 const NAV = [
   ['topics', 'Topics'],
   ['groups', 'Groups'],
@@ -53,7 +54,7 @@ const app = {
 function address() {
   const [name, search] = location.hash.slice(1).split('?');
   return {
-    name: Object.hasOwn(pages, name) ? name : 'topics',
+    name: Object.hasOwn(pages, name) ? name : 'start',
     params: Object.fromEntries(new URLSearchParams(search)),
   };
 }
@@ -87,7 +88,7 @@ function open() {
       document.getElementById('main').focus({ preventScroll: true }); // read out by screen readers
     }
   };
-  if (hasData) begin();
+  if (hasData || isLost) begin();
   listen(`api/live/${question}?${query(asked)}`, (event) => {
     if (event.status === 401) {
       location.reload();
@@ -96,9 +97,9 @@ function open() {
     if (event.status >= 500) setTimeout(() => shown === next && reopen(), 3000);
     next.cluster = event.cluster || next.cluster;
     next.error = event.error;
-    if (!event.error) {
+    if (event.page) {
       next.data = event.page;
-      page.arrived?.(next.data, params);
+      page.arrived?.(next.data, next.cluster);
     }
     if (shown === next) draw();
     else begin();
@@ -107,7 +108,7 @@ function open() {
 
 /** Asks anew: the node may have restarted, and the old stream knows only what was before. */
 function reopen() {
-  stream.close();
+  stream?.close();
   open();
 }
 
@@ -138,6 +139,7 @@ function listen(question, arrived) {
   };
 }
 
+const PATIENCE_MS = 4000;
 let lostTimer = null;
 let isLost = false;
 
@@ -147,6 +149,7 @@ function lost(now) {
     // Each failed attempt comes here again, and must not put the notice off.
     lostTimer ??= setTimeout(() => {
       isLost = true;
+      if (session) reopen(); // shows the page that the reader has chosen meanwhile
       draw();
     }, 2000);
   } else {
@@ -154,6 +157,19 @@ function lost(now) {
     lostTimer = null;
     isLost = false;
   }
+}
+
+/** A machine that is off or cut off closes no connection: only a question finds it silent. */
+async function watch() {
+  if (stream && !document.hidden) {
+    const isThere = await fetch('api/session', { signal: AbortSignal.timeout(PATIENCE_MS) }).then(
+      (response) => response.ok,
+      () => false,
+    );
+    if (!isThere) lost(true);
+    else if (lostTimer !== null) reopen();
+  }
+  setTimeout(watch, 2000);
 }
 
 function draw() {
@@ -171,14 +187,19 @@ function frame() {
   }
   const { name, page, params, data, error } = shown;
   const section = { topic: 'topics', group: 'groups', broker: 'brokers' }[name] || name;
-  const title = params.name || NAV.find(([n]) => n === section)[1];
+  const title = params.name || NAV.find(([n]) => n === section)?.[1] || 'Overview';
   document.title = `${title} – Milena`;
   return [
     h('a', { class: 'skip', href: '#main', 'data-do': 'skip' }, 'Skip to the content'),
     h(
       'header',
       {},
-      h('a', { class: 'mark', href: '#topics' }, mark(22), 'Milena'),
+      h(
+        'a',
+        { class: 'mark', href: '#start', 'aria-current': name === 'start' ? 'page' : null },
+        mark(22),
+        'Milena',
+      ),
       h(
         'nav',
         { 'aria-label': 'Pages' },
@@ -193,18 +214,38 @@ function frame() {
         user(),
       ),
     ),
-    isLost &&
-      h(
-        'p',
-        { class: 'lost', role: 'status' },
-        'This node doesn’t answer. The page shows what it last said.',
-      ),
+    h('div', { class: 'banners', role: 'alert' }, banners(isLost ? [LOST] : shown.cluster?.problems)),
     h(
       'main',
-      { id: 'main', tabindex: '-1', 'aria-label': title },
-      error ? problem(error) : data && page.view(data, params, app),
+      { id: 'main', class: isLost && 'stale', tabindex: '-1', 'aria-label': title },
+      error
+        ? problem(error)
+        : data
+          ? page.view(data, params, app)
+          : h('div', { class: 'empty' }, isLost ? 'This page needs the node.' : 'Asking the brokers…'),
     ),
   ];
+}
+
+const LOST = {
+  isError: true,
+  title: 'no answer',
+  text:
+    'This node doesn’t answer. The page shows what it last said, and goes on when the node is ' +
+    'back. Start it, or open the console of another broker.',
+};
+
+/** More than these are folded, so that the page stays in sight. */
+const BANNERS = 3;
+
+/** The problems in the words of the nodes' logs. */
+function banners(problems = []) {
+  const all = problems.map(({ isError, title, text }) =>
+    h('p', { class: isError ? 'banner bad' : 'banner warn' }, h('strong', {}, title), ' ', text),
+  );
+  const rest = all.splice(BANNERS);
+  const more = count(rest.length, 'more problem');
+  return [all, rest.length > 0 && h('details', {}, h('summary', { class: 'banner' }, more), rest)];
 }
 
 /** The letter of icon.svg. An image would be loaded anew with each change of the page. */
@@ -218,8 +259,9 @@ const mark = (width) =>
 
 /** One line that says whether all is well. */
 function health(cluster) {
+  if (isLost) return h('span', { class: 'bad' }, 'No answer');
   if (!cluster) return null;
-  const { noLeader, tooFewInSync, behind, down } = cluster;
+  const { noLeader, tooFewInSync, behind, down, problems } = cluster;
   const bad = [
     noLeader && `${count(noLeader, 'partition has', 'partitions have')} no leader`,
     tooFewInSync &&
@@ -231,6 +273,9 @@ function health(cluster) {
   ].filter(Boolean);
   if (down.length && !bad.length) {
     bad.push(down.length === 1 ? `Broker ${down[0]} is down` : `Brokers ${down.join(', ')} are down`);
+  }
+  if (!bad.length && problems.length) {
+    return h('a', { href: '#start', class: 'warn' }, count(problems.length, 'problem'));
   }
   return bad.length
     ? h(
@@ -337,6 +382,11 @@ for (const type of ['click', 'submit', 'input', 'change']) {
 }
 
 document.addEventListener('keydown', (event) => {
+  const panel = event.key === 'Escape' && document.querySelector('.panel[open]');
+  if (panel) {
+    panel.open = false;
+    panel.firstChild.focus();
+  }
   const isShortcut = event.key === '/' && !event.ctrlKey && !event.metaKey && !event.altKey;
   if (isShortcut && !/INPUT|TEXTAREA|SELECT/.test(document.activeElement?.nodeName)) {
     const search = document.querySelector('input[type=search]');
@@ -350,15 +400,16 @@ document.addEventListener('keydown', (event) => {
 document.addEventListener('visibilitychange', () => (document.hidden ? stream?.close() : open()));
 addEventListener('popstate', open);
 
-async function start() {
+async function connect() {
   try {
     session = await (await fetch('api/session')).json();
     open();
   } catch {
     isLost = true;
     draw();
-    setTimeout(start, 2000);
+    setTimeout(connect, 2000);
   }
 }
 
-start();
+connect();
+watch();

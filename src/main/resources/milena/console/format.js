@@ -55,6 +55,9 @@ export const clock = (ms) => time(ms).slice(11, 19);
 export const retention = (ms) =>
   ms === null || ms === undefined ? '–' : ms < 0 ? 'forever' : duration(ms);
 
+/** Deeper levels stay at the same margin: a producer can nest thousands. */
+const margin = (depth) => '\n' + '  '.repeat(Math.min(depth, 24));
+
 /** Indents JSON without touching its numbers; null if the text is no JSON object or list. */
 export function indented(text) {
   if (!/^\s*[[{]/.test(text)) return null;
@@ -65,18 +68,14 @@ export function indented(text) {
   }
   let out = '';
   let depth = 0;
+  let isOpen = false; // an object or a list has just begun
   for (const [token] of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s"{}[\],:]+/g)) {
-    if (token === '}' || token === ']') {
-      depth--;
-      out = /[{[]\s*$/.test(out) ? out.trimEnd() : out + '\n' + '  '.repeat(depth);
-      out += token;
-    } else if (token === '{' || token === '[') {
-      out += token + '\n' + '  '.repeat(++depth);
-    } else if (token === ',') {
-      out += ',\n' + '  '.repeat(depth);
-    } else {
-      out += token === ':' ? ': ' : token;
-    }
+    const isEnd = token === '}' || token === ']';
+    if (isEnd) depth--;
+    if (isOpen !== isEnd) out += margin(depth);
+    out += token === ':' ? ': ' : token === ',' ? ',' + margin(depth) : token;
+    isOpen = token === '{' || token === '[';
+    if (isOpen) depth++;
   }
   return out;
 }

@@ -2,7 +2,7 @@
 import { h } from './dom.js';
 import { clock, count, duration, number } from './format.js';
 import { diagnose, events, remember } from './diagnosis.js';
-import { filter, grid, line, link, table, tell } from './parts.js';
+import { filter, grid, line, link, panel, table, tell } from './parts.js';
 
 const COLUMNS = [
   { label: 'Group', sort: '' },
@@ -10,6 +10,7 @@ const COLUMNS = [
   { label: 'Members', sort: 'members', kind: 'number', desc: true },
   { label: 'State', sort: 'state' },
   { label: 'Topics', kind: 'opt' },
+  { label: 'Lags compared', kind: 'opt', bar: 'lag' },
 ];
 
 const STATES = {
@@ -87,6 +88,7 @@ const PARTS = [
   { label: 'Position', kind: 'number opt' },
   { label: 'End', kind: 'number opt' },
   { label: 'Read by', kind: 'opt' },
+  { label: 'Lags compared', kind: 'opt', bar: 'lag' },
 ];
 
 export const group = {
@@ -254,10 +256,8 @@ function happened(name) {
 /** First shows what it would do. */
 function reset({ name, members }) {
   const moves = plans.get(name);
-  return h(
-    'details',
-    { class: 'panel' },
-    h('summary', {}, 'Reset positions'),
+  return panel(
+    'Reset positions',
     members.length > 0 &&
       h('p', { class: 'warn' }, 'Stop the members first: the group must be empty.'),
     h(

@@ -51,9 +51,11 @@ export const grid = (heads, rows, cells, id = () => null) =>
     ),
   );
 
-/** The rows of a list with its pages below. */
+/** The rows of a list with its pages below. The last column may compare a field as `bar`. */
 export function table(columns, list, params, name, cells, empty) {
   if (!list.total) return h('div', { class: 'empty' }, empty);
+  const { bar } = columns.at(-1);
+  const most = Math.max(1, ...list.rows.map((row) => row[bar] ?? 0));
   const last = Math.floor((list.total - 1) / list.pageSize);
   const pageLink = (page, label, off) =>
     off
@@ -63,7 +65,7 @@ export function table(columns, list, params, name, cells, empty) {
     grid(
       columns.map((column) => heading(column, params, name)),
       list.rows,
-      cells,
+      (row) => [...cells(row), bar && share(row[bar] / most)],
       (row) => row.name ?? `${row.topic} ${row.partition}`,
     ),
     last > 0 &&
@@ -76,6 +78,13 @@ export function table(columns, list, params, name, cells, empty) {
       ),
   ];
 }
+
+const share = (part) =>
+  h(
+    'td',
+    { class: 'bar opt' },
+    h('svg', { 'aria-hidden': 'true' }, h('rect', { width: `${100 * part}%`, height: 8, rx: 2 })),
+  );
 
 /** @param column its label; `sort`: its name for the node; `desc`: whether it begins with the largest */
 function heading({ label, sort, kind, desc }, params, name) {
@@ -128,6 +137,10 @@ export function filter(params, label) {
     spellcheck: 'false',
   });
 }
+
+/** A button that opens a form above the page, so that nothing moves. */
+export const panel = (label, ...content) =>
+  h('details', { class: 'panel' }, h('summary', {}, label), h('div', { class: 'sheet' }, content));
 
 export const line = (...parts) =>
   h(

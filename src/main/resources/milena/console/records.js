@@ -1,7 +1,7 @@
 // The records of a topic: the newest first, or a search that goes on while somebody looks.
 import { h } from './dom.js';
 import { bytes, count, dump, indented, number, time } from './format.js';
-import { tell } from './parts.js';
+import { panel, tell } from './parts.js';
 
 const PAGE = 50;
 
@@ -118,6 +118,12 @@ export const records = {
       else unfolded.add(record);
       app.draw();
     },
+    async copy(event, button) {
+      const record = list.found.find((each) => id(each) === button.dataset.record);
+      const shown = record[button.dataset.part];
+      const isCopied = await copy(shown.text ?? shown.hex);
+      tell(isCopied ? 'Copied.' : 'The browser doesn’t let this page copy.', !isCopied);
+    },
     resend(event, button) {
       const record = list.found.find((each) => id(each) === button.dataset.record);
       const form = document.querySelector('form[data-do=send]');
@@ -130,6 +136,23 @@ export const records = {
 };
 
 const id = (record) => `${record.partition}-${record.offset}`;
+
+/** Browsers offer their clipboard only to pages on localhost or with TLS; others select text. */
+async function copy(text) {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    const focused = document.activeElement;
+    const area = h('textarea', { class: 'clipboard' }, text);
+    document.documentElement.append(area);
+    area.select();
+    const isCopied = document.execCommand('copy');
+    area.remove();
+    focused.focus({ preventScroll: true });
+    return isCopied;
+  }
+}
 
 function restart(app) {
   list = begun(list.question);
@@ -232,11 +255,11 @@ function details(record, app) {
   return h(
     'div',
     { class: 'whole' },
-    record.key && h('section', {}, h('h2', {}, 'Key'), whole(record.key)),
+    record.key && h('section', {}, heading('Key', record, 'key'), whole(record.key)),
     h(
       'section',
       {},
-      h('h2', {}, 'Value'),
+      heading('Value', record, 'value'),
       record.value
         ? whole(record.value)
         : h('p', { class: 'quiet' }, 'None: deletes its key when the topic is compacted.'),
@@ -261,6 +284,38 @@ function details(record, app) {
       h('button', { 'data-do': 'resend', 'data-record': id(record) }, 'Send one like this'),
   );
 }
+
+const heading = (title, record, part) =>
+  h(
+    'div',
+    { class: 'heading' },
+    h('h2', {}, title),
+    record[part] &&
+      h(
+        'button',
+        {
+          'data-do': 'copy',
+          'data-record': id(record),
+          'data-part': part,
+          'aria-label': `Copy the ${part}`,
+        },
+        'Copy',
+      ),
+  );
+
+/** JSON on several lines and in colour; other text as it is. */
+function coloured(text) {
+  const json = indented(text);
+  if (json === null) return text;
+  const all = document.createDocumentFragment();
+  for (const [token, string, colon, word] of json.matchAll(TOKENS)) {
+    const kind = colon ? 'field' : string ? 'string' : word && 'literal';
+    all.append(kind ? h('span', { class: kind }, token) : token);
+  }
+  return all;
+}
+
+const TOKENS = /("(?:[^"\\]|\\.)*")(?=(:)|)|([\w.+-]+)|[^"\w.+-]+/g;
 
 /** Whether all of it is shown, as text. */
 const isText = (shown) => !!shown && shown.text !== null && shown.size <= SHOWN_BYTES;
@@ -293,7 +348,7 @@ function whole(shown) {
     shown.hex?.startsWith('00') && shown.size > 5 ? parseInt(shown.hex.slice(2, 10), 16) : null;
   const isCut = shown.text === null ? shown.size * 2 > shown.hex.length : shown.size > SHOWN_BYTES;
   return [
-    h('pre', {}, shown.text === null ? dump(shown.hex) : (indented(shown.text) ?? shown.text)),
+    h('pre', {}, shown.text === null ? dump(shown.hex) : coloured(shown.text)),
     schema !== null &&
       schema < 1000000 &&
       h('p', { class: 'quiet' }, `Looks like a registry’s format, with schema ${schema}.`),
@@ -347,10 +402,8 @@ function end(data, params) {
 }
 
 function sender() {
-  return h(
-    'details',
-    { class: 'panel' },
-    h('summary', {}, 'Send a record'),
+  return panel(
+    'Send a record',
     h(
       'form',
       { 'data-do': 'send' },

@@ -66,6 +66,7 @@ const COLUMNS = [
   { label: 'Next offset', kind: 'number' },
   { label: 'Size', kind: 'number opt' },
   { label: 'Epoch', kind: 'number opt' },
+  { label: 'Sizes compared', kind: 'opt', bar: 'size' },
 ];
 
 function partitions(data, params) {
@@ -108,7 +109,7 @@ function partitions(data, params) {
             number(row.partition),
           ),
         ),
-        h('td', { class: 'name' }, replicas(row)),
+        h('td', {}, replicas(row)),
         h('td', { class: 'number opt' }, number(row.start)),
         h('td', { class: 'number' }, number(row.end)),
         h('td', { class: 'number opt' }, bytes(row.size)),

@@ -1,7 +1,7 @@
 // The list of topics, and the form for a new one.
 import { h } from './dom.js';
 import { bytes, number, retention } from './format.js';
-import { filter, link, table, tell } from './parts.js';
+import { filter, link, panel, table, tell } from './parts.js';
 
 const HEALTH = {
   NO_LEADER: ['bad', 'without leader'],
@@ -16,6 +16,7 @@ const COLUMNS = [
   { label: 'Size', sort: 'size', kind: 'number', desc: true },
   { label: 'Kept', kind: 'opt' },
   { label: 'State', sort: 'health' },
+  { label: 'Sizes compared', kind: 'opt', bar: 'size' },
 ];
 
 export const topics = {
@@ -62,11 +63,7 @@ export const topics = {
           h('td', { class: 'opt' }, kept(row)),
           state(row),
         ],
-        params.q
-          ? 'No topic has this in its name.'
-          : app.session.write
-            ? 'There is no topic yet. Create the first one above.'
-            : 'There is no topic yet. Create one with: bin/milena topics create NAME',
+        params.q ? 'No topic has this in its name.' : noTopic(app),
       ),
     ];
   },
@@ -96,6 +93,11 @@ export const topics = {
   },
 };
 
+export const noTopic = (app) =>
+  app.session.write
+    ? 'There is no topic yet. Create the first one above.'
+    : 'There is no topic yet. Create one with: bin/milena topics create NAME';
+
 export const kept = ({ cleanup, retentionMs }) =>
   cleanup === null
     ? '–'
@@ -112,11 +114,9 @@ function state({ health, affected, partitions }) {
   );
 }
 
-function create() {
-  return h(
-    'details',
-    { class: 'panel' },
-    h('summary', {}, 'Create a topic'),
+export function create() {
+  return panel(
+    'Create a topic',
     h(
       'form',
       { 'data-do': 'create' },

@@ -117,7 +117,15 @@ final class Browser implements AutoCloseable {
     JsonNode answer =
         call(
             "Runtime.evaluate",
-            Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));
+            Map.of(
+                "expression",
+                expression,
+                "returnByValue",
+                true,
+                "awaitPromise",
+                true,
+                "userGesture",
+                true));
     if (answer.path("result").has("exceptionDetails")) {
       throw new AssertionError(expression + ": " + answer);
     }

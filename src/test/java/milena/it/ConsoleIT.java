@@ -4,6 +4,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +103,11 @@ public class ConsoleIT extends JUnitSuite {
     logIn("admin", "secret");
     browser.awaitText("There is no topic yet.");
 
+    String button =
+        "JSON.stringify(document.querySelector('.panel summary').getBoundingClientRect())";
+    JsonNode closed = browser.value(button);
     browser.click(".panel summary");
+    assertEquals("the button stays in place", closed, browser.value(button));
     browser.type("input[name=name]", "orders");
     browser.type("input[name=partitions]", "2");
     browser.click("form[data-do=create] button");
@@ -131,6 +136,9 @@ public class ConsoleIT extends JUnitSuite {
       browser.click("form[data-do=plan] button");
       browser.awaitText("+1");
       assertEquals(0, committed(admin));
+      browser.open(address("#start"));
+      browser.await("/Lag in time\\s+\\d+ m?s billing/.test(document.body.innerText)");
+      browser.open(address("#group?name=billing"));
       browser.click("[data-do=execute]");
       browser.awaitText("The group has read everything.");
       assertEquals(1, committed(admin));
@@ -151,6 +159,26 @@ public class ConsoleIT extends JUnitSuite {
       browser.open(address("#access"));
       browser.awaitText("topic invoices");
     }
+
+    browser.open(address("#topic?name=orders"));
+    browser.awaitText("Send a record");
+    browser.click(".panel summary");
+    String json = "{\"numbers\":[" + "1,".repeat(100) + "12345678901234567890],\"a\":\"<b>\"}";
+    browser.type("form[data-do=send] textarea", json);
+    browser.click("form[data-do=send] button");
+    browser.awaitText("{\"numbers\"");
+    browser.click(".record summary");
+    browser.awaitText("12345678901234567890\n  ],\n  \"a\": \"<b>\"\n}");
+    assertEquals(
+        "\"<b>\"", browser.value("document.querySelector('pre .string').innerText").asText());
+    assertTrue(
+        "the last line is shown",
+        browser
+            .value(
+                "[...document.querySelectorAll('pre')].every((e) => e.scrollHeight <= e.clientHeight)")
+            .asBoolean());
+    browser.click("[data-do=copy][data-part=value]");
+    browser.await("document.getElementById('note').innerText === 'Copied.'");
 
     String happened =
         """
@@ -174,6 +202,7 @@ public class ConsoleIT extends JUnitSuite {
     browser.resize(390, 844);
     for (String page :
         List.of(
+            "start",
             "topics",
             "topic?name=orders",
             "topic?name=orders&tab=partitions",
@@ -198,6 +227,8 @@ public class ConsoleIT extends JUnitSuite {
 
     node.stop();
     browser.awaitText("This node doesn’t answer.");
+    browser.click("nav a[href='#groups']");
+    browser.await("document.querySelector('nav [aria-current]')?.innerText === 'Groups'");
     assertEquals(List.of(), browser.complaints());
   }
 

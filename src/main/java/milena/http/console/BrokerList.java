@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import milena.common.Problem;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -24,7 +25,8 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * The brokers and their disks. Counts only topics that the user may see.
  *
- * @param controller the id of the active controller; null if the user may not see it
+ * @param controller the id of the active controller; null if there is none, or the user may not see
+ *     it
  * @param voters the nodes that keep the metadata
  */
 record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
@@ -127,6 +129,9 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
   }
 
   private static BrokerList withQuorum(ClusterAccess cluster, List<Row> rows) {
+    if (cluster.problems().stream().anyMatch(each -> each.kind() == Problem.Kind.NO_MAJORITY)) {
+      return new BrokerList(null, List.of(), rows);
+    }
     List<Integer> live = Asking.live(cluster.image());
     Map<Integer, DescribeQuorumResponseData> answers =
         Asking.each(

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import milena.common.Problem;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
@@ -15,7 +16,11 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** The cluster as one user may see it. Thread-safe; the node provides it. */
 public interface ClusterAccess {
+  /** Brokers that are down are fenced in it, even if the controllers can't decide that. */
   ClusterImage image();
+
+  /** The present problems of all nodes, whoever the user is; the same list until they change. */
+  List<Problem> problems();
 
   /** The topic's effective settings. */
   LogConfig settingsOf(String topic);

@@ -3,6 +3,7 @@ package milena.http.console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import milena.common.Problem.Kind;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -12,6 +13,7 @@ import milena.metadata.TopicImage;
  * How the cluster does, for the line on top of each page. Counts only topics that the user may see.
  *
  * @param down ids of registered brokers that are down
+ * @param problems the gravest first
  */
 record ClusterSummary(
     String cluster,
@@ -20,7 +22,13 @@ record ClusterSummary(
     int topics,
     int noLeader,
     int tooFewInSync,
-    int behind) {
+    int behind,
+    List<Banner> problems) {
+
+  /**
+   * @param text the line of the node's log, with what to do
+   */
+  record Banner(String title, boolean isError, String text) {}
 
   static ClusterSummary of(ClusterAccess cluster) {
     ClusterImage image = cluster.image();
@@ -47,6 +55,16 @@ record ClusterSummary(
         visible.size(),
         counts[PartitionHealth.NO_LEADER.ordinal()],
         counts[PartitionHealth.TOO_FEW_IN_SYNC.ordinal()],
-        counts[PartitionHealth.BEHIND.ordinal()]);
+        counts[PartitionHealth.BEHIND.ordinal()],
+        banners(cluster));
+  }
+
+  /** Problems name users, addresses and paths. Every user may know which nodes are missing. */
+  private static List<Banner> banners(ClusterAccess cluster) {
+    boolean seesAll = TopicList.seesDisks(cluster);
+    return cluster.problems().stream()
+        .filter(each -> seesAll || each.kind() == Kind.NO_MAJORITY || each.kind() == Kind.NODE_DOWN)
+        .map(each -> new Banner(each.kind().title(), each.kind().isError(), each.text()))
+        .toList();
   }
 }

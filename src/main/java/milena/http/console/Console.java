@@ -33,6 +33,10 @@ public final class Console implements HttpHandler {
   private static final String LOGIN = API + "login";
   private static final String LIVE = "live/";
   private static final int THREADS = 8;
+  private static final long PAGE_MS = 400;
+
+  /** The start page asks about every partition and group, and may stay open all day. */
+  private static final long START_PAGE_MS = 2_000;
 
   /** SCRAM hashes the whole password in each of its thousands of rounds. */
   private static final int LOGIN_BYTES_MAX = 2048;
@@ -235,7 +239,13 @@ public final class Console implements HttpHandler {
     Supplier<Object> cluster = new LastSummary(() -> access.apply(user(request)));
     return HttpAnswer.events(
         stream -> {
-          LiveAnswers live = new LiveAnswers(page, cluster, stream, threads);
+          LiveAnswers live =
+              new LiveAnswers(
+                  page,
+                  cluster,
+                  stream,
+                  threads,
+                  question.equals(ConsoleApi.START) ? START_PAGE_MS : PAGE_MS);
           live.start();
           return live::stop;
         });

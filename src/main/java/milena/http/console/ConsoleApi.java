@@ -14,11 +14,15 @@ import org.apache.kafka.common.config.ConfigResource;
  * console's own threads.
  */
 final class ConsoleApi {
+  static final String START = "start";
+
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final int self;
   private final boolean mayWrite;
   private final LongSupplier clockMs;
+  private final DiskUse disks;
+  private final Traffic traffic;
   private final TopicList topics;
   private final RecordSearch records;
 
@@ -37,7 +41,9 @@ final class ConsoleApi {
     this.self = self;
     this.mayWrite = mayWrite;
     this.clockMs = clockMs;
-    this.topics = new TopicList(new DiskUse(everything, executor, nanos));
+    this.disks = new DiskUse(everything, executor, nanos);
+    this.traffic = new Traffic(everything, nanos);
+    this.topics = new TopicList(disks);
     this.records = new RecordSearch(nanos);
   }
 
@@ -52,6 +58,7 @@ final class ConsoleApi {
     String name = query.text("name", "");
     return switch (question) {
       case "cluster" -> ClusterSummary.of(cluster);
+      case START -> StartPage.of(cluster, traffic, disks, clockMs.getAsLong());
       case "topics" -> topics.list(cluster, query);
       case "topic" -> TopicPage.of(cluster, name, query);
       case "topic/records" -> records.search(cluster, name, query);

@@ -23,7 +23,7 @@ final class GroupList {
   private static final short LIST_VERSION = 5;
 
   /** Above, only the groups on the page get their lag, and the list can't be sorted by it. */
-  private static final int LAG_MAX = 1_000;
+  static final int LAG_MAX = 1_000;
 
   /**
    * @param members null if unknown
@@ -48,18 +48,40 @@ final class GroupList {
 
   private GroupList() {}
 
-  static Rows<Row> list(ClusterAccess cluster, Query query) {
+  /** The positions of some groups, and the ends of their partitions. */
+  record Lags(Map<String, Map<TopicPartition, Long>> positions, Map<TopicPartition, Long> ends) {
+    /** The records to read on all partitions; null if the group's coordinator hasn't answered. */
+    Long of(String group) {
+      return positions.containsKey(group)
+          ? positions.get(group).keySet().stream()
+              .mapToLong(partition -> of(group, partition))
+              .sum()
+          : null;
+    }
+
+    long of(String group, TopicPartition partition) {
+      long position = positions.get(group).get(partition);
+      return Math.max(0, ends.getOrDefault(partition, position) - position);
+    }
+  }
+
+  /** The groups with these names, without members and lag. */
+  static List<Row> named(ClusterAccess cluster, Predicate<String> filter) {
     Map<Integer, ListGroupsResponseData> answers =
         Asking.each(
             Asking.live(cluster.image()),
             broker -> cluster.ask(broker, new ListGroupsRequestData(), LIST_VERSION));
-    Predicate<String> filter = query.filter();
     List<Row> all = new ArrayList<>();
     answers.forEach(
         (broker, answer) ->
             answer.groups().stream()
                 .filter(group -> filter.test(group.groupId()))
                 .forEach(group -> all.add(row(group, broker))));
+    return all;
+  }
+
+  static Rows<Row> list(ClusterAccess cluster, Query query) {
+    List<Row> all = named(cluster, query.filter());
     String topic = query.text("topic", "");
     if (all.size() <= LAG_MAX) {
       List<Row> known = withDetails(cluster, all);
@@ -95,6 +117,11 @@ final class GroupList {
                 GroupDescription.of(cluster, type, byCoordinator(its)).values().stream()
                     .filter(GroupDescription::exists)
                     .forEach(group -> members.put(group.name(), group.members().size())));
+    Lags lags = lags(cluster, rows);
+    return rows.stream().map(row -> withDetails(row, members.get(row.name()), lags)).toList();
+  }
+
+  static Lags lags(ClusterAccess cluster, List<Row> rows) {
     ClusterOffsets offsets = Asking.offsets(cluster);
     Set<String> shared =
         rows.stream()
@@ -105,10 +132,7 @@ final class GroupList {
         Asking.one(offsets.positions(byCoordinator(rows), shared::contains));
     Set<TopicPartition> partitions = new HashSet<>();
     positions.values().forEach(each -> partitions.addAll(each.keySet()));
-    Map<TopicPartition, Long> ends = Asking.one(offsets.ends(partitions));
-    return rows.stream()
-        .map(row -> withDetails(row, members.get(row.name()), positions.get(row.name()), ends))
-        .toList();
+    return new Lags(positions, Asking.one(offsets.ends(partitions)));
   }
 
   private static Map<Integer, List<String>> byCoordinator(List<Row> rows) {
@@ -118,27 +142,15 @@ final class GroupList {
                 Row::coordinator, Collectors.mapping(Row::name, Collectors.toList())));
   }
 
-  private static Row withDetails(
-      Row row,
-      Integer members,
-      Map<TopicPartition, Long> positions,
-      Map<TopicPartition, Long> ends) {
-    Long lag = null;
-    if (positions != null) {
-      lag = 0L;
-      for (Map.Entry<TopicPartition, Long> each : positions.entrySet()) {
-        lag += Math.max(0, ends.getOrDefault(each.getKey(), each.getValue()) - each.getValue());
-      }
-    }
+  private static Row withDetails(Row row, Integer members, Lags lags) {
+    Map<TopicPartition, Long> positions = lags.positions().getOrDefault(row.name(), Map.of());
     return new Row(
         row.name(),
         row.state(),
         row.type(),
         row.coordinator(),
         members,
-        lag,
-        positions == null
-            ? List.of()
-            : positions.keySet().stream().map(TopicPartition::topic).distinct().sorted().toList());
+        lags.of(row.name()),
+        positions.keySet().stream().map(TopicPartition::topic).distinct().sorted().toList());
   }
 }

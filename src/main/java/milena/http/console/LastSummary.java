@@ -1,15 +1,18 @@
 package milena.http.console;
 
+import java.util.List;
 import java.util.function.Supplier;
+import milena.common.Problem;
 import milena.metadata.ClusterImage;
 
 /**
  * The summary for one live page. It is made anew only when the cluster has changed, since it looks
- * at every partition. One thread at a time.
+ * at every partition. Thread-safe.
  */
 final class LastSummary implements Supplier<Object> {
   private final Supplier<ClusterAccess> access;
   private ClusterImage image;
+  private List<Problem> problems;
   private ClusterSummary summary;
 
   /**
@@ -20,12 +23,14 @@ final class LastSummary implements Supplier<Object> {
   }
 
   @Override
-  public Object get() {
+  public synchronized Object get() {
     ClusterAccess cluster = access.get();
     ClusterImage now = cluster.image();
-    if (now != image) {
+    List<Problem> problemsNow = cluster.problems();
+    if (now != image || problemsNow != problems) {
       summary = ClusterSummary.of(cluster);
       image = now;
+      problems = problemsNow;
     }
     return summary;
   }

@@ -18,21 +18,34 @@ import org.slf4j.LoggerFactory;
 final class LiveAnswers {
   private static final Logger LOG = LoggerFactory.getLogger(LiveAnswers.class);
 
-  /** After this time, or five times as long as the answer took. */
-  private static final long INTERVAL_MS = 400;
+  /** A page may wait for brokers that are gone. The banner that says so doesn't wait for it. */
+  private static final long SUMMARY_MS = 1_000;
 
+  private final long intervalMs;
   private final Supplier<Object> page;
   private final Supplier<Object> cluster;
   private final EventStream stream;
   private final Executor executor;
   private volatile boolean isStopped;
+
+  /** The last answer or its error; empty until the first has come. */
+  private Map<String, Object> answer = Map.of();
+
   private String sent;
+  private Map<String, Object> summaryBefore;
+  private long dueNanos;
 
   /**
    * @param cluster the summary for the top of the page
+   * @param intervalMs the least time between two answers
    */
   LiveAnswers(
-      Supplier<Object> page, Supplier<Object> cluster, EventStream stream, Executor executor) {
+      Supplier<Object> page,
+      Supplier<Object> cluster,
+      EventStream stream,
+      Executor executor,
+      long intervalMs) {
+    this.intervalMs = intervalMs;
     this.page = page;
     this.cluster = cluster;
     this.stream = stream;
@@ -40,43 +53,63 @@ final class LiveAnswers {
   }
 
   void start() {
-    next(0);
+    repeat(this::answer, 0, intervalMs);
+    repeat(() -> publish(null), SUMMARY_MS, SUMMARY_MS);
   }
 
   void stop() {
     isStopped = true;
   }
 
-  private void next(long delayMs) {
+  private void repeat(Runnable step, long delayMs, long everyMs) {
+    Runnable again =
+        () -> {
+          if (!isStopped) {
+            step.run();
+            repeat(step, everyMs, everyMs);
+          }
+        };
     CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS)
         .execute(
             () -> {
               try {
-                executor.execute(this::answer);
+                executor.execute(again);
               } catch (RejectedExecutionException e) {
-                next(INTERVAL_MS);
+                repeat(step, everyMs, everyMs);
               }
             });
   }
 
+  /** Rests five times as long as the last answer took, unless the cluster's state has changed. */
   private void answer() {
-    if (isStopped) {
-      return;
-    }
     long began = System.nanoTime();
-    String now = ConsoleApi.json(event());
+    Map<String, Object> summary = read("cluster", cluster);
+    if (began - dueNanos >= 0 || !summary.equals(summaryBefore)) {
+      publish(read("page", page));
+      summaryBefore = summary;
+      dueNanos = began + 6 * (System.nanoTime() - began);
+    }
+  }
+
+  /**
+   * @param next null to keep the last answer
+   */
+  private synchronized void publish(Map<String, Object> next) {
+    answer = next == null ? answer : next;
+    Map<String, Object> event = read("cluster", cluster);
+    if (!event.containsKey("error")) {
+      event.putAll(answer);
+    }
+    String now = ConsoleApi.json(event);
     if (!now.equals(sent) && stream.send(now)) {
       sent = now;
     }
-    long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-    next(Math.max(INTERVAL_MS, 5 * tookMs));
   }
 
-  private Map<String, Object> event() {
+  private static Map<String, Object> read(String name, Supplier<Object> part) {
     Map<String, Object> event = new LinkedHashMap<>();
     try {
-      event.put("cluster", cluster.get());
-      event.put("page", page.get());
+      event.put(name, part.get());
     } catch (Refusal refusal) {
       event.put("status", refusal.status());
       event.put("error", refusal.getMessage());

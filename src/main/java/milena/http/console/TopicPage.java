@@ -138,6 +138,10 @@ record TopicPage(
     if (!leaderless.isEmpty()) {
       TreeSet<Integer> saviours = new TreeSet<>();
       leaderless.forEach(index -> saviours.addAll(mayLead(topic.partition(index))));
+      List<Integer> live = Asking.live(cluster.image());
+      if (!live.containsAll(saviours)) {
+        live.forEach(saviours::remove);
+      }
       reasons.add(
           "%s no leader. Start %s."
               .formatted(

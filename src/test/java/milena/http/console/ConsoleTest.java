@@ -1,6 +1,7 @@
 package milena.http.console;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,6 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import milena.common.Problem;
+import milena.common.Problem.Kind;
 import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
 import milena.http.HttpServer;
@@ -195,23 +200,71 @@ public class ConsoleTest extends JUnitSuite {
     }
   }
 
+  /** Without a majority, the controllers can't take it out of the metadata. */
   @Test
+  public void aBrokerThatIsDownLeadsNothing() throws Exception {
+    cluster.create("orders", 1, 2);
+    cluster.problems.report("down", Problem.down(2, true));
+    JsonNode topic = JSON.readTree(get("/api/topic?name=orders").body());
+    assertEquals(-1, topic.at("/rows/rows/1/leader").asInt());
+    assertEquals("Broker 2 is down.", topic.at("/rows/rows/0/replicas/1/why").asText());
+    assertEquals("Partition 1 has no leader. Start broker 2.", topic.at("/unwritable/0").asText());
+    JsonNode broker = JSON.readTree(get("/api/brokers").body()).at("/brokers/1");
+    assertEquals("down", broker.path("state").asText());
+    assertEquals(0, broker.path("leaders").asInt());
+  }
+
+  @Test
+  public void problemsOfDisksAndClientsNeedPermission() throws Exception {
+    cluster.problems.report("client", new Problem(Kind.CLIENT, 1, "ann fails."));
+    cluster.problems.report("majority", new Problem(Kind.NO_MAJORITY, -1, "Start more."));
+    assertEquals(
+        List.of("Start more.", "ann fails."),
+        JSON.readTree(get("/api/cluster").body()).findValuesAsText("text"));
+    cluster.forbidden.add("DESCRIBE kafka-cluster");
+    assertEquals(
+        List.of("Start more."), JSON.readTree(get("/api/cluster").body()).findValuesAsText("text"));
+  }
+
+  @Test
+  public void theStartPageCountsTheTrafficThatItsUserMaySee() {
+    AtomicLong nanos = new AtomicLong();
+    Traffic traffic = new Traffic(cluster, nanos::get);
+    DiskUse disks = new DiskUse(cluster, Runnable::run, nanos::get);
+    List.of("calm", "orders", "secret").forEach(name -> cluster.create(name, 1, 2));
+    cluster.forbidden.add("DESCRIBE secret");
+    cluster.append("orders", 0, 0, null, "earlier");
+    assertNull(StartPage.of(cluster, traffic, disks, 0).recordsPerSecond());
+    for (int i = 0; i < 10; i++) {
+      cluster.append("orders", i % 2, 0, null, "new");
+      cluster.append("secret", 0, 0, null, "new");
+    }
+    nanos.set(TimeUnit.SECONDS.toNanos(2));
+    StartPage page = StartPage.of(cluster, traffic, disks, 0);
+    assertEquals((Double) 5.0, page.recordsPerSecond());
+    assertEquals(
+        List.of("orders", "calm"), page.busiest().stream().map(StartPage.Written::name).toList());
+  }
+
+  @Test(timeout = 60_000)
   public void livePagesSendEachChange() throws Exception {
     HttpResponse<InputStream> live =
         client.send(to("/api/live/topics").build(), BodyHandlers.ofInputStream());
     try (BufferedReader events =
         new BufferedReader(new InputStreamReader(live.body(), StandardCharsets.UTF_8))) {
-      assertTrue(next(events).contains("\"total\":0"));
+      await(events, "\"total\":0");
       cluster.create("orders", 1);
-      assertTrue(next(events).contains("\"total\":1"));
+      await(events, "\"total\":1");
+      cluster.problems.report(
+          "disk", new Problem(Kind.DISK_LOW, 1, "The disk /data is nearly full."));
+      await(events, "The disk /data is nearly full.");
     }
   }
 
-  private static String next(BufferedReader events) throws Exception {
+  private static void await(BufferedReader events, String text) throws Exception {
     String line = events.readLine();
-    while (!line.startsWith("data: ")) {
+    while (!line.contains(text)) {
       line = events.readLine();
     }
-    return line;
   }
 }

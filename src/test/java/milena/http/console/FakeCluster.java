@@ -14,6 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import milena.common.Problem;
+import milena.common.Problems;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.BrokerEvent;
@@ -49,7 +51,9 @@ final class FakeCluster implements ClusterAccess {
 
   LogConfig settings = LogConfig.DEFAULT;
   int reads;
-  private ClusterImage image = ClusterImage.EMPTY;
+  final Problems problems = new Problems(1);
+  private volatile ClusterImage image = ClusterImage.EMPTY;
+  private final ReachableImage reachable = new ReachableImage(() -> image, problems::isDown);
 
   FakeCluster() {
     for (int id = 1; id <= 2; id++) {
@@ -112,7 +116,12 @@ final class FakeCluster implements ClusterAccess {
 
   @Override
   public ClusterImage image() {
-    return image;
+    return reachable.get();
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return problems.all();
   }
 
   @Override

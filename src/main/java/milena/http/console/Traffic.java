@@ -1,0 +1,73 @@
+package milena.http.console;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import milena.metadata.TopicImage;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * How fast topics grow. Compares the ends of all partitions, at most once a second and only while
+ * somebody looks. Thread-safe.
+ */
+final class Traffic {
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Older ends say nothing about the present. */
+  private static final long STALE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final ClusterAccess cluster;
+  private final LongSupplier nanos;
+  private Map<TopicPartition, Long> ends;
+  private long askedNanos;
+  private Map<String, Double> rates;
+
+  /**
+   * @param cluster without limits; callers pick the topics that their user may see
+   */
+  Traffic(ClusterAccess cluster, LongSupplier nanos) {
+    this.cluster = cluster;
+    this.nanos = nanos;
+  }
+
+  /**
+   * The records a second of each topic that has grown; null until there are two ends to compare.
+   */
+  synchronized Map<String, Double> recordsPerSecond() {
+    long now = nanos.getAsLong();
+    long passedNanos = now - askedNanos;
+    if (ends == null || passedNanos >= FRESH_NANOS) {
+      Map<TopicPartition, Long> before = ends;
+      ends = Asking.one(Asking.offsets(cluster).ends(partitions()));
+      askedNanos = now;
+      rates = before == null || passedNanos > STALE_NANOS ? null : rates(before, passedNanos / 1e9);
+    }
+    return rates;
+  }
+
+  private List<TopicPartition> partitions() {
+    List<TopicPartition> all = new ArrayList<>();
+    for (TopicImage topic : cluster.image().topics().values()) {
+      for (int i = 0; !Topic.isInternal(topic.name()) && i < topic.partitions().size(); i++) {
+        all.add(new TopicPartition(topic.name(), i));
+      }
+    }
+    return all;
+  }
+
+  private Map<String, Double> rates(Map<TopicPartition, Long> before, double seconds) {
+    Map<String, Double> byTopic = new HashMap<>();
+    ends.forEach(
+        (partition, end) -> {
+          long added = end - before.getOrDefault(partition, end);
+          if (added > 0) {
+            byTopic.merge(partition.topic(), added / seconds, Double::sum);
+          }
+        });
+    return byTopic;
+  }
+}
