@@ -343,9 +343,10 @@ public final class Compaction {
 
   /** Deletes the new segments if they can't replace the old ones any more. */
   void discard() throws IOException {
-    for (Group group : groups) {
+    List<Group> unwanted = List.copyOf(groups);
+    groups.clear(); // first, so that an error leaves no half-erased result to be used
+    for (Group group : unwanted) {
       group.compacted().erase();
     }
-    groups.clear();
   }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import milena.it.Await;
 import milena.testing.Described;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -87,6 +88,44 @@ public class FollowerFetchIT extends JUnitSuite {
         pollUntil(consumer, read, 2 * RECORDS);
         assertEquals(sent, read);
       }
+    }
+  }
+
+  @Test
+  public void theLeaderServesWhatTheFollowerInTheRackHasDeleted() throws Exception {
+    try (MilenaCluster cluster =
+            MilenaCluster.builder()
+                .nodes(2)
+                .config("replica.selector.class", SELECTOR)
+                .config(1, "broker.rack", "rack-1")
+                .config(2, "broker.rack", "rack-2")
+                .config(1, "log.retention.check.interval.ms", "3600000")
+                .config(2, "log.retention.check.interval.ms", "50")
+                .start();
+        Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+        KafkaProducer<String, String> producer =
+            new KafkaProducer<>(
+                Map.of(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrapServers()),
+                new StringSerializer(),
+                new StringSerializer());
+        KafkaConsumer<String, String> consumer = consumer(cluster, "rack-2")) {
+      NewTopic topic =
+          new NewTopic(PARTITION.topic(), Map.of(0, List.of(1, 2)))
+              .configs(Map.of("retention.ms", "1"));
+      admin.createTopics(List.of(topic)).all().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+      producer
+          .send(new ProducerRecord<>(PARTITION.topic(), "old"))
+          .get(LIMIT_SECONDS, TimeUnit.SECONDS);
+      Await.until(
+          "the follower has deleted it",
+          () ->
+              admin.describeLogDirs(List.of(2)).descriptions().get(2).get().values().stream()
+                  .anyMatch(directory -> directory.replicaInfos().get(PARTITION).size() == 0));
+
+      consumer.assign(List.of(PARTITION));
+      List<String> read = new ArrayList<>();
+      pollUntil(consumer, read, 1);
+      assertEquals(List.of("old"), read);
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,6 +46,10 @@ public final class ReplicaDirectory {
 
   private final Map<Checkpoint, Map<TopicPartition, Long>> checkpoints;
   private final Map<Checkpoint, Map<TopicPartition, Long>> written = new ConcurrentHashMap<>();
+
+  /** The checkpoints that may differ from their files; comparing them takes long. */
+  private final Set<Checkpoint> changed = ConcurrentHashMap.newKeySet();
+
   private final Map<TopicPartition, PartitionDirectory> unopened = new ConcurrentHashMap<>();
   private final Map<TopicPartition, PartitionDirectory> copies = new ConcurrentHashMap<>();
   private final AtomicInteger replicas = new AtomicInteger();
@@ -199,7 +204,9 @@ public final class ReplicaDirectory {
   }
 
   private void forget(TopicPartition name) {
-    checkpoints.values().forEach(offsets -> offsets.remove(name));
+    for (Checkpoint checkpoint : Checkpoint.values()) {
+      note(checkpoint, name, 0);
+    }
     unopened.remove(name);
   }
 
@@ -209,7 +216,7 @@ public final class ReplicaDirectory {
    */
   private void forgetNamesake(TopicPartition name) throws IOException {
     for (Checkpoint checkpoint : Checkpoint.values()) {
-      checkpoints.get(checkpoint).remove(name);
+      note(checkpoint, name, 0);
       if (written.getOrDefault(checkpoint, Map.of()).containsKey(name)) {
         writeCheckpoint(checkpoint);
       }
@@ -264,6 +271,7 @@ public final class ReplicaDirectory {
               long now = offset.getAsLong();
               return now > 0 ? now : null;
             });
+    changed.add(checkpoint);
   }
 
   /**
@@ -279,9 +287,17 @@ public final class ReplicaDirectory {
 
   /** Writes a checkpoint file if its content has changed. */
   synchronized void writeCheckpoint(Checkpoint checkpoint) throws IOException {
+    if (!changed.remove(checkpoint)) {
+      return;
+    }
     Map<TopicPartition, Long> offsets = Map.copyOf(checkpoints.get(checkpoint));
     if (!offsets.equals(written.get(checkpoint))) {
-      files.writeCheckpoint(checkpoint, offsets);
+      try {
+        files.writeCheckpoint(checkpoint, offsets);
+      } catch (IOException e) {
+        changed.add(checkpoint);
+        throw e;
+      }
       written.put(checkpoint, offsets);
     }
   }
