@@ -128,7 +128,7 @@ public final class FilledRequests {
     } else if (field.getType() == List.class) {
       field.set(part, values);
     } else {
-      Object keyed = field.getType().getConstructor().newInstance();
+      Object keyed = field.getType().getConstructor(int.class).newInstance(entries);
       ((Collection<Object>) keyed).addAll(values);
       field.set(part, keyed);
     }

@@ -7,7 +7,6 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 import milena.common.ClientText;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -25,6 +24,8 @@ import org.apache.kafka.common.protocol.Message;
 final class LongNames {
   /** A member's id is its client's or its instance's, with a dash and a UUID. */
   private static final int MEMBER_ID_CHARS_MAX = ClientText.NAME_CHARS_MAX + 37;
+
+  private static final byte DELETE_SETTING = 1;
 
   /** The fields of requests that are no names. The protocol limits them to 32,767 bytes. */
   private static final Set<String> VALUES =
@@ -126,6 +127,6 @@ final class LongNames {
         || part instanceof AlterConfigsRequestData.AlterConfigsResource all
             && all.configs().isEmpty()
         || part instanceof IncrementalAlterConfigsRequestData.AlterConfigsResource some
-            && some.configs().stream().allMatch(op -> op.configOperation() == OpType.DELETE.id());
+            && some.configs().stream().allMatch(op -> op.configOperation() == DELETE_SETTING);
   }
 }
