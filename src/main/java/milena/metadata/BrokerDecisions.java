@@ -1,17 +1,20 @@
 package milena.metadata;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import milena.common.Outcome;
+import milena.common.config.Cordon;
 import milena.metadata.BrokerEvent.BrokerDirectoriesChanged;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
 import milena.metadata.BrokerEvent.BrokerUnregistered;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -248,6 +251,12 @@ public final class BrokerDecisions {
     draft.addAll(sweep.leave(image, id));
     draft.add(new BrokerUnregistered(id, broker.epoch()));
     ReadableMetadata.forget(draft, id);
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, "" + id);
+    Map<String, String> settings = new HashMap<>(draft.image().config(resource));
+    // A later broker with this id is to get partitions.
+    if (settings.remove(Cordon.SETTING) != null) {
+      draft.add(new ClusterEvent.ConfigsReplaced(resource, settings));
+    }
     return draft.decide(Outcome.SUCCESS);
   }
 

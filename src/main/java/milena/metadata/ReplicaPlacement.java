@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import milena.common.config.Cordon;
 import milena.metadata.Balance.Part;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -29,13 +32,17 @@ final class ReplicaPlacement {
   /** What all topics have, with those placed here; null until the first is placed. */
   private Load cluster;
 
+  private boolean hasCordoned;
+
   /**
    * @param start a random number that decides between equal brokers and directories
    */
   ReplicaPlacement(ClusterImage image, int start) {
     this.image = image;
     for (BrokerImage broker : image.brokers().values()) {
-      if (broker.active()) {
+      if (Cordon.isIn(image.config(new ConfigResource(Type.BROKER, "" + broker.id())))) {
+        hasCordoned = true;
+      } else if (broker.active()) {
         active.add(broker.id());
         racks.put(broker.id(), broker.rack().orElse(""));
       } else if (!broker.stopping()) {
@@ -58,11 +65,13 @@ final class ReplicaPlacement {
     if (replicationFactor > known) {
       throw unreachable(
           replicationFactor,
-          "The target replication factor of %d cannot be reached because only %d broker(s) are registered."
-              .formatted(replicationFactor, known));
+          "The target replication factor of %d cannot be reached because only %d broker(s) are registered%s."
+              .formatted(replicationFactor, known, hasCordoned ? " and not cordoned" : ""));
     }
     if (active.isEmpty()) {
-      throw unreachable(replicationFactor, "All brokers are currently fenced.");
+      throw unreachable(
+          replicationFactor,
+          "All brokers are currently fenced" + (hasCordoned ? " or cordoned." : "."));
     }
     if (cluster == null) {
       cluster = new Load();

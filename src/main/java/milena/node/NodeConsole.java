@@ -58,7 +58,9 @@ final class NodeConsole {
         mayWrite,
         access.apply(Optional.empty(), null),
         user -> access.apply(authorizer, user),
-        withPasswords.map(each -> new PasswordLogin(network.security(each.listener()))));
+        withPasswords.map(
+            each ->
+                new PasswordLogin(network.security(each.listener()), network.failingClients())));
   }
 
   /** The first listener that isn't there for the brokers, if there is one. */

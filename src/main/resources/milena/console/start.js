@@ -39,7 +39,7 @@ export const start = {
         tile(
           'Lag in time',
           last ? behind(last.behindMs) : '–',
-          last?.lag ? last.name : last ? 'all groups have read everything' : 'no group is known',
+          !last ? 'no group is known' : last.behindMs === 0 ? 'no group is behind' : last.name,
           (s) => s.behind[0]?.behindMs ?? null,
           behind,
         ),

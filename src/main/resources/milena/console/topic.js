@@ -142,7 +142,7 @@ function replicas({ leader, replicas }) {
         ),
       ),
     ),
-    leader < 0 && h('span', { class: 'bad' }, 'No leader.'),
+    leader < 0 && h('span', { class: 'why bad' }, 'No leader.'),
     replicas
       .filter((replica) => replica.why)
       .map((replica) => h('span', { class: 'why' }, replica.why)),

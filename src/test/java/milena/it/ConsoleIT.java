@@ -4,7 +4,6 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,16 +97,22 @@ public class ConsoleIT extends JUnitSuite {
     browser.open(address(""));
     logIn("admin", "wrong");
     browser.awaitText("The user or the password is wrong.");
+    for (int i = 0; i < 4; i++) {
+      browser.value(
+          "fetch('api/login', {method: 'POST', body: JSON.stringify({user: 'admin', password: 'no'})})");
+    }
     logIn("ann", "long".repeat(1000));
     browser.awaitText("The user or the password is too long");
     logIn("admin", "secret");
     browser.awaitText("There is no topic yet.");
+    browser.awaitText("its password for the console is wrong");
 
     String button =
         "JSON.stringify(document.querySelector('.panel summary').getBoundingClientRect())";
-    JsonNode closed = browser.value(button);
-    browser.click(".panel summary");
-    assertEquals("the button stays in place", closed, browser.value(button));
+    String click = "document.querySelector('.panel summary').click()";
+    assertTrue(
+        "the button stays in place",
+        browser.value("%s === (%s, %1$s)".formatted(button, click)).asBoolean());
     browser.type("input[name=name]", "orders");
     browser.type("input[name=partitions]", "2");
     browser.click("form[data-do=create] button");

@@ -1,6 +1,7 @@
 package milena.it;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Files;
@@ -169,6 +170,8 @@ public class ReassignmentIT extends JUnitSuite {
                   .allMatch(partition -> Set.copyOf(ids(partition.isr())).equals(Set.of(2, 3, 4))));
       assertEquals(
           3, partitions(admin).stream().map(each -> each.replicas().get(0)).distinct().count());
+      assertEquals(List.of(2, 3, 4), brokersOfNewTopic(cluster, admin, "later"));
+      assertFalse(milena(cluster, "reassign", "plan").succeeded().matches("(?s).*\\[[ \\d,]*1.*"));
       cluster.stopNode(1);
       Await.until(
           "the cluster forgets it",
@@ -177,7 +180,21 @@ public class ReassignmentIT extends JUnitSuite {
       assertEquals(1, another.exitCode());
       assertTrue(another.errors(), another.errors().contains("only 2 brokers would remain"));
       assertEquals(Map.of(), underWay(admin));
+      cluster.startNode(1);
+      Await.until("it is back", () -> admin.describeCluster().nodes().get().size() == 4);
+      assertEquals(List.of(1, 2, 3, 4), brokersOfNewTopic(cluster, admin, "again"));
     }
+  }
+
+  private static List<Integer> brokersOfNewTopic(MilenaCluster cluster, Admin admin, String name)
+      throws Exception {
+    admin.createTopics(List.of(new NewTopic(name, 4, (short) 1))).all().get();
+    EachBroker.awaitTopic(cluster, name);
+    return admin.describeTopics(List.of(name)).allTopicNames().get().get(name).partitions().stream()
+        .map(partition -> partition.replicas().get(0).id())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   @Test

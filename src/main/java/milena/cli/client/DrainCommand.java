@@ -4,17 +4,21 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import milena.common.config.Cordon;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,7 +45,11 @@ final class DrainCommand extends ClientCommand {
       description = "Limit copying to this many bytes a second into and out of each broker.")
   private Long throttle;
 
-  private final Set<TopicPartition> moved = new HashSet<>();
+  /** The moves that this run has started. */
+  private final Map<TopicPartition, List<Integer>> started = new HashMap<>();
+
+  private boolean isCordoned;
+  private long movingNanos = System.nanoTime();
   private long reportedNanos = System.nanoTime() - REPORT_NANOS;
 
   @Override
@@ -52,46 +60,82 @@ final class DrainCommand extends ClientCommand {
     try (Admin admin = admin()) {
       // Asked first, since it fails for a user who may not describe the cluster.
       List<ReplicaState> voters = admin.describeMetadataQuorum().quorumInfo().get().voters();
-      // Each round also finds the topics that were created meanwhile.
-      while (step(admin)) {
-        Thread.sleep(POLL_MS);
+      Map<Integer, Node> nodes = BrokerChecks.byId(admin);
+      if (left(admin) == 0 && !nodes.containsKey(broker)) {
+        throw BrokerChecks.noBroker(broker, nodes.keySet());
+      }
+      ReassignmentPlan first = plan(admin); // nothing has changed if this fails
+      isCordoned = nodes.containsKey(broker) && !nodes.get(broker).isFenced() && cordon(admin);
+      start(admin, first);
+      for (int left = left(admin); left > 0; left = left(admin)) {
+        report(left);
+        Thread.sleep(POLL_MS + left);
+        requireMoving(admin);
+        start(admin, plan(admin)); // for topics that were created meanwhile
       }
       if (throttle != null && admin.listPartitionReassignments().reassignments().get().isEmpty()) {
         MoveThrottles.clear(admin, TopicsCommand.all(admin));
       }
-      if (!moved.isEmpty()) {
+      if (!started.isEmpty()) {
         // A partition for which this fails keeps a working leader.
-        admin.electLeaders(ElectionType.PREFERRED, moved).partitions().get();
+        admin.electLeaders(ElectionType.PREFERRED, started.keySet()).partitions().get();
       }
       return finish(admin, voters);
     }
   }
 
-  /** Starts the moves that are still missing. Returns false when the broker has nothing left. */
-  private boolean step(Admin admin) throws Exception {
-    Map<Integer, Node> nodes = BrokerChecks.byId(admin);
-    Map<Integer, String> staying = new TreeMap<>();
-    nodes.values().stream()
-        .filter(node -> node.id() != broker && !node.isFenced())
-        .forEach(node -> staying.put(node.id(), node.rack()));
-    Set<String> topics = TopicsCommand.all(admin);
-    int left = left(admin, topics, staying.keySet());
-    if (left == 0) {
-      if (moved.isEmpty() && !nodes.containsKey(broker)) {
-        throw BrokerChecks.noBroker(broker, nodes.keySet());
+  /** Keeps new topics off the broker. Returns false if the cluster is too old for that. */
+  private boolean cordon(Admin admin) throws Exception {
+    try {
+      ConfigsCommand.alter(
+          admin,
+          new ConfigResource(ConfigResource.Type.BROKER, "" + broker),
+          Map.of(Cordon.SETTING, Cordon.ALL),
+          List.of());
+      return true;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof AuthorizationException) {
+        throw e;
       }
       return false;
     }
-    ReassignmentPlan now = Moves.wanted(admin, topics);
-    if (now.replicas().values().stream().anyMatch(brokers -> brokers.contains(broker))) {
-      start(admin, now, staying);
+  }
+
+  /**
+   * Fails when somebody has cancelled the moves. A broker that lags gets time to learn of their
+   * end.
+   */
+  private void requireMoving(Admin admin) throws Exception {
+    if (!admin.listPartitionReassignments().reassignments().get().isEmpty()) {
+      movingNanos = System.nanoTime();
+    } else if (System.nanoTime() - movingNanos > REPORT_NANOS && left(admin) > 0) {
+      throw new CommandFailure(
+          "The moves were cancelled. Run this again, or keep the broker: milena configs unset broker %d %s"
+              .formatted(broker, Cordon.SETTING));
     }
+  }
+
+  private void report(int left) {
     if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
       reportedNanos = System.nanoTime();
       err().printf("Moving the replicas of broker %d: %,d to go.%n", broker, left);
       err().flush();
     }
-    return true;
+  }
+
+  /** All topics, but for those that are deleted meanwhile. */
+  private static Collection<TopicDescription> topics(Admin admin) throws Exception {
+    List<TopicDescription> topics = new ArrayList<>();
+    for (var answer : admin.describeTopics(TopicsCommand.all(admin)).topicNameValues().values()) {
+      try {
+        topics.add(answer.get());
+      } catch (ExecutionException e) {
+        if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+          throw e;
+        }
+      }
+    }
+    return topics;
   }
 
   /**
@@ -99,26 +143,22 @@ final class DrainCommand extends ClientCommand {
    *
    * @throws CommandFailure when one of them would wait for a broker that is down
    */
-  private int left(Admin admin, Set<String> topics, Set<Integer> staying) throws Exception {
+  private int left(Admin admin) throws Exception {
+    List<Integer> up = admin.describeCluster().nodes().get().stream().map(Node::id).toList();
     int left = 0;
-    for (var topic : TopicsCommand.describe(admin, topics)) {
-      for (var partition : topic.partitions()) {
-        List<Integer> others =
-            new ArrayList<>(partition.replicas().stream().map(Node::id).toList());
-        if (others.remove((Integer) broker)) {
+    for (TopicDescription topic : topics(admin)) {
+      for (TopicPartitionInfo partition : topic.partitions()) {
+        List<Integer> brokers = partition.replicas().stream().map(Node::id).toList();
+        if (brokers.contains(broker)) {
           left++;
-          String name = topic.name() + "-" + partition.partition();
-          others.removeAll(staying);
-          if (!others.isEmpty()) {
-            throw new CommandFailure(
-                "Broker %d is down, and %s can't move without it. Start it, and run this again."
-                    .formatted(others.get(0), name));
-          }
-          if (partition.isr().stream().allMatch(node -> node.id() == broker)
-              && (partition.leader() == null || partition.leader().isEmpty())) {
-            throw new CommandFailure(
-                "%s has no leader to copy from. Start broker %d, and run this again."
-                    .formatted(name, broker));
+          boolean hasLeader = partition.leader() != null && !partition.leader().isEmpty();
+          // Without a leader, the broker itself may have the only whole copy.
+          for (int id : brokers) {
+            if (!up.contains(id) && (id != broker || !hasLeader)) {
+              throw new CommandFailure(
+                  "Broker %d is down, and %s-%d can't move without it. Start it, and run this again."
+                      .formatted(id, topic.name(), partition.partition()));
+            }
           }
         }
       }
@@ -126,22 +166,37 @@ final class DrainCommand extends ClientCommand {
     return left;
   }
 
-  private void start(Admin admin, ReassignmentPlan now, Map<Integer, String> staying)
-      throws Exception {
-    // Partitions that only other brokers have count for the shares, unless one of those is down.
-    Map<TopicPartition, List<Integer>> movable = new HashMap<>(now.replicas());
-    movable.values().removeIf(its -> !its.contains(broker) && !staying.keySet().containsAll(its));
-    Map<TopicPartition, Long> bytes =
-        Moves.bytes(admin, admin.describeCluster().nodes().get().stream().map(Node::id).toList());
-    Map<TopicPartition, List<Integer>> changes =
-        new HashMap<>(new ReassignmentPlan(movable).drained(bytes, staying).replicas());
-    changes.entrySet().removeIf(each -> each.getValue().equals(movable.get(each.getKey())));
-    ReassignmentPlan plan = new ReassignmentPlan(changes);
-    if (throttle != null) {
-      MoveThrottles.set(admin, plan, now.replicas(), throttle);
+  /** The moves that are still to be started. */
+  private ReassignmentPlan plan(Admin admin) throws Exception {
+    Map<TopicPartition, List<Integer>> now = Moves.wanted(admin, () -> topics(admin)).replicas();
+    now.replaceAll(started::getOrDefault); // a broker may still tell of a move that has ended
+    if (now.values().stream().noneMatch(brokers -> brokers.contains(broker))) {
+      return new ReassignmentPlan(Map.of());
+    }
+    Collection<Node> up = admin.describeCluster().nodes().get();
+    Map<Integer, String> targets = Moves.targets(admin, up);
+    targets.remove(broker);
+    // Partitions of other brokers count for the shares, if they can stay where they are.
+    now.values().removeIf(its -> !its.contains(broker) && !targets.keySet().containsAll(its));
+    Map<TopicPartition, Long> bytes = Moves.bytes(admin, up.stream().map(Node::id).toList());
+    ReassignmentPlan plan = new ReassignmentPlan(now).drained(bytes, targets);
+    plan.replicas().entrySet().removeIf(each -> each.getValue().equals(now.get(each.getKey())));
+    return plan;
+  }
+
+  private void start(Admin admin, ReassignmentPlan plan) throws Exception {
+    if (throttle != null && !plan.replicas().isEmpty()) {
+      Map<TopicPartition, List<Integer>> all = new HashMap<>(started);
+      all.putAll(plan.replicas());
+      MoveThrottles.set(
+          admin,
+          new ReassignmentPlan(all),
+          Moves.settled(admin, () -> topics(admin)).replicas(),
+          throttle);
     }
     Moves.start(admin, plan);
-    moved.addAll(changes.keySet());
+    movingNanos = plan.replicas().isEmpty() ? movingNanos : System.nanoTime();
+    started.putAll(plan.replicas());
   }
 
   private int finish(Admin admin, List<ReplicaState> voters) throws Exception {
@@ -160,7 +215,8 @@ final class DrainCommand extends ClientCommand {
       awaitEmptyDisks(admin);
       lines.add("Broker %d has no replicas and may be stopped.");
       lines.add(
-          "Stop it soon, or new topics will use it. Then run this again, so that the cluster forgets it.");
+          (isCordoned ? "It gets no new partitions." : "Stop it soon, or new topics will use it.")
+              + " After the stop, run this again, so that the cluster forgets it.");
     } else {
       lines.add(
           "Broker %d has no replicas, but keep it running: without its vote, the controllers have no"

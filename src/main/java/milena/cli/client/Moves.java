@@ -6,14 +6,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import milena.common.config.Cordon;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Asks a cluster where its replicas are, and tells it to move them. */
@@ -24,25 +31,27 @@ final class Moves {
   private Moves() {}
 
   /** The replicas of these topics, as they will be when the moves in progress have ended. */
-  static ReassignmentPlan wanted(Admin admin, Collection<String> topics) throws Exception {
+  static ReassignmentPlan wanted(Admin admin, Callable<Collection<TopicDescription>> topics)
+      throws Exception {
     return replicas(admin, topics, PartitionReassignment::removingReplicas);
   }
 
   /** The replicas of these topics, as they were before the moves in progress began. */
-  static ReassignmentPlan settled(Admin admin, Collection<String> topics) throws Exception {
+  static ReassignmentPlan settled(Admin admin, Callable<Collection<TopicDescription>> topics)
+      throws Exception {
     return replicas(admin, topics, PartitionReassignment::addingReplicas);
   }
 
   private static ReassignmentPlan replicas(
       Admin admin,
-      Collection<String> topics,
+      Callable<Collection<TopicDescription>> topics,
       Function<PartitionReassignment, List<Integer>> without)
       throws Exception {
     // Asked first: a move that ends meanwhile is then known in one way or the other.
     Map<TopicPartition, PartitionReassignment> moving =
         ifAllowed(admin.listPartitionReassignments().reassignments());
     Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
-    for (var topic : TopicsCommand.describe(admin, topics)) {
+    for (var topic : topics.call()) {
       for (var partition : topic.partitions()) {
         TopicPartition name = new TopicPartition(topic.name(), partition.partition());
         PartitionReassignment move = moving.get(name);
@@ -70,6 +79,23 @@ final class Moves {
       }
     }
     return bytes;
+  }
+
+  /** Those of the brokers that aren't being taken out, with their racks. */
+  static Map<Integer, String> targets(Admin admin, Collection<Node> up) throws Exception {
+    Map<Integer, String> racks = new TreeMap<>();
+    up.forEach(node -> racks.put(node.id(), node.rack()));
+    List<ConfigResource> brokers =
+        up.stream().map(node -> new ConfigResource(Type.BROKER, node.idString())).toList();
+    ifAllowed(admin.describeConfigs(brokers).all())
+        .forEach(
+            (broker, settings) -> {
+              ConfigEntry cordon = settings.get(Cordon.SETTING);
+              if (cordon != null && Cordon.ALL.equals(cordon.value())) {
+                racks.remove(Integer.valueOf(broker.name()));
+              }
+            });
+    return racks;
   }
 
   private static <K, V> Map<K, V> ifAllowed(KafkaFuture<Map<K, V>> answer) throws Exception {

@@ -62,19 +62,17 @@ public final class ReassignCommand extends ClusterCommandGroup {
         names = "--brokers",
         paramLabel = "ID,...",
         split = ",",
-        description = "Brokers to use (default: all that are up).")
+        description = "Brokers to use (default: all that are up and not being drained).")
     private Set<Integer> brokers = Set.of();
 
     @Override
     int run() throws Exception {
       try (Admin admin = admin()) {
-        Map<Integer, String> racks = new TreeMap<>();
         Collection<Node> up = admin.describeCluster().nodes().get();
-        for (Node node : up) {
-          if (brokers.isEmpty() || brokers.contains(node.id())) {
-            racks.put(node.id(), node.rack());
-          }
-        }
+        Map<Integer, String> racks = brokers.isEmpty() ? Moves.targets(admin, up) : new TreeMap<>();
+        up.stream()
+            .filter(node -> brokers.contains(node.id()))
+            .forEach(node -> racks.put(node.id(), node.rack()));
         Set<Integer> missing = new TreeSet<>(brokers);
         missing.removeAll(racks.keySet());
         if (!missing.isEmpty()) {
@@ -82,7 +80,10 @@ public final class ReassignCommand extends ClusterCommandGroup {
         }
         Collection<String> which = topics.isEmpty() ? admin.listTopics().names().get() : topics;
         Map<TopicPartition, Long> bytes = Moves.bytes(admin, up.stream().map(Node::id).toList());
-        showJson(Moves.wanted(admin, which).spread(bytes, racks).asMap());
+        showJson(
+            Moves.wanted(admin, () -> TopicsCommand.describe(admin, which))
+                .spread(bytes, racks)
+                .asMap());
         return 0;
       }
     }
@@ -113,7 +114,9 @@ public final class ReassignCommand extends ClusterCommandGroup {
       }
       try (Admin admin = admin()) {
         Map<TopicPartition, List<Integer>> before =
-            Moves.settled(admin, topicsOf(plan.replicas().keySet())).replicas();
+            Moves.settled(
+                    admin, () -> TopicsCommand.describe(admin, topicsOf(plan.replicas().keySet())))
+                .replicas();
         before.keySet().retainAll(plan.replicas().keySet());
         for (TopicPartition each : plan.replicas().keySet()) {
           if (!before.containsKey(each)) {

@@ -1,5 +1,6 @@
 package milena.common.config;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import milena.common.Outcome;
@@ -68,7 +69,7 @@ final class DynamicRules {
               + " JAAS entries can");
     }
     Optional<String> problem = setting.problem(name, value);
-    if (problem.isPresent()) {
+    if (problem.isPresent() && !Cordon.isIn(Map.of(name, value))) {
       return invalid(problem.get());
     }
     if (NEVER_ZERO.contains(setting.name()) && ((Number) setting.parse(value)).longValue() == 0) {

@@ -143,9 +143,9 @@ final class NodeSettings {
             .high()
             .doc("The log directories, if log.dirs is not set."),
         list("log.dirs").filled().unset().high().doc("The directories of the partitions' logs."),
-        list("cordoned.log.dirs")
+        list(Cordon.SETTING)
             .perBroker()
-            .refused("new replicas can be placed in every log directory")
+            .refused("the one exception is *, set at run time for one broker")
             .doc("Log directories that get no new replicas."),
         text("metadata.log.dir", null)
             .high()

@@ -15,6 +15,7 @@ import milena.kafka.security.SaslOutcome;
 import milena.kafka.security.SaslOutcome.Accepted;
 import milena.kafka.security.SaslOutcome.Challenge;
 import milena.kafka.security.SecureListener;
+import milena.kafka.server.FailingClients;
 import milena.security.Requester;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
@@ -28,8 +29,10 @@ public final class PasswordLogin {
   private static final List<String> MECHANISMS = List.of("SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN");
 
   private final SecureListener listener;
+  private final FailingClients failures;
 
-  public PasswordLogin(SecureListener listener) {
+  public PasswordLogin(SecureListener listener, FailingClients failures) {
+    this.failures = failures;
     this.listener = listener;
   }
 
@@ -72,6 +75,7 @@ public final class PasswordLogin {
         // The next mechanism may know this user.
       }
     }
+    failures.add(user, from, "its password for the console is wrong");
     return null;
   }
 

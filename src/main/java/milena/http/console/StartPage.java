@@ -107,10 +107,15 @@ record StartPage(
                   .map(pace -> Math.max(0, nowMs - pace.recordMs()))
                   .max(Long::compare)
                   .orElse(null);
-          rows.add(new Behind(group, lag, lag == 0 ? Long.valueOf(0) : ageMs));
+          boolean isDone =
+              lag == 0 && lags.ends().keySet().containsAll(lags.positions().get(group).keySet());
+          rows.add(new Behind(group, lag, isDone ? Long.valueOf(0) : ageMs));
         });
+    // A group whose time is unknown comes before those that have read everything.
     return rows.stream()
-        .sorted(descending(Behind::behindMs).thenComparing(Behind::name))
+        .sorted(
+            descending((Behind row) -> row.behindMs() == null ? 1 : row.behindMs())
+                .thenComparing(Behind::name))
         .limit(ROWS)
         .toList();
   }
