@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -93,7 +94,7 @@ final class KafkaListeners {
           security.close();
         }
       }
-      RemotingTls.setup(config);
+      new NodeSecurity(config, List.of(), new CompletableFuture<>()).close();
     } catch (SettingsException e) {
       throw refusal(config, e);
     }

@@ -13,6 +13,7 @@ import milena.kafka.api.security.AclAuthorizer;
 import milena.metadata.AclImage;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.ImageSource;
 import milena.security.AclDecisions;
 import milena.security.AclRules;
 import org.apache.kafka.common.ClusterResource;
@@ -78,14 +79,29 @@ final class NodeAuthorizer implements AutoCloseable {
     if (own.isPresent()) {
       self.ifPresent(name -> requireReplication(parts, name));
       return Optional.of(
-          new AclAuthorizer(
+          acls(
               own.get(),
               parts.images(),
-              new ImageWaits(parts.images()),
               new ControllerClient(parts.controller(), parts.system().scheduler())));
     }
-    plugin.ifPresent(authorizer -> start(authorizer, parts, advertised));
+    plugin.ifPresent(
+        authorizer ->
+            start(authorizer, parts.images(), advertised, config.listeners().interBroker()));
     return plugin;
+  }
+
+  /** The same on a node that is only a controller, which has this one listener. */
+  Optional<Authorizer> start(NodeCore core, String listener, BrokerImage.Endpoint endpoint) {
+    plugin.ifPresent(
+        authorizer -> start(authorizer, core.images(), Map.of(listener, endpoint), listener));
+    ControllerClient controller =
+        new ControllerClient(core.controller(), core.system().scheduler());
+    return own.map(rules -> acls(rules, core.images(), controller)).or(() -> plugin);
+  }
+
+  private static Authorizer acls(
+      AclDecisions rules, ImageSource images, ControllerClient controller) {
+    return new AclAuthorizer(rules, images, new ImageWaits(images), controller);
   }
 
   /** Without the right to replicate, followers would fall out of sync and acks=all would stop. */
@@ -131,7 +147,10 @@ final class NodeAuthorizer implements AutoCloseable {
   }
 
   private void start(
-      Authorizer authorizer, NodeParts parts, Map<String, BrokerImage.Endpoint> advertised) {
+      Authorizer authorizer,
+      ImageSource images,
+      Map<String, BrokerImage.Endpoint> advertised,
+      String ofNodes) {
     List<Endpoint> endpoints =
         advertised.entrySet().stream()
             .map(
@@ -144,12 +163,12 @@ final class NodeAuthorizer implements AutoCloseable {
             .toList();
     Endpoint ofBrokers =
         endpoints.stream()
-            .filter(each -> each.listener().equals(config.listeners().interBroker()))
+            .filter(each -> each.listener().equals(ofNodes))
             .findFirst()
             .orElseThrow();
     ServerInfo info =
         new ServerInfo(
-            new ClusterResource(parts.images().current().clusterId().orElse(null)),
+            new ClusterResource(images.current().clusterId().orElse(null)),
             config.nodeId(),
             endpoints,
             ofBrokers,

@@ -4,7 +4,6 @@ import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
@@ -31,7 +30,7 @@ final class NodeSystem {
    * @param config the settings under {@code milena}, with defaults
    * @param remoting the addresses of Akka's remoting
    * @param roles the node's roles in the Akka cluster
-   * @param tls encrypts remoting; empty for plain connections
+   * @param port carries remoting; without one, Akka opens a plain port itself
    * @throws CannotStart when the port is taken
    */
   static <T> ActorSystem<T> start(
@@ -39,8 +38,10 @@ final class NodeSystem {
       Config config,
       Remoting remoting,
       List<String> roles,
-      Optional<SSLEngineProviderSetup> tls) {
-    remoting.requireFreePort();
+      Optional<NodePort> port) {
+    if (port.isEmpty()) {
+      remoting.requireFreePort();
+    }
     Config own =
         ConfigFactory.parseMap(
             Map.of(
@@ -48,17 +49,29 @@ final class NodeSystem {
                 "akka.remote.artery.canonical.port", remoting.port(),
                 "akka.remote.artery.bind.hostname", remoting.bindHost(),
                 "akka.remote.artery.bind.port", remoting.bindPort(),
-                "akka.remote.artery.transport", tls.isPresent() ? "tls-tcp" : "tcp",
+                "akka.remote.artery.transport", "tcp",
                 "akka.cluster.roles", roles),
             "this node's place");
     Config whole =
-        own.withFallback(config.getConfig("milena").withOnlyPath("akka"))
+        own.withFallback(
+                ConfigFactory.parseMap(port.isPresent() ? RemotingMailbox.SETTINGS : Map.of()))
+            .withFallback(config.getConfig("milena").withOnlyPath("akka"))
             .withFallback(ConfigFactory.empty().withValue("milena", config.getValue("milena")))
             .withFallback(libraryDefaults())
             .resolve();
     ActorSystemSetup setup =
         ActorSystemSetup.create(
             BootstrapSetup.create(Serializers.onlyUsed(whole)).withClassloader(CLASS_PATH));
-    return ActorSystem.create(guardian, NAME, tls.map(setup::withSetup).orElse(setup));
+    ActorSystem<T> system =
+        ActorSystem.create(
+            guardian,
+            NAME,
+            port.map(RemotingMailbox.PortSetup::new).map(setup::withSetup).orElse(setup));
+    if (port.isPresent() && !port.get().carriesRemoting()) {
+      system.terminate();
+      throw new CannotStart(
+          "This version of Akka opens a port of its own, which Milena can't secure.");
+    }
+    return system;
   }
 }

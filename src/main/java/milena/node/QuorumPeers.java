@@ -20,6 +20,7 @@ import milena.broker.raft.FollowedMetadataLog;
 import milena.broker.raft.MetadataFeed;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RaftEndpoint;
+import milena.common.config.QuorumConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
 
@@ -31,7 +32,7 @@ final class QuorumPeers {
   private final int nodeId;
   private final List<Voter> voters;
 
-  private final List<Address> bootstrap;
+  private final BootstrapServers bootstrap;
   private final Address own;
   private final Map<String, ActorRef<?>> known = new ConcurrentHashMap<>();
   private volatile MetadataLog log = new FollowedMetadataLog(failure -> {});
@@ -39,10 +40,17 @@ final class QuorumPeers {
   /** The feed of the latest turn. Only the follower's actor uses it. */
   private Map.Entry<Integer, Address> feed;
 
-  QuorumPeers(NodeConfig config) {
+  /**
+   * @param port asks the bootstrap servers; a node that has a list of voters needs none
+   */
+  QuorumPeers(NodeConfig config, Optional<NodePort> port) {
     this.nodeId = config.broker().nodeId();
     this.voters = config.voters();
-    this.bootstrap = config.broker().quorum().bootstrap();
+    QuorumConfig quorum = config.broker().quorum();
+    this.bootstrap =
+        new BootstrapServers(
+            quorum.voters().isEmpty() ? quorum.bootstrap() : List.of(),
+            address -> port.orElseThrow().identify(address));
     this.own = new Address(config.remoting().host(), config.remoting().port());
   }
 
@@ -89,7 +97,7 @@ final class QuorumPeers {
     voters.forEach(voter -> all.add(voter.address()));
     new TreeSet<>(log.voters().keySet()).forEach(id -> address(id).ifPresent(all::add));
     if (voters.isEmpty()) {
-      all.addAll(bootstrap);
+      all.addAll(bootstrap.addresses());
     }
     if (all.size() > 1) {
       all.remove(own);
@@ -124,12 +132,15 @@ final class QuorumPeers {
 
   /** An actor of another voter, if there is such a voter. */
   private <T> Optional<ActorRef<T>> find(ActorSystem<?> system, int voter, String path) {
-    return address(voter)
-        .filter(any -> voter != nodeId)
-        .map(address -> resolve(system, address, "user/" + path));
+    return voter == nodeId
+        ? Optional.empty()
+        : address(voter).map(address -> resolve(system, address, "user/" + path));
   }
 
-  /** A voter's address: as configured, or that of its present run, or as stored with the voters. */
+  /**
+   * A voter's address: as configured, or that of its present run, or as stored with the voters, or
+   * as it tells.
+   */
   Optional<Address> address(int voter) {
     return voters.stream()
         .filter(each -> each.id() == voter)
@@ -139,7 +150,8 @@ final class QuorumPeers {
             () ->
                 Optional.ofNullable(log.image().membership().nodes().get(voter))
                     .map(run -> new Address(run.host(), run.port())))
-        .or(() -> Address.parse(log.voters().getOrDefault(voter, "")));
+        .or(() -> Address.parse(log.voters().getOrDefault(voter, "")))
+        .or(() -> bootstrap.address(voter));
   }
 
   @SuppressWarnings("unchecked") // The caller knows the actor's message type.

@@ -58,11 +58,12 @@ record Remoting(String host, int port, String bindHost, int bindPort) {
   }
 
   private static Remoting create(String advertised, int port, String bound, int bindPort) {
-    return new Remoting(
-        advertised.isEmpty() || advertised.equals("0.0.0.0") ? NodeConfig.ownHost() : advertised,
-        port,
-        bound.isEmpty() ? "0.0.0.0" : bound,
-        bindPort);
+    return new Remoting(reachable(advertised), port, bound.isEmpty() ? "0.0.0.0" : bound, bindPort);
+  }
+
+  /** A listener's host, or this machine's name if it listens on all interfaces. */
+  static String reachable(String host) {
+    return host.isEmpty() || host.equals("0.0.0.0") ? NodeConfig.ownHost() : host;
   }
 
   /**

@@ -59,6 +59,7 @@ final class RunningNode {
   private Directories directories;
   private Policies policies = Policies.NONE;
   private Optional<BrokerNetwork> network = Optional.empty();
+  private NodeNetwork nodes;
   private CompletableFuture<MetadataLog> metadataLog;
   private volatile ActorSystem<NodeGuardian.Command> system;
   private NodeCore core;
@@ -116,9 +117,12 @@ final class RunningNode {
           settings.directories().metadata().resolve(RaftSettings.DIRECTORY));
     }
     policies = PolicyPlugins.load(settings);
-    QuorumPeers peers = new QuorumPeers(config);
+    CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();
+    nodes = new NodeNetwork(config, openLog);
+    QuorumPeers peers = new QuorumPeers(config, nodes.port());
     MetadataLogFactory logFactory = new MetadataLogFactory(settings, peers, directories::clusterId);
     metadataLog = StartupThread.run("metadata-log", () -> logFactory.open(this::metadataFailed));
+    metadataLog.thenAccept(openLog::complete);
     up.exceptionally(
         failure -> {
           logFactory.giveUp(failure);
@@ -135,7 +139,7 @@ final class RunningNode {
                         config.own(),
                         config.remoting(),
                         roles(),
-                        RemotingTls.setup(settings)))
+                        nodes.port()))
             .join();
     logFactory.connect(system);
     system.getWhenTerminated().thenRun(this::onSystemStopped);
@@ -153,6 +157,7 @@ final class RunningNode {
       system.tell(new NodeGuardian.ServeStreams(own, streams));
       streams.thenAccept(link -> network.get().showLag(broker.orElseThrow(), link));
     }
+    nodes.serveTools(core, peers, network);
     core.metrics().gauge(BROKER_STATE, state::number);
     if (config.own().getBoolean(JmxMetrics.SETTING)) {
       JmxMetrics.show(core);
@@ -177,7 +182,7 @@ final class RunningNode {
    */
   private List<MetadataEvent> founding(MetadataLog log) {
     if (config.broker().isController() && log.image().clusterId().isEmpty()) {
-      List<MetadataEvent> events = new ArrayList<>();
+      List<MetadataEvent> events = new ArrayList<>(nodes.founding());
       FormattedDirectory.read(config.broker().directories().metadata())
           .ifPresent(
               formatted -> {
@@ -325,8 +330,14 @@ final class RunningNode {
   }
 
   private void terminate() throws Exception {
-    if (system != null) {
-      shutdown.terminate(system);
+    try {
+      if (system != null) {
+        shutdown.terminate(system);
+      }
+    } finally {
+      if (nodes != null) {
+        nodes.close();
+      }
     }
     PolicyPlugins.close(policies);
   }

@@ -81,7 +81,9 @@ public class FormattedQuorumIT extends JUnitSuite {
           "--feature",
           "group.version=0");
     }
-    nodes.configure(4, "broker", bootstrap);
+    // One name of one controller is enough for a broker, even if that controller has another.
+    nodes.configure(
+        4, "broker", Map.of(BOOTSTRAP, nodes.controller(1).replace("127.0.0.1", "localhost")));
     nodes.start(1, 2, 3, 4);
 
     assertEquals(Set.of(1, 2, 3), voters(4));

@@ -116,7 +116,7 @@ public class LargeRequestsTest extends JUnitSuite {
 
   private static ActorRef<Command> gateway(
       ActorSystem<SpawnProtocol.Command> system, int id, String voters) throws Exception {
-    QuorumPeers peers = new QuorumPeers(config(id, voters));
+    QuorumPeers peers = new QuorumPeers(config(id, voters), Optional.empty());
     Behavior<Command> behavior =
         ControllerGateway.create(
             new Led(id),

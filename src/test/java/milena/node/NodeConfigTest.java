@@ -130,8 +130,19 @@ public class NodeConfigTest extends JUnitSuite {
     refuses("listeners", "PLAINTEXT:9092,CONTROLLER://:9093", "PLAINTEXT:9092");
     refuses("controller.quorum.voters", "2@h:9093,3@h:9093", "must be among the voters");
     refuses("num.partitions", "0", "num.partitions");
-    refuses(
-        "listener.security.protocol.map", "CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT", "SSL");
+  }
+
+  @Test
+  public void aLoginThatNodesCannotUseIsRefusedWithWhatToWrite() {
+    Map<String, String> settings =
+        with("listener.security.protocol.map", "CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT");
+    for (String mechanism : List.of("GSSAPI", "SCRAM-SHA-256", "OAUTHBEARER", "DIGEST-MD5")) {
+      settings.put("sasl.mechanism.controller.protocol", mechanism);
+      settings.put("sasl.enabled.mechanisms", mechanism);
+      String problem = NodeConfig.check(Settings.of(settings)).problems().get(0);
+      assertTrue(problem, problem.contains(mechanism));
+      assertTrue(problem, problem.contains("sasl.mechanism.controller.protocol=PLAIN"));
+    }
   }
 
   @Test

@@ -1,30 +1,15 @@
 package milena.broker.membership;
 
 import akka.remote.artery.tcp.SSLEngineProvider;
-import java.io.IOException;
-import java.security.cert.CertificateParsingException;
-import java.security.cert.X509Certificate;
 import java.util.Collection;
-import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 import scala.Option;
 
-/**
- * Encrypts Akka's remoting and accepts nodes only. A node can do everything to the cluster, and
- * clients have trusted certificates, too. So a node's certificate must name the host of a
- * controller, or its subject must be a super user.
- */
+/** Encrypts the remoting of a program that is a member, and accepts nodes only. */
 public final class NodeTls implements SSLEngineProvider {
-  /** The types of host names and addresses among a certificate's alternative names. */
-  private static final Set<Integer> HOSTS = Set.of(2, 7);
-
   /** Makes the engine for one connection. */
   @FunctionalInterface
   public interface Engines {
@@ -33,16 +18,11 @@ public final class NodeTls implements SSLEngineProvider {
 
   private final Engines accepting;
   private final Engines connecting;
-  private final Set<String> controllers;
-  private final Set<String> superUsers;
-  private final SslPrincipalMapper subjects;
+  private final NodeCertificates certificates;
 
   /**
    * @param accepting must ask for a certificate
-   * @param controllers the hosts of the controllers
-   * @param superUsers principals as {@code User:name}
-   * @param subjectRules how a certificate's subject becomes a name ({@code
-   *     ssl.principal.mapping.rules})
+   * @see NodeCertificates#NodeCertificates
    */
   public NodeTls(
       Engines accepting,
@@ -52,10 +32,7 @@ public final class NodeTls implements SSLEngineProvider {
       String subjectRules) {
     this.accepting = accepting;
     this.connecting = connecting;
-    this.controllers =
-        controllers.stream().map(NodeTls::lower).collect(Collectors.toUnmodifiableSet());
-    this.superUsers = superUsers;
-    this.subjects = SslPrincipalMapper.fromRules(subjectRules);
+    this.certificates = new NodeCertificates(controllers, superUsers, subjectRules);
   }
 
   @Override
@@ -79,43 +56,7 @@ public final class NodeTls implements SSLEngineProvider {
   }
 
   private Option<Throwable> verify(SSLSession session) {
-    try {
-      X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
-      if (isOfNode(certificate)) {
-        return Option.empty();
-      }
-      String refusal =
-          "The certificate of %s is no node's: it names no host of controller.quorum.voters, and"
-                  .formatted(certificate.getSubjectX500Principal())
-              + " super.users doesn't name its subject";
-      return Option.apply(new SSLException(refusal));
-    } catch (SSLPeerUnverifiedException e) {
-      return Option.apply(e);
-    }
-  }
-
-  /** Whether this certificate belongs to a node of the cluster. */
-  public boolean isOfNode(X509Certificate certificate) {
-    try {
-      String name = subjects.getName(certificate.getSubjectX500Principal().getName());
-      if (superUsers.contains("User:" + name)) {
-        return true;
-      }
-    } catch (IOException e) {
-      // No rule names the subject, so only its hosts count.
-    }
-    try {
-      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-      return names != null
-          && names.stream()
-              .filter(each -> HOSTS.contains(each.get(0)))
-              .anyMatch(each -> controllers.contains(lower(each.get(1).toString())));
-    } catch (CertificateParsingException e) {
-      return false;
-    }
-  }
-
-  private static String lower(String host) {
-    return host.toLowerCase(Locale.ROOT);
+    return Option.apply(
+        certificates.refusal(session).<Throwable>map(SSLException::new).orElse(null));
   }
 }

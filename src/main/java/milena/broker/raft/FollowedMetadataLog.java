@@ -64,8 +64,11 @@ public final class FollowedMetadataLog implements MetadataLog {
     return voters;
   }
 
+  /** Takes the voters that one of them reports; null from an earlier release. */
   void votersAre(Map<Integer, String> reported) {
-    voters = Map.copyOf(reported);
+    if (reported != null) {
+      voters = Map.copyOf(reported);
+    }
   }
 
   /** Whether the follower shall go on filling this log. */

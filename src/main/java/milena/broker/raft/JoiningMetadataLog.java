@@ -32,6 +32,7 @@ public record JoiningMetadataLog(RatisMetadataLog voter, FollowedMetadataLog fol
   /** Passes on what both logs tell, one call at a time. */
   private final class Merged implements Observer {
     private final Observer observer;
+    private int leader = -1;
 
     Merged(Observer observer) {
       this.observer = observer;
@@ -55,7 +56,11 @@ public record JoiningMetadataLog(RatisMetadataLog voter, FollowedMetadataLog fol
 
     @Override
     public synchronized void onLeader(int nodeId) {
-      observer.onLeader(nodeId);
+      // Both logs tell of the same leader. News of one would make the commands under way fail.
+      if (nodeId != leader || !followed.isFollowing()) {
+        leader = nodeId;
+        observer.onLeader(nodeId);
+      }
     }
   }
 

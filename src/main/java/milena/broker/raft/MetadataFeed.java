@@ -78,8 +78,15 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
    * Log entries, whole and in order.
    *
    * @param first the number of the first event
+   * @param voters as in {@link Nothing}
    */
-  public record Entries(long number, int leader, long term, long first, List<byte[]> entries)
+  public record Entries(
+      long number,
+      int leader,
+      long term,
+      long first,
+      List<byte[]> entries,
+      Map<Integer, String> voters)
       implements Answer {}
 
   /**
@@ -241,7 +248,9 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
       }
     }
     QuorumState quorum = log.quorum();
-    tell(ask, new Entries(ask.number(), quorum.leader(), quorum.term(), first, entries));
+    tell(
+        ask,
+        new Entries(ask.number(), quorum.leader(), quorum.term(), first, entries, log.voters()));
   }
 
   private void tellChunk(Ask ask, int offset) {

@@ -149,6 +149,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     }
     log.leads(answer.leader(), answer.term());
     if (answer instanceof MetadataFeed.Entries entries) {
+      log.votersAre(entries.voters());
       try {
         take(entries);
       } catch (LaterReleaseException e) {
@@ -159,7 +160,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     } else if (answer.leader() == NO_LEADER) {
       askNext();
       return this;
-    } else if (answer instanceof MetadataFeed.Nothing nothing && nothing.voters() != null) {
+    } else if (answer instanceof MetadataFeed.Nothing nothing) {
       log.votersAre(nothing.voters());
     }
     forgetParts();

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import milena.common.config.BrokerConfig.Role;
 import milena.common.config.ListenersConfig.Listener;
 import org.apache.kafka.common.config.ConfigException;
@@ -93,7 +94,12 @@ final class BrokerConfigParser {
         .ifPresent(
             name ->
                 security.put(
-                    name, ListenerSecurity.of(layers, name, listeners.controllerProtocol())));
+                    name,
+                    ListenerSecurity.ofNodes(
+                        layers,
+                        name,
+                        listeners.controllerProtocol(),
+                        roles.contains(Role.CONTROLLER))));
     SettingsChecks.check(layers, problems, warnings);
     SecurityChecks.check(layers, listeners, security, problems, warnings);
     failOnProblems();
@@ -179,8 +185,9 @@ final class BrokerConfigParser {
                 + setting.name()
                 + " applies to the whole node, not to one"
                 + " listener");
-      } else if (listeners.bound().stream()
-          .noneMatch(each -> name.startsWith(BrokerSettings.ofListener(each.name(), "")))) {
+      } else if (Stream.concat(
+              listeners.bound().stream().map(Listener::name), listeners.controllers().stream())
+          .noneMatch(each -> name.startsWith(BrokerSettings.ofListener(each, "")))) {
         warnings.add(
             SimilarNames.strayPrefix(
                 name, listeners.bound().stream().map(ListenersConfig.Listener::name).toList()));

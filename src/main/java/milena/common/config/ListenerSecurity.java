@@ -22,6 +22,9 @@ public record ListenerSecurity(
     Map<String, Object> values,
     ConfigProviders providers) {
 
+  /** Names the SASL mechanism by which nodes log in to each other. */
+  public static final String TO_CONTROLLERS = "sasl.mechanism.controller.protocol";
+
   public ListenerSecurity {
     values = Map.copyOf(values);
   }
@@ -44,6 +47,40 @@ public record ListenerSecurity(
       values.put(BrokerSettings.CLIENT_AUTH, "none");
     }
     return new ListenerSecurity(listener, protocol, values, ConfigProviders.of(layers.given()));
+  }
+
+  /**
+   * The settings by which nodes connect to each other, in the form of those for the listener
+   * between brokers. Nodes identify one another by certificates, so TLS always asks for one;
+   * without SASL, tools need one, too, unless the listener's own setting lets them in.
+   *
+   * @param listener the first controller listener
+   * @param isController false on a broker, which accepts only the logins of other nodes
+   */
+  static ListenerSecurity ofNodes(
+      ConfigLayers layers, String listener, SecurityProtocol protocol, boolean isController) {
+    ListenerSecurity given = of(layers, listener, protocol);
+    Map<String, Object> values = new HashMap<>(given.values());
+    String mechanism = layers.text(TO_CONTROLLERS);
+    values.put(SecurityChecks.BETWEEN_BROKERS, mechanism);
+    if (!isController) {
+      values.put(SecurityChecks.ENABLED, List.of(mechanism));
+    }
+    if (!ownsClientAuth(layers, listener)) {
+      values.put(BrokerSettings.CLIENT_AUTH, given.usesSasl() ? "requested" : "required");
+    } else if (!given.usesSasl() && "none".equals(values.get(BrokerSettings.CLIENT_AUTH))) {
+      values.put(BrokerSettings.CLIENT_AUTH, "requested");
+    }
+    // A node is known by its host, even where no rule names its subject.
+    values.merge("ssl.principal.mapping.rules", "DEFAULT", (rules, last) -> rules + "," + last);
+    return new ListenerSecurity(listener, protocol, values, given.providers());
+  }
+
+  /** The same settings with one more, unless it is set. */
+  public ListenerSecurity withDefault(String name, Object value) {
+    Map<String, Object> more = new HashMap<>(values);
+    more.putIfAbsent(name, value);
+    return new ListenerSecurity(listener, protocol, more, providers);
   }
 
   /**

@@ -48,9 +48,9 @@ public record ListenersConfig(
     return bound.stream().filter(each -> !controllers.contains(each.name())).toList();
   }
 
-  /** The controller listeners; none on a node that is only a broker. */
+  /** The controller listeners in the order of their names; none on a node that is only a broker. */
   public List<Listener> forControllers() {
-    return bound.stream().filter(each -> controllers.contains(each.name())).toList();
+    return controllers.stream().distinct().flatMap(name -> named(name).stream()).toList();
   }
 
   boolean isAdvertised(String name) {

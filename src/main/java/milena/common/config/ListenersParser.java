@@ -70,14 +70,11 @@ final class ListenersParser {
     if (protocol == null && problems.isEmpty()) {
       problems.add(
           "listener.security.protocol.map: must have controller listener " + controllers.get(0));
-    } else if (protocol == SecurityProtocol.SASL_PLAINTEXT) {
-      problems.add(
-          "listener.security.protocol.map: controller listener "
-              + controllers.get(0)
-              + " can't be SASL_PLAINTEXT, since nodes identify one another by certificates; use"
-              + " SSL");
     }
-    return protocol;
+    // Earlier releases took SASL_SSL for SSL, and files written for them may have no login.
+    boolean lacksLogin =
+        protocol == SecurityProtocol.SASL_SSL && !layers.isSet(ListenerSecurity.TO_CONTROLLERS);
+    return lacksLogin ? SecurityProtocol.SSL : protocol;
   }
 
   private boolean isAllPlain(Map<String, SecurityProtocol> protocols) {

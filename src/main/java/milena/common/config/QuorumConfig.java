@@ -32,7 +32,16 @@ public record QuorumConfig(
   }
 
   /** A voting controller and its address. */
-  public record Voter(int id, Address address) {}
+  public record Voter(int id, Address address) {
+    /** Reads {@code id@host:port}; empty if the text is none. */
+    public static Optional<Voter> parse(String text) {
+      Matcher matcher = VOTER.matcher(text);
+      return matcher.matches()
+          ? Address.parse(matcher.group(2))
+              .map(at -> new Voter(Integer.parseInt(matcher.group(1)), at))
+          : Optional.empty();
+    }
+  }
 
   public record Address(String host, int port) {
     /** Reads {@code host:port}; empty if the text is none. */
@@ -54,16 +63,11 @@ public record QuorumConfig(
       ConfigLayers layers, int nodeId, Set<BrokerConfig.Role> roles, List<String> problems) {
     TreeMap<Integer, Voter> voters = new TreeMap<>();
     for (String text : layers.list("controller.quorum.voters")) {
-      Matcher matcher = VOTER.matcher(text.trim());
-      Optional<Address> address =
-          matcher.matches() ? Address.parse(matcher.group(2)) : Optional.empty();
-      if (address.isEmpty()) {
+      Optional<Voter> voter = Voter.parse(text.trim());
+      if (voter.isEmpty()) {
         problems.add("controller.quorum.voters: '" + text + "' is not id@host:port");
-      } else {
-        int id = Integer.parseInt(matcher.group(1));
-        if (voters.put(id, new Voter(id, address.get())) != null) {
-          problems.add("controller.quorum.voters: " + id + " is there twice");
-        }
+      } else if (voters.put(voter.get().id(), voter.get()) != null) {
+        problems.add("controller.quorum.voters: " + voter.get().id() + " is there twice");
       }
     }
     List<Address> bootstrap = new ArrayList<>();

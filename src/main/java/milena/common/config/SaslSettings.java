@@ -32,8 +32,7 @@ final class SaslSettings {
             .doc("The mechanism between brokers."),
         text("sasl.mechanism.controller.protocol", "GSSAPI")
             .high()
-            .idle("nodes identify one another by their certificates")
-            .doc("The mechanism towards controllers."),
+            .doc("The mechanism by which nodes log in at the controller listener."),
         secret("sasl.jaas.config").perBroker().doc("The login modules and their options."),
         type("sasl.server.callback.handler.class", null)
             .doc("The plug-in that checks clients' credentials."),

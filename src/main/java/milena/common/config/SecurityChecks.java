@@ -1,6 +1,7 @@
 package milena.common.config;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -9,8 +10,8 @@ import java.util.TreeSet;
 final class SecurityChecks {
   private static final Set<String> MECHANISMS =
       Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI");
-  private static final String ENABLED = "sasl.enabled.mechanisms";
-  private static final String BETWEEN_BROKERS = "sasl.mechanism.inter.broker.protocol";
+  static final String ENABLED = "sasl.enabled.mechanisms";
+  static final String BETWEEN_BROKERS = "sasl.mechanism.inter.broker.protocol";
 
   private SecurityChecks() {}
 
@@ -25,13 +26,8 @@ final class SecurityChecks {
       List<String> problems,
       List<String> warnings) {
     for (ListenerSecurity each : security.values()) {
-      if (listeners.controllers().contains(each.listener())) {
-        if (each.usesSasl()) {
-          warnings.add(
-              "listener.security.protocol.map: controller listener "
-                  + each.listener()
-                  + " identifies nodes by their certificates; SASL has no effect there");
-        }
+      if (listeners.controllers().indexOf(each.listener()) == 0) {
+        checkNodes(layers, each, problems, warnings);
         continue;
       }
       if (each.usesSasl()) {
@@ -62,6 +58,44 @@ final class SecurityChecks {
                 + String.join(", ", between.mechanisms()));
       }
     }
+  }
+
+  private static void checkNodes(
+      ConfigLayers layers,
+      ListenerSecurity listener,
+      List<String> problems,
+      List<String> warnings) {
+    String setting = ListenerSecurity.TO_CONTROLLERS;
+    String mechanism = layers.text(setting);
+    String usePlain =
+        "write %s=PLAIN and %s=PLAIN, and give the nodes' username and password in %s"
+            .formatted(
+                setting,
+                BrokerSettings.ofListener(listener.listener(), ENABLED),
+                BrokerSettings.ofListener(listener.listener(), "plain.sasl.jaas.config"));
+    if (!listener.usesSasl()) {
+      if (isGivenAsSasl(layers, listener.listener())) {
+        warnings.add(
+            "Controller listener %s asks for no login, only for certificates, since %s is not set."
+                .formatted(listener.listener(), setting));
+      }
+    } else if (mechanism.startsWith("SCRAM-")) {
+      problems.add(
+          "%s: nodes can't log in to each other with %s, since its users are in the metadata, which a node gets only after its login; %s"
+              .formatted(setting, mechanism, usePlain));
+    } else if (!MECHANISMS.contains(mechanism) || !listener.mechanisms().contains(mechanism)) {
+      problems.add(
+          "%s: %s is not among the mechanisms that listener %s can offer; %s"
+              .formatted(setting, mechanism, listener.listener(), usePlain));
+    } else {
+      checkMechanisms(listener, problems);
+    }
+  }
+
+  private static boolean isGivenAsSasl(ConfigLayers layers, String listener) {
+    String map =
+        layers.text("listener.security.protocol.map").replace(" ", "").toUpperCase(Locale.ROOT);
+    return List.of(map.split(",")).contains(listener + ":SASL_SSL");
   }
 
   private static void checkMechanisms(ListenerSecurity listener, List<String> problems) {

@@ -84,20 +84,6 @@ public final class TlsEngines implements AutoCloseable {
   }
 
   /**
-   * For nodes that connect to this one. They must show a certificate.
-   *
-   * @throws SettingsException when the certificates can't be used
-   */
-  public static TlsEngines ofNodes(ListenerSecurity settings) {
-    requireKey(settings);
-    return new TlsEngines(
-        settings,
-        true,
-        Map.of("ssl.client.auth", "required"),
-        () -> new SslFactory(ConnectionMode.SERVER, null, true));
-  }
-
-  /**
    * @throws SettingsException when the certificates can't be used
    */
   public static TlsEngines ofClient(ListenerSecurity settings) {

@@ -26,6 +26,7 @@ final class Listeners {
   private final EventLoopGroup group;
   private final Map<String, Channel> sockets = new LinkedHashMap<>();
   private final Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
+  private final Map<String, NodeConnections> nodes = new LinkedHashMap<>();
   private final List<Socket> reservations = new ArrayList<>();
   private boolean accepting;
 
@@ -43,6 +44,7 @@ final class Listeners {
     if (listener.security() != null) {
       server.secured().add(listener.name(), listener.security());
     }
+    nodes.put(listener.name(), listener.nodes());
     try {
       bind(
           listener.name(),
@@ -148,6 +150,7 @@ final class Listeners {
   private ServerBootstrap bootstrap(String listenerName) {
     ServerConfig config = server.config();
     SecureListener security = server.secured().find(listenerName);
+    NodeConnections ofNodes = nodes.get(listenerName);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(group)
@@ -165,7 +168,9 @@ final class Listeners {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    if (security == null) {
+                    if (ofNodes != null) {
+                      NodeSwitch.on(channel, listenerName, security, ofNodes, server);
+                    } else if (security == null) {
                       ClientConnection.on(channel, listenerName, server);
                     } else {
                       LoginHandler.on(channel, listenerName, security, server);

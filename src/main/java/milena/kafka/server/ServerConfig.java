@@ -61,8 +61,15 @@ public record ServerConfig(
    * @param host the address to bind; empty for all
    * @param port 0 for a free one
    * @param security null for a listener that is open to all
+   * @param nodes null unless other nodes connect to this listener, too
    */
-  public record Listener(String name, String host, int port, SecureListener security) {
+  public record Listener(
+      String name, String host, int port, SecureListener security, NodeConnections nodes) {
+    /** A listener for Kafka's protocol alone. */
+    public Listener(String name, String host, int port, SecureListener security) {
+      this(name, host, port, security, null);
+    }
+
     /** A listener that is open to all. */
     public Listener(String name, String host, int port) {
       this(name, host, port, null);

@@ -249,7 +249,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
     assertTrue(Arrays.equals(bytes, chunk.bytes()));
     MetadataFeed.Entries entries =
         serialization.verifySerialization(
-            new MetadataFeed.Entries(1, 2, 3, 4, List.of(bytes)), false);
+            new MetadataFeed.Entries(1, 2, 3, 4, List.of(bytes), Map.of(1, "")), false);
     assertTrue(Arrays.equals(bytes, entries.entries().get(0)));
   }
 

@@ -215,7 +215,7 @@ public class MetadataFeedTest extends JUnitSuite {
             new FollowedMetadataLog(failures.ref()::tell), turn -> voter.ref(), 0, blocking));
     MetadataFeed.Ask ask = voter.receiveMessage();
     byte[] later = {Byte.MAX_VALUE, 0};
-    ask.replyTo().tell(new MetadataFeed.Entries(ask.number(), 1, 1, 1, List.of(later)));
+    ask.replyTo().tell(new MetadataFeed.Entries(ask.number(), 1, 1, 1, List.of(later), null));
     failures.expectMessageClass(LaterReleaseException.class);
   }
 

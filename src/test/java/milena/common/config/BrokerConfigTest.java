@@ -127,7 +127,8 @@ public class BrokerConfigTest extends JUnitSuite {
         "listeners=SASL_SSL://:9094,CONTROLLER://:9093",
         "inter.broker.listener.name=SASL_SSL");
     refused(
-        "listener.security.protocol.map: controller listener CONTROLLER can't be SASL_PLAINTEXT",
+        "sasl.mechanism.controller.protocol: nodes can't log in to each other with SCRAM-SHA-512",
+        "sasl.mechanism.controller.protocol=SCRAM-SHA-512",
         "listener.security.protocol.map=CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT");
     refused(
         "listeners: there is no security protocol for listener CONTROLLER",

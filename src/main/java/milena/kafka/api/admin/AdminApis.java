@@ -2,6 +2,7 @@ package milena.kafka.api.admin;
 
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
 import milena.common.Problems;
@@ -40,38 +41,50 @@ public record AdminApis(
         new MutationAdmission(controller));
   }
 
-  public List<ApiHandler<?>> handlers() {
-    ImageWaits waits = new ImageWaits(images);
-    TopicReadiness readiness = new TopicReadiness(nodeId, waits, registry);
-    AutoCreation creation = new AutoCreation(controller, settings, readiness);
+  /** The handlers that need no broker. A controller takes changes of any broker's settings. */
+  public List<ApiHandler<?>> ofControllers() {
+    return shared(true);
+  }
+
+  private List<ApiHandler<?>> shared(boolean isForAnyBroker) {
     ConfigAlterations alterations =
-        new ConfigAlterations(nodeId, controller, settings, logLevels, certificates, blocking);
-    MutationAdmission admission = new MutationAdmission(controller);
+        new ConfigAlterations(
+            nodeId, isForAnyBroker, controller, settings, logLevels, certificates, blocking);
     Voters voters = new Voters(controller, images);
     return List.of(
-        new MetadataHandler(nodeId, images, settings, creation, admission),
-        new DescribeClusterHandler(nodeId, images),
         new DescribeQuorumHandler(
             controller,
             settings.broker(),
             images,
             new FollowerPositions(images, registry, System::currentTimeMillis),
             System::currentTimeMillis),
-        new DescribeTopicPartitionsHandler(images, settings),
-        createTopics(),
-        new DeleteTopicsHandler(images, settings, controller, waits, admission),
-        new CreatePartitionsHandler(images, controller, readiness, admission),
-        new ElectLeadersHandler(controller),
         new AlterPartitionReassignmentsHandler(controller),
         new ListPartitionReassignmentsHandler(images),
         new UnregisterBrokerHandler(controller),
         new AddRaftVoterHandler(voters),
         new RemoveRaftVoterHandler(voters),
-        new UpdateFeaturesHandler(images, waits, controller),
+        new UpdateFeaturesHandler(images, new ImageWaits(images), controller),
         new DescribeConfigsHandler(nodeId, images, settings, logLevels),
         new AlterConfigsHandler(alterations),
-        new IncrementalAlterConfigsHandler(alterations),
-        new ProblemsQuestion(new DescribeLogDirsHandler(registry, directories), problems),
-        new ListConfigResourcesHandler(images));
+        new IncrementalAlterConfigsHandler(alterations));
+  }
+
+  public List<ApiHandler<?>> handlers() {
+    ImageWaits waits = new ImageWaits(images);
+    TopicReadiness readiness = new TopicReadiness(nodeId, waits, registry);
+    AutoCreation creation = new AutoCreation(controller, settings, readiness);
+    MutationAdmission admission = new MutationAdmission(controller);
+    List<ApiHandler<?>> own =
+        List.of(
+            new MetadataHandler(nodeId, images, settings, creation, admission),
+            new DescribeClusterHandler(nodeId, images),
+            new DescribeTopicPartitionsHandler(images, settings),
+            createTopics(),
+            new DeleteTopicsHandler(images, settings, controller, waits, admission),
+            new CreatePartitionsHandler(images, controller, readiness, admission),
+            new ElectLeadersHandler(controller),
+            new ProblemsQuestion(new DescribeLogDirsHandler(registry, directories), problems),
+            new ListConfigResourcesHandler(images));
+    return Stream.concat(own.stream(), shared(false).stream()).toList();
   }
 }

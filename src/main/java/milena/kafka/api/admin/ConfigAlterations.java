@@ -24,20 +24,26 @@ import org.apache.kafka.common.protocol.Errors;
 /** Changes settings for both APIs. This broker checks what it can before it asks the controller. */
 public final class ConfigAlterations {
   private final int nodeId;
+  private final boolean isForAnyBroker;
   private final ControllerClient controller;
   private final EffectiveSettings settings;
   private final LoggerChanges loggers;
   private final Certificates certificates;
   private final Executor blocking;
 
+  /**
+   * @param isForAnyBroker whether it takes changes of other brokers, as a controller does
+   */
   public ConfigAlterations(
       int nodeId,
+      boolean isForAnyBroker,
       ControllerClient controller,
       EffectiveSettings settings,
       LogLevels logLevels,
       Certificates certificates,
       Executor blocking) {
     this.nodeId = nodeId;
+    this.isForAnyBroker = isForAnyBroker;
     this.controller = controller;
     this.settings = settings;
     this.loggers = new LoggerChanges(logLevels);
@@ -124,7 +130,8 @@ public final class ConfigAlterations {
 
   /** Checks the change against this broker's own file, which the controller doesn't know. */
   private Outcome judge(ConfigChange change, boolean securesListeners) {
-    if (change.resource().type() != ConfigResource.Type.BROKER) {
+    if (change.resource().type() != ConfigResource.Type.BROKER
+        || isOfOtherBroker(change.resource().name())) {
       return Outcome.SUCCESS;
     }
     Outcome outcome = settings.judge(change);
@@ -136,6 +143,10 @@ public final class ConfigAlterations {
       }
     }
     return outcome;
+  }
+
+  private boolean isOfOtherBroker(String name) {
+    return isForAnyBroker && name.matches("0|[1-9]\\d{0,8}") && Integer.parseInt(name) != nodeId;
   }
 
   private static Set<Resource> repeated(List<Resource> resources) {
@@ -171,7 +182,7 @@ public final class ConfigAlterations {
     ConfigResource.Type type = ConfigResource.Type.forId(resource.type());
     switch (type) {
       case BROKER -> {
-        if (!resource.name().isEmpty()) {
+        if (!resource.name().isEmpty() && !isOfOtherBroker(resource.name())) {
           ConfigResources.requireNode(resource.name(), nodeId, "");
         }
       }

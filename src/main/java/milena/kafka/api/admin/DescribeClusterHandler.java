@@ -20,8 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeCluster: the cluster's id and brokers, including fenced ones on request. */
 public final class DescribeClusterHandler implements ApiHandler<DescribeClusterRequestData> {
-  private static final byte BROKERS = 1;
-  private static final byte CONTROLLERS = 2;
+  static final byte BROKERS = 1;
+  static final byte CONTROLLERS = 2;
 
   private final int nodeId;
   private final ImageSource images;

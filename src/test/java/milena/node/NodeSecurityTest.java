@@ -4,14 +4,15 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.security.cert.Certificate;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import milena.broker.membership.NodeTls;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLSession;
 import milena.common.config.BrokerConfig;
-import milena.common.config.ListenerSecurity;
-import milena.common.config.SettingsException;
-import milena.kafka.security.TlsEngines;
 import milena.testing.TestKeys;
 import org.junit.Assert;
 import org.junit.ClassRule;
@@ -19,7 +20,7 @@ import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-public class RemotingTlsTest extends JUnitSuite {
+public class NodeSecurityTest extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 
   /** All of these are trusted, as if one authority had signed them. */
@@ -46,20 +47,34 @@ public class RemotingTlsTest extends JUnitSuite {
         TestKeys.trust(path("trusted"), voter, address, superUser, client).toString());
     settings.put("ssl.truststore.password", TestKeys.PASSWORD);
     BrokerConfig config = BrokerConfig.parse(settings).config();
-    NodeTls tls = new RemotingTls(config).nodes();
-    assertTrue(tls.isOfNode(voter.certificate()));
-    assertTrue(tls.isOfNode(address.certificate()));
-    assertTrue(tls.isOfNode(superUser.certificate()));
-    assertFalse(tls.isOfNode(client.certificate()));
+    try (NodeSecurity nodes = security(config)) {
+      assertEquals(Optional.empty(), nodes.refusal(null, session(voter)));
+      assertEquals(Optional.empty(), nodes.refusal(null, session(address)));
+      assertEquals(Optional.empty(), nodes.refusal(null, session(superUser)));
+      assertTrue(nodes.refusal(null, session(client)).isPresent());
+      assertTrue("without TLS", nodes.refusal(null, null).isPresent());
+      assertFalse("changed files", nodes.listener().reload());
+    }
 
-    ListenerSecurity listener = config.security().get("CONTROLLER");
-    assertFalse("changed files", TlsEngines.ofNodes(listener).reload(listener));
     settings.put("ssl.keystore.location", "/nowhere/node.pem");
-    ListenerSecurity wrong = BrokerConfig.parse(settings).config().security().get("CONTROLLER");
+    BrokerConfig wrong = BrokerConfig.parse(settings).config();
     assertEquals(
         "Listener CONTROLLER can't use its certificates: ssl.keystore.location names"
             + " /nowhere/node.pem, which doesn't exist",
-        Assert.assertThrows(SettingsException.class, () -> TlsEngines.ofNodes(wrong)).getMessage());
+        Assert.assertThrows(CannotStart.class, () -> security(wrong)).getMessage());
+  }
+
+  private static NodeSecurity security(BrokerConfig config) {
+    return new NodeSecurity(config, config.quorum().voters(), new CompletableFuture<>());
+  }
+
+  /** A session whose peer has shown this certificate. */
+  private static SSLSession session(TestKeys peer) {
+    return (SSLSession)
+        Proxy.newProxyInstance(
+            NodeSecurityTest.class.getClassLoader(),
+            new Class<?>[] {SSLSession.class},
+            (proxy, method, arguments) -> new Certificate[] {peer.certificate()});
   }
 
   private static TestKeys keys(String file, String subject, String... names) {

@@ -1,0 +1,82 @@
+package milena.broker.membership;
+
+import java.io.IOException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+
+/**
+ * Tells the certificates of nodes from other trusted ones. A node can do everything to the cluster,
+ * and clients have trusted certificates, too. So a node's certificate must name the host of a
+ * controller, or its subject must be a super user.
+ */
+public final class NodeCertificates {
+  /** The types of host names and addresses among a certificate's alternative names. */
+  private static final Set<Integer> HOSTS = Set.of(2, 7);
+
+  private final Set<String> controllers;
+  private final Set<String> superUsers;
+  private final SslPrincipalMapper subjects;
+
+  /**
+   * @param controllers the hosts of the controllers
+   * @param superUsers principals as {@code User:name}
+   * @param subjectRules how a certificate's subject becomes a name ({@code
+   *     ssl.principal.mapping.rules})
+   */
+  public NodeCertificates(
+      Collection<String> controllers, Set<String> superUsers, String subjectRules) {
+    this.controllers =
+        controllers.stream().map(NodeCertificates::lower).collect(Collectors.toUnmodifiableSet());
+    this.superUsers = superUsers;
+    this.subjects = SslPrincipalMapper.fromRules(subjectRules);
+  }
+
+  /** Why the peer of a session is no node; empty if it is one. */
+  public Optional<String> refusal(SSLSession session) {
+    try {
+      X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
+      return isOfNode(certificate)
+          ? Optional.empty()
+          : Optional.of(
+              "The certificate of %s is no node's: it names no host of controller.quorum.voters, and"
+                      .formatted(certificate.getSubjectX500Principal())
+                  + " super.users doesn't name its subject");
+    } catch (SSLPeerUnverifiedException e) {
+      return Optional.of("A node must show a certificate");
+    }
+  }
+
+  /** Whether this certificate belongs to a node of the cluster. */
+  public boolean isOfNode(X509Certificate certificate) {
+    try {
+      String name = subjects.getName(certificate.getSubjectX500Principal().getName());
+      if (superUsers.contains("User:" + name)) {
+        return true;
+      }
+    } catch (IOException e) {
+      // No rule names the subject, so only its hosts count.
+    }
+    try {
+      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+      return names != null
+          && names.stream()
+              .filter(each -> HOSTS.contains(each.get(0)))
+              .anyMatch(each -> controllers.contains(lower(each.get(1).toString())));
+    } catch (CertificateParsingException e) {
+      return false;
+    }
+  }
+
+  private static String lower(String host) {
+    return host.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,42 @@
+package milena.kafka.server;
+
+import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.util.Optional;
+import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * Takes the connections of other nodes, at a listener that they share with Kafka's clients. Called
+ * on event loops.
+ *
+ * <p>A node's connection begins with the bytes of Akka's remoting. Before these, and after its
+ * login if there is one, the node may send {@link #GREETING}. The answer is a frame with a text:
+ * {@link #name}, or {@link #REFUSED} and the reason.
+ */
+public interface NodeConnections {
+  /** "NODE", which is too large for the length of a request. */
+  int GREETING = 0x4E4F4445;
+
+  /** "NLOG", which a node sends before its login, so that a failure isn't taken for a tool's. */
+  int LOGIN = 0x4E4C4F47;
+
+  String REFUSED = "refused: ";
+
+  /**
+   * Why a peer is no node; empty if it is one.
+   *
+   * @param user as whom it has logged in with SASL; null if it hasn't
+   * @param session of TLS, or null
+   */
+  Optional<String> refusal(KafkaPrincipal user, SSLSession session);
+
+  /** A peer that says it is a node was not let in. */
+  void refused(InetAddress peer, String why);
+
+  /** This node as {@code id@host:port}. */
+  String name();
+
+  /** Adds a handler to a node's channel, which gets all its bytes. */
+  void accept(Channel channel);
+}

@@ -1,0 +1,99 @@
+package milena.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import milena.broker.raft.MetadataLog;
+import milena.common.config.BrokerConfig;
+import milena.metadata.BrokerImage;
+import milena.metadata.MetadataEvent;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's side of the controller listener: its security, its port and the tools that it serves.
+ */
+final class NodeNetwork implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
+  private final NodeConfig config;
+  private final NodeSecurity security;
+  private final Optional<NodePort> port;
+
+  /** That of a node that is only a controller, once it is loaded. */
+  private final CompletableFuture<NodeAuthorizer> authorizer = new CompletableFuture<>();
+
+  /**
+   * @param log completed when the metadata log is open
+   * @throws CannotStart when the port is taken or can't be secured
+   */
+  NodeNetwork(NodeConfig config, CompletableFuture<MetadataLog> log) {
+    this.config = config;
+    this.security = new NodeSecurity(config.broker(), config.voters(), log);
+    try {
+      boolean needsPort =
+          config.broker().isController() || security.isSecure() || config.voters().isEmpty();
+      this.port = needsPort ? Optional.of(new NodePort(config, security)) : Optional.empty();
+    } catch (RuntimeException e) {
+      security.close();
+      throw e;
+    }
+  }
+
+  /** Empty on a broker whose plain remoting needs nothing but Akka. */
+  Optional<NodePort> port() {
+    return port;
+  }
+
+  /** What a new cluster stores about its nodes' logins. */
+  List<MetadataEvent> founding() {
+    return security.founding();
+  }
+
+  /**
+   * Serves Kafka's tools on a controller. The node doesn't wait for it, since the cluster works
+   * without them.
+   *
+   * @param broker has the authorizer if this node is a broker, too
+   */
+  void serveTools(NodeCore core, QuorumPeers peers, Optional<BrokerNetwork> broker) {
+    if (!config.broker().isController()) {
+      return;
+    }
+    StartupThread.run(
+            "tools",
+            () -> {
+              Optional<Authorizer> judge =
+                  broker.isPresent() ? broker.get().authorizer() : startAuthorizer(core);
+              port.orElseThrow().serve(ControllerApis.of(core, peers, port.orElseThrow(), judge));
+              return null;
+            })
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                LOG.warn("This controller doesn't answer Kafka's tools: {}", failure.getMessage());
+              }
+            });
+  }
+
+  private Optional<Authorizer> startAuthorizer(NodeCore core) {
+    BrokerConfig settings = config.broker();
+    authorizer.complete(NodeAuthorizer.load(settings));
+    return authorizer
+        .join()
+        .start(
+            core,
+            settings.listeners().controllers().get(0),
+            new BrokerImage.Endpoint(
+                config.remoting().host(),
+                config.remoting().port(),
+                settings.listeners().controllerProtocol().name));
+  }
+
+  @Override
+  public void close() {
+    port.ifPresentOrElse(NodePort::close, security::close);
+    authorizer.thenAccept(NodeAuthorizer::close);
+  }
+}
