@@ -105,7 +105,7 @@ final class BatchCompactor implements AutoCloseable {
     try (BatchBuilder builder = new BatchBuilder(codec, batch.sizeInBytes())) {
       builder.baseOffset(batch.baseOffset()).like(batch);
       if (stampHorizon) {
-        builder.deleteHorizon(nowMs + deleteRetentionMs);
+        builder.deleteHorizon(nowMs + Math.min(deleteRetentionMs, Long.MAX_VALUE - nowMs));
       } else if (batch.hasDeleteHorizon()) {
         builder.deleteHorizon(batch.deleteHorizonMs());
       }

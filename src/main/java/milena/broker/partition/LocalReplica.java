@@ -106,9 +106,8 @@ final class LocalReplica {
   void open() throws IOException {
     role.opened(log.open(name, decided));
     handle.recoveryPoint(log.get().recoveryPoint());
-    directory()
-        .lowerRecoveryPoint(
-            name, handle.recoveryPoint()); // an error may have interrupted a truncation
+    // An error may have interrupted a truncation.
+    directory().lowerRecoveryPoint(name, handle.recoveryPoint());
     handle.uncompactable(false);
   }
 

@@ -3,7 +3,6 @@ package milena.broker.partition;
 import akka.actor.typed.javadsl.ActorContext;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.time.Duration;
 import java.util.Optional;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Compacted;
@@ -257,7 +256,7 @@ final class LogUpkeep {
         .getSystem()
         .scheduler()
         .scheduleOnce(
-            Duration.ofMillis(log.config().fileDeleteDelayMs()),
+            ReplicaTimers.delay(log.config().fileDeleteDelayMs()),
             () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)),
             context.getSystem().executionContext());
   }

@@ -54,6 +54,9 @@ public record ReplicaHost(
   private static final long KEY_BYTES_MAX =
       Math.min(Runtime.getRuntime().maxMemory() / 4 / 4, 960_000_000);
 
+  /** One of the four blocking threads must stay free for flushes and checkpoints. */
+  private static final int COMPACTIONS_MAX = 3;
+
   private static final long ALONE_LAG_MAX_MS = 30_000;
 
   /** A host without replication. */
@@ -89,7 +92,7 @@ public record ReplicaHost(
         blocking,
         upkeep,
         directoryFailed,
-        new CompactionTurns(() -> upkeep.current().compactionThreads()),
+        new CompactionTurns(() -> compactionsAtOnce(upkeep.current())),
         new CompactionPace(upkeep),
         new RetentionTally(),
         replication,
@@ -147,12 +150,16 @@ public record ReplicaHost(
     return upkeep.current().producerExpiryMs();
   }
 
+  private static int compactionsAtOnce(Upkeep settings) {
+    return Math.min(COMPACTIONS_MAX, settings.compactionThreads());
+  }
+
   /** The limits of a compaction that starts now. */
   CompactionLimits compactionLimits(Compaction compaction) {
     Upkeep now = upkeep.current();
     double bytes =
         Math.min(KEY_BYTES_MAX, now.compactionBufferBytes() * now.compactionLoadFactor());
-    double keys = bytes / Math.max(1, now.compactionThreads()) / CompactionLimits.KEY_BYTES;
+    double keys = bytes / Math.max(1, compactionsAtOnce(now)) / CompactionLimits.KEY_BYTES;
     return new CompactionLimits((int) Math.max(1, keys), pace.until(compaction::isCancelled));
   }
 

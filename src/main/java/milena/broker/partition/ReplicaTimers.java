@@ -13,6 +13,7 @@ import milena.broker.partition.PartitionReplica.Tick;
  */
 final class ReplicaTimers {
   private static final long NEVER = Long.MAX_VALUE;
+  private static final Duration LONGEST = Duration.ofDays(7);
 
   private final ActorRef<Command> self;
   private final BiConsumer<Duration, Command> later;
@@ -26,6 +27,11 @@ final class ReplicaTimers {
   ReplicaTimers(ActorRef<Command> self, BiConsumer<Duration, Command> later) {
     this.self = self;
     this.later = later;
+  }
+
+  /** The delay for a topic's setting, which may be longer than the scheduler allows. */
+  static Duration delay(long ms) {
+    return Duration.ofMillis(Math.min(ms, LONGEST.toMillis()));
   }
 
   /** Schedules {@link Tick#WRITE} after the messages that are already queued. */
@@ -44,7 +50,7 @@ final class ReplicaTimers {
   void flush(long flushMs) {
     if (!awaitsFlush && flushMs < NEVER) {
       awaitsFlush = true;
-      later.accept(Duration.ofMillis(flushMs), Tick.FLUSH);
+      later.accept(delay(flushMs), Tick.FLUSH);
     }
   }
 

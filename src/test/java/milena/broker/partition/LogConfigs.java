@@ -9,7 +9,9 @@ final class LogConfigs {
 
   int segmentBytes = DEFAULT.segmentBytes();
   long flushMessages = DEFAULT.flushMessages();
+  long flushMs = DEFAULT.flushMs();
   long retentionMs = DEFAULT.retentionMs();
+
   long fileDeleteDelayMs = DEFAULT.fileDeleteDelayMs();
   int maxMessageBytes = DEFAULT.maxMessageBytes();
   boolean compact;
@@ -28,7 +30,7 @@ final class LogConfigs {
         DEFAULT.segmentIndexBytes(),
         DEFAULT.indexIntervalBytes(),
         settings.flushMessages,
-        DEFAULT.flushMs(),
+        settings.flushMs,
         DEFAULT.retentionBytes(),
         settings.retentionMs,
         settings.delete || !settings.compact,

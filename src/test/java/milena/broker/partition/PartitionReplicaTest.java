@@ -568,7 +568,7 @@ public class PartitionReplicaTest extends JUnitSuite {
 
   @Test
   public void aReplicaWhoseLogCanNotBeOpenedIsOfflineButRegistered() throws IOException {
-    Files.move(node.directory.path(), node.directory.path().resolveSibling("unmounted"));
+    node.files.erase(node.directory.path());
     Files.writeString(node.directory.path(), "where the directory should be");
     ActorRef<Command> replica = node.spawn(0);
     replica.tell(

@@ -154,6 +154,25 @@ public class ReplicaTroubleTest extends JUnitSuite {
   }
 
   @Test
+  public void theLongestDelaysOfATopicFailNothing() {
+    long ages = Long.MAX_VALUE - 1;
+    ActorRef<Command> leader =
+        node.leader(
+            0,
+            LogConfigs.with(
+                c -> {
+                  c.flushMs = ages;
+                  c.fileDeleteDelayMs = ages;
+                  c.retentionMs = 1;
+                }));
+    for (int round = 1; round <= 2 * UnexpectedErrors.TRIES_AT_ONCE; round++) {
+      assertEquals(Errors.NONE, append(leader, "a").await().error());
+      node.nowMs.addAndGet(2);
+      leader.tell(Tick.RETENTION);
+    }
+  }
+
+  @Test
   public void aReplicaWhoseFolderIsGoneCanBeDeleted() throws IOException {
     ActorRef<Command> leader = node.leader(0, LogConfig.DEFAULT);
     Files.move(partition, folder.getRoot().toPath().resolve("gone"));
