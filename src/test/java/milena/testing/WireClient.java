@@ -41,7 +41,8 @@ public final class WireClient implements AutoCloseable {
     this(broker, frame -> {}, sockets.createSocket());
   }
 
-  private WireClient(InetSocketAddress broker, Consumer<byte[]> tap, Socket socket)
+  /** A client of a socket that isn't connected yet. */
+  public WireClient(InetSocketAddress broker, Consumer<byte[]> tap, Socket socket)
       throws IOException {
     this.tap = tap;
     this.socket = socket;

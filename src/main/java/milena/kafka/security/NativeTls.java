@@ -3,6 +3,7 @@ package milena.kafka.security;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
+import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -62,13 +63,18 @@ final class NativeTls {
         isServer
             ? SslContextBuilder.forServer(keys).clientAuth(clientAuth(values))
             : SslContextBuilder.forClient().keyManager(keys);
-    return builder
-        .sslProvider(SslProvider.OPENSSL_REFCNT)
-        .trustManager(trusted)
-        .protocols(
-            ((List<?>) values.get("ssl.enabled.protocols"))
-                .stream().map(String.class::cast).toList())
-        .build();
+    SslContext context =
+        builder
+            .sslProvider(SslProvider.OPENSSL_REFCNT)
+            .trustManager(trusted)
+            .protocols(
+                ((List<?>) values.get("ssl.enabled.protocols"))
+                    .stream().map(String.class::cast).toList())
+            .build();
+    if (isServer) {
+      KeyUpdateFiller.watch((ReferenceCountedOpenSslContext) context);
+    }
+    return context;
   }
 
   private static KeyManagerFactory keys(Map<String, ?> values, KeyStore store)

@@ -360,6 +360,31 @@ public class SecureServerTest extends JUnitSuite {
     }
   }
 
+  /** A Java client with a worn key asks for a new one at each record of a response. */
+  @Test
+  public void aClientMayAskForNewKeysOnceForEachRecordThatItHasRead() throws Exception {
+    String all = "TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384,TLS_CHACHA20_POLY1305_SHA256";
+    for (String ciphers : Arrays.asList(null, all)) {
+      start("SSL", "ssl.cipher.suites", ciphers, "ssl.client.auth", "required");
+      for (String cipher : all.split(",")) {
+        SSLSocket socket = (SSLSocket) client.context(broker).getSocketFactory().createSocket();
+        socket.setEnabledCipherSuites(new String[] {cipher});
+        try (WireClient ann = new WireClient(address(), frame -> {}, socket)) {
+          for (int run : new int[] {1, 30, 31, 200, 100}) {
+            for (int i = 0; i < run; i++) {
+              whoAmI(ann);
+            }
+            for (int i = 0; i < run; i++) {
+              socket.startHandshake(); // now only sends a request for new keys
+            }
+            assertEquals("User:CN=ann,OU=shop,O=example", whoAmI(ann));
+          }
+        }
+      }
+      server.close();
+    }
+  }
+
   /** Each request for new keys takes time, and memory for an answer that nobody reads here. */
   @Test
   public void closesAClientThatOnlyAsksForNewKeys() throws Exception {
