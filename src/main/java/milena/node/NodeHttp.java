@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
+import milena.http.HttpRequest;
 import milena.http.HttpServer;
 import milena.http.Proxies;
 import milena.http.metrics.MetricsPage;
@@ -31,8 +32,6 @@ final class NodeHttp implements AutoCloseable {
   private static final String CONSOLE = "/";
 
   private static final HttpHandler NO_METRICS = HttpHandler.text(503, "The node is starting.");
-  private static final HttpHandler NO_CONSOLE =
-      HttpHandler.text(503, "This node has no console: it is starting, or it isn't a broker.");
 
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
@@ -54,7 +53,7 @@ final class NodeHttp implements AutoCloseable {
         "/health/started",
         request -> health(() -> hasStarted ? Optional.empty() : Optional.of(whyStarting())));
     server.serve("/health/ready", request -> health(this::obstacle));
-    server.serve(CONSOLE, NO_CONSOLE);
+    server.serve(CONSOLE, this::noConsole);
     server.serve(METRICS, NO_METRICS);
   }
 
@@ -154,7 +153,7 @@ final class NodeHttp implements AutoCloseable {
   /** The run has ended. */
   synchronized void down() {
     run = null;
-    server.serve(CONSOLE, NO_CONSOLE);
+    server.serve(CONSOLE, this::noConsole);
     server.serve(METRICS, NO_METRICS);
   }
 
@@ -170,6 +169,12 @@ final class NodeHttp implements AutoCloseable {
   private Optional<String> obstacle() {
     RunningNode current = run;
     return current == null ? Optional.of(whyStarting()) : current.obstacle();
+  }
+
+  private CompletionStage<HttpAnswer> noConsole(HttpRequest request) {
+    String why = run == null ? whyStarting() : "it is starting, or it isn't a broker";
+    return CompletableFuture.completedFuture(
+        HttpAnswer.text(503, "This node has no console: " + why));
   }
 
   private String whyStarting() {

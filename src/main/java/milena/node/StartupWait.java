@@ -75,7 +75,7 @@ final class StartupWait {
     int leader = quorumLeader.getAsInt();
     String what =
         leader < 0
-            ? "a leader of the metadata log: a majority of the controllers %s must run and be reachable"
+            ? "a leader of the metadata log: a majority of the controllers %s must run and be reachable, and all of them for a new cluster"
                 .formatted(controllers())
             : "the controller, node %d, to accept it".formatted(leader);
     Problem waiting =

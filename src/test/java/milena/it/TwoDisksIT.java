@@ -179,6 +179,7 @@ public class TwoDisksIT extends JUnitSuite {
       String health = ToolProcess.milena("", "cluster", "health", "-b", servers).output();
       assertTrue(health, health.contains("spread-" + full + ": see the log of broker 1"));
       assertFalse(health, health.contains("spread-" + onOther));
+      assertTrue(health, health.contains("The disk of node 1 is full. Log directory " + second));
       assertEquals(1, partition(admin, onOther).leader().id());
       assertEquals(
           10L,

@@ -2,17 +2,23 @@ package milena.node;
 
 import static org.junit.Assert.assertTrue;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import milena.it.Await;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Stopping a broker that still waits for its controllers. */
+/** A node that still waits for its controllers. */
 public class GivenUpStartIT extends JUnitSuite {
   private static final int PATIENCE_SECONDS = 180;
 
@@ -20,21 +26,7 @@ public class GivenUpStartIT extends JUnitSuite {
 
   @Test
   public void aStartEndsAtOnceWhenItIsGivenUp() throws Exception {
-    int nobodyListens = FreePorts.withOffsets(0);
-    RunningNode node =
-        RunningNode.of(
-            Settings.of(
-                Map.of(
-                    "process.roles", "broker",
-                    "node.id", "2",
-                    "listeners", "PLAINTEXT://127.0.0.1:0",
-                    "controller.listener.names", "CONTROLLER",
-                    "controller.quorum.voters", "1@127.0.0.1:" + nobodyListens,
-                    // The broker would wait this long.
-                    "initial.broker.registration.timeout.ms", "" + 20_000 * PATIENCE_SECONDS,
-                    "log.dirs", folder.getRoot().getPath())),
-            () -> {},
-            () -> {});
+    RunningNode node = lonely();
     CompletableFuture<Void> started = CompletableFuture.runAsync(node::start);
     node.giveUp();
     ExecutionException failure =
@@ -42,5 +34,83 @@ public class GivenUpStartIT extends JUnitSuite {
             ExecutionException.class, () -> started.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
     assertTrue(failure.toString(), failure.getCause() instanceof CannotStart);
     assertTrue(failure.toString(), failure.getMessage().contains("stopped while it was starting"));
+  }
+
+  /** As SIGTERM does it to the thread that starts a node. */
+  @Test
+  public void anInterruptLeavesNoStackTrace() throws Exception {
+    PrintStream before = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    FutureTask<Void> start = new FutureTask<>(lonely()::start, null);
+    Thread starter = new Thread(start);
+    System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    try {
+      starter.start();
+      Await.until(
+          "the actor system starts", () -> runs(NodeSystem.class) || runs(StartupWait.class));
+      starter.interrupt();
+      Assert.assertThrows(
+          ExecutionException.class, () -> start.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    } finally {
+      System.setErr(before);
+    }
+    String text = printed.toString(StandardCharsets.UTF_8);
+    Assert.assertFalse(text, text.contains("InterruptedException"));
+  }
+
+  private static boolean runs(Class<?> code) {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream)
+        .anyMatch(frame -> frame.getClassName().equals(code.getName()));
+  }
+
+  @Test
+  public void aNewClusterSaysInOneLineForWhomItWaits() {
+    int port = FreePorts.withOffsets(0, 1, 2);
+    RunningNode node =
+        RunningNode.of(
+            Settings.of(
+                Map.of(
+                    "process.roles",
+                    "controller",
+                    "node.id",
+                    "1",
+                    "listeners",
+                    "CONTROLLER://127.0.0.1:" + port,
+                    "controller.listener.names",
+                    "CONTROLLER",
+                    "controller.quorum.voters",
+                    "1@127.0.0.1:%d,2@127.0.0.1:%d,3@127.0.0.1:%d"
+                        .formatted(port, port + 1, port + 2),
+                    "log.dirs",
+                    folder.getRoot().getPath())),
+            () -> {},
+            () -> {});
+    CompletableFuture<Void> started = CompletableFuture.runAsync(node::start);
+    try {
+      Await.until(
+          "it says so",
+          () -> node.awaited().orElse("").contains("waits for the controllers [2, 3]"));
+    } finally {
+      node.giveUp();
+      started.exceptionally(givenUp -> null).join();
+    }
+  }
+
+  private RunningNode lonely() {
+    int nobodyListens = FreePorts.withOffsets(0);
+    return RunningNode.of(
+        Settings.of(
+            Map.of(
+                "process.roles", "broker",
+                "node.id", "2",
+                "listeners", "PLAINTEXT://127.0.0.1:0",
+                "controller.listener.names", "CONTROLLER",
+                "controller.quorum.voters", "1@127.0.0.1:" + nobodyListens,
+                // The broker would wait this long.
+                "initial.broker.registration.timeout.ms", "" + 20_000 * PATIENCE_SECONDS,
+                "log.dirs", folder.getRoot().getPath())),
+        () -> {},
+        () -> {});
   }
 }

@@ -55,12 +55,6 @@ final class HealthCheck {
   /** For the answers that the check can do without. */
   private static final int PATIENCE_MS = 8_000;
 
-  /** Whether it is worth asking if consumer groups can work. */
-  enum Groups {
-    IN_DOUBT,
-    NOT_IN_QUESTION
-  }
-
   private final BrokerQuestions brokers;
   private final Findings findings;
   private final Node first;
@@ -82,7 +76,8 @@ final class HealthCheck {
     this.patienceMs = Math.min(PATIENCE_MS, brokers.timeoutMs());
   }
 
-  Groups run() {
+  /** Returns whether it is worth asking the brokers if consumer groups can work. */
+  boolean run() {
     DescribeClusterResponseData cluster = cluster();
     int operations = cluster.clusterAuthorizedOperations();
     boolean mayDescribe = operations < 0 || (operations & 1 << AclOperation.DESCRIBE.code()) != 0;
@@ -106,10 +101,8 @@ final class HealthCheck {
               .formatted(topics(seen.size())));
     }
     partitions(metadata.topics());
-    boolean isAskable = held.size() == metadata.brokers().size();
-    return isAskable && !seen.contains(Topic.GROUP_METADATA_TOPIC_NAME)
-        ? Groups.IN_DOUBT
-        : Groups.NOT_IN_QUESTION;
+    return held.size() == metadata.brokers().size()
+        && !seen.contains(Topic.GROUP_METADATA_TOPIC_NAME);
   }
 
   private <R extends ApiMessage> R ask(AbstractRequest.Builder<?> question) {
@@ -198,8 +191,8 @@ final class HealthCheck {
               patienceMs);
     } catch (KafkaException e) {
       findings.add(
-          NOTICE,
-          "not seen",
+          WARNING,
+          "no answer",
           ClientText.escaped(
               "This command can't ask broker %d at %s:%d about its disks: %s"
                   .formatted(broker.id(), broker.host(), broker.port(), SecurityValues.reason(e))));

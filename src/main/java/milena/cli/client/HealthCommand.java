@@ -19,7 +19,7 @@ final class HealthCommand extends ClientCommand {
   int run() throws Exception {
     Findings findings = new Findings();
     try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
-      if (new HealthCheck(brokers, findings).run() == HealthCheck.Groups.IN_DOUBT) {
+      if (new HealthCheck(brokers, findings).run()) {
         try (Admin admin = admin()) {
           BrokerChecks.whyGroupsFail(admin)
               .ifPresent(why -> findings.add(Findings.ERROR, "no groups", why));

@@ -1,23 +1,13 @@
 package milena.cli.client;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
 import milena.kafka.api.data.ReaderPace;
 import milena.kafka.api.data.ReaderQuestion;
-import org.apache.kafka.clients.ApiVersions;
-import org.apache.kafka.clients.ClientResponse;
-import org.apache.kafka.clients.ClientUtils;
-import org.apache.kafka.clients.DefaultHostResolver;
-import org.apache.kafka.clients.ManualMetadataUpdater;
-import org.apache.kafka.clients.NetworkClient;
-import org.apache.kafka.clients.NetworkClientUtils;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -26,21 +16,16 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
-import org.apache.kafka.common.utils.LogContext;
-import org.apache.kafka.common.utils.Time;
 
 /**
  * Asks partitions' leaders how consumers read them and what holds them up. Kafka's admin client
  * can't carry this question, and only Milena's brokers answer it.
  */
 final class ReaderPaces implements AutoCloseable {
-  private final Metrics metrics = new Metrics();
+  private final BrokerQuestions brokers;
   private final Map<TopicPartition, Node> leaders;
-  private final NetworkClient client;
-  private final int timeoutMs;
 
   /**
    * @param settings of a Kafka client
@@ -48,24 +33,7 @@ final class ReaderPaces implements AutoCloseable {
    */
   ReaderPaces(Properties settings, Map<TopicPartition, Node> leaders) {
     this.leaders = leaders;
-    AdminClientConfig config = new AdminClientConfig(settings);
-    timeoutMs = config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
-    client =
-        ClientUtils.createNetworkClient(
-            config,
-            config.getString(AdminClientConfig.CLIENT_ID_CONFIG),
-            metrics,
-            "milena-cli",
-            new LogContext(),
-            new ApiVersions(),
-            Time.SYSTEM,
-            1,
-            timeoutMs,
-            null,
-            new ManualMetadataUpdater(List.copyOf(Set.copyOf(leaders.values()))),
-            new DefaultHostResolver(),
-            null,
-            null);
+    this.brokers = new BrokerQuestions(settings);
   }
 
   /** Asks about some consumers; those of other brokers than Milena's are missing. */
@@ -81,7 +49,7 @@ final class ReaderPaces implements AutoCloseable {
         (leader, partitions) -> {
           try {
             ask(leader, partitions, questions, paces);
-          } catch (IOException | KafkaException e) {
+          } catch (KafkaException e) {
             // The table shows the offsets without this.
           }
         });
@@ -92,8 +60,7 @@ final class ReaderPaces implements AutoCloseable {
       Node leader,
       Collection<TopicPartition> partitions,
       Map<TopicPartition, ReaderQuestion> questions,
-      Map<TopicPartition, ReaderPace> paces)
-      throws IOException {
+      Map<TopicPartition, ReaderPace> paces) {
     Map<String, ListOffsetsTopic> topics = new HashMap<>();
     for (TopicPartition each : partitions) {
       topics
@@ -110,16 +77,9 @@ final class ReaderPaces implements AutoCloseable {
     ListOffsetsRequest.Builder request =
         ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
             .setTargetTimes(List.copyOf(topics.values()));
-    if (!NetworkClientUtils.awaitReady(client, leader, Time.SYSTEM, timeoutMs)) {
-      return;
-    }
-    ClientResponse response =
-        NetworkClientUtils.sendAndReceive(
-            client,
-            client.newClientRequest(leader.idString(), request, System.currentTimeMillis(), true),
-            Time.SYSTEM);
-    for (ListOffsetsTopicResponse topic :
-        ((ListOffsetsResponse) response.responseBody()).topics()) {
+    ListOffsetsResponse response =
+        (ListOffsetsResponse) brokers.ask(leader, request, brokers.timeoutMs());
+    for (ListOffsetsTopicResponse topic : response.topics()) {
       for (ListOffsetsPartitionResponse answer : topic.partitions()) {
         ReaderPace.in(answer)
             .ifPresent(
@@ -130,7 +90,6 @@ final class ReaderPaces implements AutoCloseable {
 
   @Override
   public void close() {
-    client.close();
-    metrics.close();
+    brokers.close();
   }
 }

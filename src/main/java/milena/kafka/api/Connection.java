@@ -24,7 +24,7 @@ public interface Connection {
 
   void clientSoftware(String name, String version);
 
-  /** Counts a refusal by the access rules, such as "it lacks the permission WRITE ...". */
+  /** Counts a request that its client must correct, such as "it lacks the permission ...". */
   default void denied(String reason) {}
 
   /** Runs {@code action} on the event loop when the client has disconnected. */

@@ -17,7 +17,7 @@ public final class FailingClients {
   /** Failures that make a problem. */
   static final int FAILURES = 5;
 
-  /** The same for refusals by access rules, which tools meet when they look around. */
+  /** The same for refused requests, which tools meet when they look around. */
   static final int DENIALS = 20;
 
   /** A client that hasn't failed for so long is forgotten. */
@@ -82,7 +82,7 @@ public final class FailingClients {
     return add(new Kind(cut(user), cut(reason)), address, FAILURES);
   }
 
-  /** Counts a refusal by the access rules. */
+  /** Counts a refused request. */
   void addDenial(String user, InetAddress address, String reason) {
     add(new Kind(cut(user), cut(reason)), address, DENIALS);
   }

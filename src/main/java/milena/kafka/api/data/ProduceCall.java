@@ -1,5 +1,6 @@
 package milena.kafka.api.data;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import milena.broker.partition.PartitionReplica.AppendListener;
@@ -21,6 +22,15 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class ProduceCall extends CompletableFuture<ProduceResponseData> {
   private static final short LEADER_HINTS_SINCE_VERSION = 10;
+
+  /** Errors that come again until somebody changes the producer or the topic. */
+  private static final Set<Errors> CLIENTS_FAULTS =
+      Set.of(
+          Errors.MESSAGE_TOO_LARGE,
+          Errors.RECORD_LIST_TOO_LARGE,
+          Errors.CORRUPT_MESSAGE,
+          Errors.INVALID_RECORD,
+          Errors.INVALID_TIMESTAMP);
 
   private final RequestContext context;
   private final short acks;
@@ -64,6 +74,9 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
       return;
     }
     if (anyError != Errors.NONE) {
+      if (CLIENTS_FAULTS.contains(anyError)) {
+        context.connection().denied("its records are refused with " + anyError);
+      }
       addLeaderHints();
     }
     complete(answer());
