@@ -771,6 +771,12 @@
                   </mapper>
                 </data>
                 <data>
+                  <type>template</type>
+                  <paths>
+                    <path>etc/milena</path>
+                  </paths>
+                </data>
+                <data>
                   <type>file</type>
                   <src>deploy/systemd/milena.service</src>
                   <dst>/usr/lib/systemd/system/milena.service</dst>
