@@ -27,16 +27,12 @@ has() {
 
 found=
 while read -r pid command; do
-  case $command in
-    *" -Dmilena.home=$home "*" start --config "*)
-      file=${command##* start --config }
-      file=${file%% --set *}
-      ;;
-    *" -Dmilena.home=$home "*" start" | *" -Dmilena.home=$home "*" start --set "*)
-      file=$home/config/server.properties
-      ;;
-    *) continue ;;
-  esac
+  [[ "$command " == *" -Dmilena.home=$home "*@(milena.jar|.Launch)" start "* ]] || continue
+  file=$home/config/server.properties
+  if [[ $command == *" --config"[\ =]* ]]; then
+    file=${command##* --config?}
+    file=${file%% --set*}
+  fi
   if [ -n "$id" ] && ! has "$file" "$command" 'node\.id' "$id"; then continue; fi
   if [ -n "$role" ] && ! has "$file" "$command" 'process\.roles' "$role"; then continue; fi
   kill -s "${SIGNAL:-TERM}" "$pid"

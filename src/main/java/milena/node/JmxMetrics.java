@@ -13,8 +13,8 @@ final class JmxMetrics {
   static final String SETTING = "milena.jmx";
   private static final Duration REFRESH_EVERY = Duration.ofSeconds(2);
 
-  /** An MBean takes about 700 bytes, so all of them take less than a fifth of the heap. */
-  private static final int HEAP_BYTES_PER_BEAN = 4_096;
+  /** An MBean takes 1.5 KB with an exporter's notes on it, so all take a fifth of the heap. */
+  private static final int HEAP_BYTES_PER_BEAN = 8_192;
 
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
