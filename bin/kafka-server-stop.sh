@@ -27,7 +27,8 @@ has() {
 
 found=
 while read -r pid command; do
-  [[ "$command " == *" -Dmilena.home=$home "*@(milena.jar|.Launch)" start "* ]] || continue
+  [[ $command == *" -Dmilena.home=$home "* ]] || continue
+  [[ "$command " == *"milena.jar start "* || "$command " == *".Launch start "* ]] || continue
   file=$home/config/server.properties
   if [[ $command == *" --config"[\ =]* ]]; then
     file=${command##* --config?}

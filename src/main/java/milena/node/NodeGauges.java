@@ -24,6 +24,9 @@ record NodeGauges(MetadataLog log, long startMs) implements Metrics.Source {
           "last-applied-record-offset",
           "Number of the last metadata event applied here.");
 
+  private static final Family VOTERS =
+      attribute("raft-metrics", "number-of-voters", "The voters that this node knows.");
+
   private static Family attribute(String type, String name, String help) {
     String own = "kafka_server_" + type.replace("-", "") + "_" + name.replace('-', '_');
     return Family.attribute(Kind.GAUGE, own, "kafka.server", type, name, help);
@@ -32,6 +35,7 @@ record NodeGauges(MetadataLog log, long startMs) implements Metrics.Source {
   @Override
   public void read(Samples samples) {
     samples.add(VERSION, 1, AppInfoParser.getVersion());
+    samples.add(VOTERS, log.voters().size());
     samples.add(STARTED, startMs);
     samples.add(APPLIED, log.image().lastSequence());
   }

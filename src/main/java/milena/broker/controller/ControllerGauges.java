@@ -33,6 +33,8 @@ public final class ControllerGauges implements Metrics.Source {
       gauge("PreferredReplicaImbalanceCount", "Partitions not led by their first replica.");
   private static final Family APPLIED =
       gauge("LastAppliedRecordOffset", "Number of the last metadata event applied here.");
+  private static final Family COMMITTED =
+      gauge("LastCommittedRecordOffset", "The same: an event is applied when it is committed.");
   private static final Family TERMS =
       gauge("NewActiveControllersCount", "How often this node became the active controller.");
   private static final Family SILENT =
@@ -103,6 +105,7 @@ public final class ControllerGauges implements Metrics.Source {
     ClusterImage image = log.image();
     samples.add(ACTIVE, log.quorum().leader() == nodeId ? 1 : 0);
     samples.add(APPLIED, image.lastSequence());
+    samples.add(COMMITTED, image.lastSequence());
     samples.add(TERMS, counts.terms());
     samples.add(SILENT, counts.silent());
     samples.add(UNCLEAN, counts.risky());
