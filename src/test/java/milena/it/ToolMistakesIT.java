@@ -97,6 +97,7 @@ public class ToolMistakesIT extends JUnitSuite {
     assertEquals("Deleted ann.", both.output().strip());
     assertEquals("milena: There is no user bob.", failure(both));
     run("", "quotas", "unset", "--user", "bob", "producer_byte_rate").printed("no such quota");
+    run("", "configs", "unset", "broker", "default", "log.retention.ms").printed("wasn't set");
   }
 
   @Test
@@ -105,7 +106,9 @@ public class ToolMistakesIT extends JUnitSuite {
     Path windows = Files.writeString(FILES.newFile().toPath(), text, StandardCharsets.UTF_16LE);
     run(text, "produce", "tidy", "--format", "json").succeeded();
     run("", "produce", "tidy", "--format", "json", "-f", windows.toString()).succeeded();
-    assertEquals(List.of("a", "b", "a", "b"), run("", "consume", "tidy").lines());
+    run("\uFEFFk:c\n\n", "produce", "tidy", "--key-separator", ":").succeeded();
+    assertEquals(
+        List.of("a", "b", "a", "b", "kc"), run("", "consume", "tidy", "--format", "%k%v").lines());
     assertTrue(
         failure(run("\n\nwrong\n", "produce", "tidy", "--format", "json")).contains("Line 3"));
   }

@@ -141,8 +141,20 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     @Override
     int run() throws Exception {
       try (Admin admin = admin()) {
-        alter(admin, resource(admin), Map.of(), settings);
-        tell("Unset " + settings + " of " + what() + ".", Map.of("unset", settings));
+        ConfigResource resource = resource(admin);
+        Config before =
+            TopicsCommand.known(
+                resource.name(), admin.describeConfigs(List.of(resource)).values().get(resource));
+        alter(admin, resource, Map.of(), settings);
+        List<String> unset =
+            settings.stream()
+                .filter(name -> before.get(name) != null && isSet(resource, before.get(name)))
+                .toList();
+        tell(
+            unset.isEmpty()
+                ? settings + " of " + what() + " wasn't set."
+                : "Unset " + unset + " of " + what() + ".",
+            Map.of("unset", unset));
         return 0;
       }
     }

@@ -187,11 +187,12 @@ public final class ProduceCommand extends ClientCommand {
       InputStream in,
       Progress progress)
       throws Exception {
-    boolean isJson = format == LineFormat.json;
+    // A whole line as a value may be empty, or begin with any bytes. Lines with parts are text.
+    boolean isText = format == LineFormat.json || separator != null;
     // Latin-1 maps each byte to one character, so values are written exactly as read.
     Charset exact = StandardCharsets.ISO_8859_1;
     TextInput text =
-        isJson
+        isText
             ? TextInput.of(in, exact)
             : new TextInput(new BufferedReader(new InputStreamReader(in, exact), 1 << 16), exact);
     Charset charset = text.charset().equals(exact) ? exact : StandardCharsets.UTF_8;
@@ -200,13 +201,19 @@ public final class ProduceCommand extends ClientCommand {
     for (String line = reader.readLine(); line != null; line = reader.readLine()) {
       number++;
       try {
-        if (!isJson || !line.isBlank()) {
+        if (!isText || !isEmpty(line)) {
           send(producer, input, line.getBytes(charset), progress);
         }
       } catch (CommandFailure e) {
         throw new CommandFailure("Line %d of %s: %s".formatted(number, name, e.getMessage()));
       }
     }
+  }
+
+  /** The separator may be a tab or a space itself. */
+  private boolean isEmpty(String line) {
+    return line.isBlank()
+        && (separator == null || !line.contains(RecordFormat.unescaped(separator)));
   }
 
   private void send(

@@ -18,13 +18,15 @@ record TextInput(BufferedReader reader, Charset charset) {
    * @param otherwise the charset, unless the mark says UTF-16
    */
   static TextInput of(InputStream bytes, Charset otherwise) throws IOException {
-    InputStream in = new BufferedInputStream(bytes);
+    InputStream in = new BufferedInputStream(bytes, 1 << 16);
     in.mark(3);
     int first = in.read();
-    if (first != 0xEF || in.read() != 0xBB || in.read() != 0xBF) {
+    // More is read only if it can be a mark, so that a short line from a pipe doesn't wait.
+    int start = first >= 0xEF ? first << 8 | in.read() : first;
+    if (start != 0xEFBB || in.read() != 0xBF) {
       in.reset();
     }
-    Charset charset = first == 0xFE || first == 0xFF ? StandardCharsets.UTF_16 : otherwise;
+    Charset charset = start == 0xFEFF || start == 0xFFFE ? StandardCharsets.UTF_16 : otherwise;
     return new TextInput(new BufferedReader(new InputStreamReader(in, charset)), charset);
   }
 }
