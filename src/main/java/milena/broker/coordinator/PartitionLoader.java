@@ -58,7 +58,8 @@ final class PartitionLoader {
     return buffer.flip();
   }
 
-  private static long take(
+  /** Passes on whole batches, and returns the offset after them; {@code from} if there is none. */
+  static long take(
       ByteBuffer buffer, long from, RecordCursor records, CoordinatorKind.Loading<?, ?, ?> into) {
     long next = from;
     RecordBatches batches = new RecordBatches().wrap(buffer);

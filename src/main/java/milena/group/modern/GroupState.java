@@ -162,6 +162,9 @@ public class GroupState<M, P> {
   }
 
   public void setAssignment(String memberId, Assignment<P> assignment) {
+    if (assignment == assignments.get(memberId)) {
+      return;
+    }
     assignment(memberId).held().forEach(unit -> holders.remove(unit, memberId));
     if (assignment != null) {
       assignment.held().forEach(unit -> holders.put(unit, memberId));

@@ -67,6 +67,7 @@ public final class TransactionSweeper extends AbstractBehavior<TransactionSweepe
       int expiryMs,
       LongSupplier clockMs) {
     super(context);
+    context.setLoggerName(TransactionSweeper.class);
     this.coordinators = coordinators;
     this.expiryMs = expiryMs;
     this.clockMs = clockMs;

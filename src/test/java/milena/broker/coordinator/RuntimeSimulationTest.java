@@ -1,0 +1,67 @@
+package milena.broker.coordinator;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import java.util.EnumSet;
+import java.util.List;
+import milena.simulation.SeededBugs;
+import milena.testing.SeedRule;
+import org.junit.After;
+import org.junit.Before;
+import org.junit.Rule;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+import org.slf4j.LoggerFactory;
+
+/** The coordinators' runtime under faults, and the mistakes that the simulation must find. */
+public class RuntimeSimulationTest extends JUnitSuite {
+  private static final int WORLDS = Boolean.getBoolean("long") ? 2_000 : 60;
+
+  @Rule public final SeedRule seeds = new SeedRule();
+
+  private final Logger failures = (Logger) LoggerFactory.getLogger(Coordinator.class);
+
+  @Before
+  public void hideTheSimulatedFailures() {
+    failures.setLevel(Level.OFF);
+  }
+
+  @After
+  public void showFailures() {
+    failures.setLevel(null);
+  }
+
+  @Test
+  public void noInvariantIsBroken() {
+    long acknowledgements = 0;
+    for (int i = 0; i < WORLDS; i++) {
+      try {
+        acknowledgements += new RuntimeWorld(seeds.seed() + i, RuntimeBug.NONE).run();
+      } catch (Throwable e) {
+        throw new AssertionError("In the world of seed " + (seeds.seed() + i), e);
+      }
+    }
+    assertTrue("writes were acknowledged: " + acknowledgements, acknowledgements > WORLDS * 500L);
+  }
+
+  @Test
+  public void aSeedRepeatsItsWorld() {
+    assertEquals(
+        new RuntimeWorld(seeds.seed(), RuntimeBug.NONE).run(),
+        new RuntimeWorld(seeds.seed(), RuntimeBug.NONE).run());
+  }
+
+  @Test
+  public void everySeededBugIsFound() {
+    assertEquals(
+        "missed",
+        List.of(),
+        SeededBugs.missed(
+            EnumSet.complementOf(EnumSet.of(RuntimeBug.NONE)),
+            seeds.seed(),
+            (seed, bug) -> new RuntimeWorld(seed, bug).run()));
+  }
+}

@@ -1,0 +1,310 @@
+package milena.broker.coordinator;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import milena.broker.partition.PartitionReplica.AppendListener;
+import milena.broker.partition.PartitionReplica.AppendResult;
+import milena.common.ProducerIdAndEpoch;
+import milena.record.AppendOrigin;
+import milena.record.ControlRecord;
+import milena.record.RecordBatch;
+import milena.record.RecordCursor;
+import milena.simulation.Violation;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The leader of one partition of an internal topic: its replica, with slow followers, refusals and
+ * elections, and the shell of the product's own {@link ServedPartition}.
+ */
+final class SimulatedLeader<Q, R, V> implements Shell {
+  static final int WRITE_TIMEOUT_MS = 2_000;
+
+  private final RuntimeWorld world;
+  private final CoordinatorKind<Q, R, V> kind;
+  private final BiConsumer<RecordBatch, RecordCursor> onCommitted;
+  private final Consumer<V> onView;
+  private final List<ByteBuffer> log = new ArrayList<>();
+  private ServedPartition<Q, R, V> served;
+  private int committedBatches;
+  private long highWatermark;
+  private long endOffset;
+  private int epoch;
+  private boolean leads = true;
+  private int breaks;
+  private int closings;
+  private int actors;
+  private long stalledUntilMs;
+  private long shortUntilMs;
+  private long lastAppendMs;
+
+  /**
+   * @param onCommitted gets each record that can't be lost any more
+   */
+  SimulatedLeader(
+      RuntimeWorld world,
+      CoordinatorKind<Q, R, V> kind,
+      BiConsumer<RecordBatch, RecordCursor> onCommitted,
+      Consumer<V> onView) {
+    this.world = world;
+    this.kind = new FaultyKind<>(world, kind);
+    this.onCommitted = onCommitted;
+    this.onView = onView;
+    host();
+    world.happenings.every(3_000, this::fail);
+  }
+
+  private void host() {
+    actors = 0;
+    served =
+        new ServedPartition<>(
+            0,
+            epoch,
+            kind,
+            this,
+            () -> Set.of("t"),
+            view -> world.in(0, () -> onView.accept(view)));
+    publish();
+  }
+
+  // Clients ---------------------------------------------------------------------------------
+
+  /** Asks a coordinator, which must answer within the time of one write. */
+  void ask(String id, Q request, Consumer<R> onAnswer) {
+    ask(id, request, WRITE_TIMEOUT_MS, onAnswer);
+  }
+
+  void ask(String id, Q request, long withinMs, Consumer<R> onAnswer) {
+    await(served.ask(id, request), request, withinMs, onAnswer);
+  }
+
+  void writeMarker(boolean commit, ProducerIdAndEpoch producer, Consumer<Errors> onAnswer) {
+    ControlRecord marker = new ControlRecord(commit, 0);
+    await(served.writeMarker(marker, producer, 2), marker, WRITE_TIMEOUT_MS, onAnswer);
+  }
+
+  private <T> void await(
+      CompletionStage<T> answer, Object request, long withinMs, Consumer<T> onAnswer) {
+    answer.thenAccept(response -> world.in(0, () -> onAnswer.accept(response)));
+    world.in(
+        withinMs + 200,
+        () -> RuntimeWorld.check(answer.toCompletableFuture().isDone(), "AllAreAnswered", request));
+  }
+
+  /** The actors that groups have for themselves. */
+  int actors() {
+    return actors;
+  }
+
+  // The replica -----------------------------------------------------------------------------
+
+  private void fail() {
+    if (!world.isFaulty(1) || !leads) {
+      return;
+    }
+    switch (world.random.nextInt(6)) {
+      case 0 -> stalledUntilMs = steadyMs() + world.random.nextInt(3 * WRITE_TIMEOUT_MS);
+      case 1 -> shortUntilMs = steadyMs() + world.random.nextInt(2_000);
+      case 2 -> {
+        epoch++;
+        breakIf(RuntimeBug.RELOAD_ON_A_RAISED_EPOCH);
+        publish();
+      }
+      case 3 -> failOver();
+      default -> {}
+    }
+  }
+
+  private void breakIf(RuntimeBug bug) {
+    if (world.bug == bug) {
+      served.close();
+    }
+  }
+
+  /** Another replica leads for a while. It may lack what wasn't committed. */
+  void failOver() {
+    breaks++;
+    leads = false;
+    publish();
+    int kept = committedBatches + world.random.nextInt(log.size() - committedBatches + 1);
+    log.subList(kept, log.size()).clear();
+    endOffset = kept == 0 ? 0 : batch(kept - 1).nextOffset();
+    world.in(
+        10 + world.random.nextInt(300),
+        () -> {
+          leads = true;
+          epoch += world.bug == RuntimeBug.IGNORE_THE_BREAK ? 1 : 2;
+          publish();
+          replicate();
+        });
+  }
+
+  private RecordBatch batch(int index) {
+    return RecordBatch.at(log.get(index), 0);
+  }
+
+  private void publish() {
+    if (leads || world.bug != RuntimeBug.IGNORE_THE_BREAK) {
+      boolean isEarly = world.bug == RuntimeBug.ANSWER_BEFORE_THE_COMMIT;
+      served.published(leads, epoch, isEarly ? endOffset : highWatermark, endOffset);
+    }
+  }
+
+  @Override
+  public void append(
+      ByteBuffer batch, AppendOrigin origin, int leaderEpoch, AppendListener listener) {
+    lastAppendMs = Math.max(lastAppendMs, steadyMs() + world.random.nextInt(20));
+    world.in(lastAppendMs - steadyMs(), () -> take(batch, leaderEpoch, listener));
+  }
+
+  private void take(ByteBuffer bytes, int leaderEpoch, AppendListener listener) {
+    RecordBatch batch = RecordBatch.at(bytes, 0);
+    Errors refusal = refusal(batch, leaderEpoch);
+    if (refusal != Errors.NONE) {
+      listener.released();
+      listener.completed(AppendResult.refused(refusal, null, -1));
+      return;
+    }
+    batch.assign(endOffset, epoch);
+    log.add(bytes);
+    endOffset = batch.nextOffset();
+    listener.written(batch.baseOffset());
+    publish();
+    replicate();
+    world.in(
+        WRITE_TIMEOUT_MS,
+        () -> {
+          if (highWatermark < batch.nextOffset() && log.contains(bytes)) {
+            listener.completed(AppendResult.refused(Errors.REQUEST_TIMED_OUT, null, -1));
+            breakIf(RuntimeBug.RELOAD_ON_A_TIME_OUT);
+          }
+        });
+  }
+
+  private Errors refusal(RecordBatch batch, int leaderEpoch) {
+    if (!leads) {
+      return Errors.NOT_LEADER_OR_FOLLOWER;
+    } else if (leaderEpoch != epoch) {
+      return Errors.FENCED_LEADER_EPOCH;
+    } else if (steadyMs() < shortUntilMs || world.isFaulty(30)) {
+      return Errors.NOT_ENOUGH_REPLICAS;
+    } else if (batch.isTransactional() && !batch.isControl() && world.isFaulty(10)) {
+      return Errors.INVALID_PRODUCER_EPOCH;
+    }
+    return world.isFaulty(50) ? Errors.RECORD_LIST_TOO_LARGE : Errors.NONE;
+  }
+
+  /** The followers fetch what is in the log now. */
+  private void replicate() {
+    int batches = log.size();
+    int term = breaks;
+    world.in(
+        Math.max(0, stalledUntilMs - steadyMs()) + 200 + world.random.nextInt(200),
+        () -> {
+          while (term == breaks && committedBatches < batches) {
+            commit(batch(committedBatches++));
+          }
+          publish();
+        });
+  }
+
+  private void commit(RecordBatch batch) {
+    highWatermark = batch.nextOffset();
+    try (RecordCursor records = new RecordCursor().start(batch)) {
+      while (!batch.isControl() && records.next()) {
+        onCommitted.accept(batch, records);
+      }
+    }
+  }
+
+  // The shell -------------------------------------------------------------------------------
+
+  @Override
+  public long steadyMs() {
+    return world.happenings.nowMs();
+  }
+
+  @Override
+  public long wallMs() {
+    return world.happenings.nowMs();
+  }
+
+  @Override
+  public long writeTimeoutMs() {
+    return WRITE_TIMEOUT_MS;
+  }
+
+  @Override
+  public void execute(Runnable turn) {
+    world.in(world.random.nextInt(10), turn);
+  }
+
+  @Override
+  public Actor startActor() {
+    actors++;
+    return new Actor() {
+      private boolean isStopped;
+
+      @Override
+      public void execute(Runnable turn) {
+        world.in(
+            world.random.nextInt(10),
+            () -> {
+              RuntimeWorld.check(!isStopped, "NoTurnIsLost", "its actor has stopped");
+              turn.run();
+            });
+      }
+
+      @Override
+      public void stop() {
+        isStopped = true;
+        actors--;
+      }
+    };
+  }
+
+  @Override
+  public Runnable schedule(long delayMs, Runnable task) {
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    world.in(
+        delayMs + 1,
+        () -> {
+          if (!isCancelled.get()) {
+            task.run();
+          }
+        });
+    return () -> isCancelled.set(true);
+  }
+
+  @Override
+  public <A, B, C> void load(
+      long end,
+      CoordinatorKind.Loading<A, B, C> into,
+      Consumer<Map<String, Coordinated<A, B, C>>> loaded) {
+    try (RecordCursor records = new RecordCursor()) {
+      for (int i = 0; i < log.size() && batch(i).baseOffset() < end; i++) {
+        PartitionLoader.take(log.get(i).duplicate(), 0, records, into);
+      }
+    }
+    world.in(world.random.nextInt(100), () -> loaded.accept(into.loaded()));
+  }
+
+  @Override
+  public void closed() {
+    closings++;
+    world.in(
+        1,
+        () -> {
+          if (closings > breaks) {
+            throw new Violation("OthersGoOn", served + " is read again though its leader stays");
+          }
+          host();
+        });
+  }
+}
