@@ -87,7 +87,7 @@ final class ControllerApis {
     List<ApiHandler<?>> handlers = new ArrayList<>(logins());
     handlers.add(
         new DescribeControllersHandler(
-            core.images(), listener -> controllers(core, peers, port, listener)));
+            core.images(), authorizer, listener -> controllers(core, peers, port, listener)));
     handlers.addAll(
         new AdminApis(
                 core.config().nodeId(),

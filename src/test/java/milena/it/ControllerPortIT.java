@@ -165,7 +165,7 @@ public class ControllerPortIT extends JUnitSuite {
             "--allow-principal",
             "User:ann",
             "--operation",
-            "Describe",
+            "Alter",
             "--cluster")
         .succeeded();
     try (Admin admin = admin(1, ann)) {
@@ -242,6 +242,10 @@ public class ControllerPortIT extends JUnitSuite {
     try (Admin admin = admin(1, tool)) {
       assertEquals(1, admin.describeCluster().controller().get().id());
     }
+    nodes.configure(2, "broker", settings);
+    nodes.start(2);
+    createThrough(2);
+
     tool.keySet().removeIf(name -> name.startsWith("ssl.keystore"));
     assertTrue(refusal(tool) instanceof AuthenticationException);
   }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import milena.node.Warnings;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
@@ -122,8 +123,8 @@ public class FormattedQuorumIT extends JUnitSuite {
   @Test
   public void controllersJoinAStandaloneOneAndRememberEachOther() throws Exception {
     Map<String, String> bootstrap = Map.of(BOOTSTRAP, nodes.controller(1));
-    format(nodes.configure(1, BOTH, bootstrap), "--standalone");
-    Path second = nodes.configure(2, BOTH, bootstrap);
+    format(nodes.configure(1, BOTH, bootstrap), "--standalone", "--release-version", "4.0");
+    Path second = nodes.configure(2, "controller", bootstrap);
     format(second, "--no-initial-controllers");
     format(
         nodes.configure(
@@ -131,20 +132,35 @@ public class FormattedQuorumIT extends JUnitSuite {
             BOTH,
             Map.of(BOOTSTRAP, nodes.controller(1), "controller.quorum.auto.join.enable", "true")),
         "--no-initial-controllers");
-    nodes.start(1, 2);
-    create(2, "before");
-    assertEquals(Set.of(1), voters(2));
+    try (Warnings warnings = new Warnings("milena.node")) {
+      nodes.start(1, 2);
+      assertEquals(
+          1,
+          warnings
+              .containing(
+                  "eligible.leader.replicas.version=1 instead of 0, metadata.version=30 instead of 25")
+              .size());
+    }
+    create(1, "before");
+    try (Admin admin = admin(1)) {
+      Await.until(
+          "the second is an observer",
+          () ->
+              admin.describeMetadataQuorum().quorumInfo().get().observers().stream()
+                  .anyMatch(each -> each.replicaId() == 2 && each.logEndOffset() > 0));
+    }
+    assertEquals(Set.of(1), voters(1));
 
     addController(1, second);
-    assertEquals(Set.of(1, 2), voters(2));
+    assertEquals(Set.of(1, 2), voters(1));
     nodes.start(3);
     Await.until("the third has joined by itself", () -> voters(3).equals(Set.of(1, 2, 3)));
     create(3, "together");
 
     nodes.kill(1, 2, 3);
     nodes.start(2, 3);
-    create(2, "after");
-    try (Admin admin = admin(2)) {
+    create(3, "after");
+    try (Admin admin = admin(3)) {
       assertEquals(Set.of("before", "together", "after"), admin.listTopics().names().get());
     }
   }

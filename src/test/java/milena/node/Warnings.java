@@ -8,18 +8,22 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /** Collects the warnings of a class, in all nodes of this JVM, until it is closed. */
-final class Warnings implements AutoCloseable {
+public final class Warnings implements AutoCloseable {
   private final Logger logger;
   private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
   Warnings(Class<?> teller) {
+    this(teller.getName());
+  }
+
+  public Warnings(String teller) {
     logger = (Logger) LoggerFactory.getLogger(teller);
     events.start();
     logger.addAppender(events);
   }
 
   /** Returns the warnings that contain these words. */
-  List<String> containing(String words) {
+  public List<String> containing(String words) {
     List<ILoggingEvent> soFar;
     synchronized (events) { // as its own appends are
       soFar = List.copyOf(events.list);

@@ -342,9 +342,16 @@ public final class Controller {
    *
    * @param node {@code joined} once it is a member of the Akka cluster
    * @param metadataVersion the latest that it reads; 0 if it runs a release that doesn't say
+   * @param appliedSequence the last event of the metadata that it has; 0 if it doesn't say
    */
-  public record AnnounceNode(MemberNode node, int metadataVersion, ActorRef<NodeAnnounced> replyTo)
+  public record AnnounceNode(
+      MemberNode node, int metadataVersion, ActorRef<NodeAnnounced> replyTo, long appliedSequence)
       implements Command {
+    /** Of a run that has no metadata yet. */
+    public AnnounceNode(MemberNode node, int metadataVersion, ActorRef<NodeAnnounced> replyTo) {
+      this(node, metadataVersion, replyTo, 0);
+    }
+
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new NodeAnnounced(outcome));

@@ -196,6 +196,8 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     } else if (controller != null) {
       if (command instanceof Controller.BrokerHeartbeat beat) {
         quorum.heard(beat, nowMs());
+      } else if (command instanceof Controller.AnnounceNode announcement) {
+        quorum.heard(announcement, nowMs());
       }
       forward(command, controller::tell);
     } else if (command instanceof Controller.SuspectNode suspect && suspect.nodeId() == leader) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
-import milena.broker.controller.Controller.BrokerHeartbeat;
 import milena.broker.raft.QuorumState;
 import milena.broker.raft.QuorumState.Progress;
 
@@ -31,18 +30,19 @@ final class QuorumObservers {
   /**
    * Records a heartbeat.
    *
+   * @param applied the last event that the node has
    * @param lastSequence the last event that is committed by now
    */
-  void heard(BrokerHeartbeat beat, long lastSequence, long nowMs) {
-    Heard before = heard.get(beat.brokerId());
+  void heard(int nodeId, long applied, long lastSequence, long nowMs) {
+    Heard before = heard.get(nodeId);
     long caughtUpMs = before == null ? -1 : before.caughtUpMs();
-    if (before != null && beat.appliedSequence() >= before.lastSequence()) {
+    if (before != null && applied >= before.lastSequence()) {
       caughtUpMs = before.atMs();
     }
-    if (beat.appliedSequence() >= lastSequence) {
+    if (applied >= lastSequence) {
       caughtUpMs = nowMs;
     }
-    heard.put(beat.brokerId(), new Heard(beat.appliedSequence(), lastSequence, nowMs, caughtUpMs));
+    heard.put(nodeId, new Heard(applied, lastSequence, nowMs, caughtUpMs));
   }
 
   void forget() {

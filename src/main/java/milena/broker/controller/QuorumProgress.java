@@ -16,9 +16,17 @@ final class QuorumProgress {
 
   /** Records a heartbeat, and the voters' progress if that is due. */
   void heard(BrokerHeartbeat beat, long nowMs) {
-    observers.heard(beat, log.image().lastSequence(), nowMs);
+    observers.heard(beat.brokerId(), beat.appliedSequence(), log.image().lastSequence(), nowMs);
     if (voters.isDue(nowMs)) {
       voters.update(log.quorum(), nowMs);
+    }
+  }
+
+  /** Records an announcement, which is the heartbeat of a node that is no broker. */
+  void heard(Controller.AnnounceNode announcement, long nowMs) {
+    int id = announcement.node().id();
+    if (announcement.appliedSequence() > 0 && !log.image().brokers().containsKey(id)) {
+      observers.heard(id, announcement.appliedSequence(), log.image().lastSequence(), nowMs);
     }
   }
 

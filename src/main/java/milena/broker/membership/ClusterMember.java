@@ -79,6 +79,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private final Timing timing;
   private final ActorRef<Controller.Command> controller;
   private final Listener listener;
+  private final ImageSource images;
   private final Cluster cluster;
   private final ActorRef<NodeAnnounced> answers;
   private MemberNode self;
@@ -126,6 +127,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     this.timing = timing;
     this.controller = controller;
     this.listener = listener;
+    this.images = images;
     this.cluster = Cluster.get(context.getSystem());
     this.self = runOf(nodeId, cluster);
     this.answers = context.messageAdapter(NodeAnnounced.class, Answered::new);
@@ -153,7 +155,8 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   }
 
   private void announce() {
-    controller.tell(new AnnounceNode(self, ReadableMetadata.LATEST, answers));
+    controller.tell(
+        new AnnounceNode(self, ReadableMetadata.LATEST, answers, images.current().lastSequence()));
     timers.startSingleTimer(Due.ANNOUNCE, self.joined() ? timing.sign() : timing.join());
   }
 

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import milena.common.config.QuorumConfig.Address;
 import milena.kafka.security.ClientSecurity;
@@ -65,38 +66,39 @@ public record NodeDialer(EventLoop loop, ClientSecurity security, Trust trust, E
     Optional<String> refusal(SSLSession session);
   }
 
-  /** A channel that is ready for the bytes of Akka's remoting. */
+  /** A secure channel that is ready for the bytes of Akka's remoting. */
   public CompletionStage<Channel> connect(Address address) {
-    if (security == null || !security.usesSasl()) {
-      return open(address).thenApply(this::requireNode);
-    }
-    return open(address)
+    return openToNode(address)
         .thenCompose(
             channel ->
                 greet(channel, address)
                     .thenApply(name -> channel)
                     .exceptionallyCompose(
                         failure ->
-                            knowsNoLogin(channel, failure)
+                            knowsNoGreeting(channel, failure.getCause())
                                 ? open(address).thenApply(this::requireNode)
                                 : CompletableFuture.failedFuture(failure)));
   }
 
-  /** Nodes of earlier releases, and programs that are members, close the connection at a login. */
-  private boolean knowsNoLogin(Channel channel, Throwable failure) {
+  /** Nodes of earlier releases, and programs that are members, close the connection instead. */
+  private boolean knowsNoGreeting(Channel channel, Throwable cause) {
     SSLSession session = channel.attr(SESSION).get();
-    return failure.getCause() instanceof IOException
-        && session != null
-        && trust.refusal(session).isEmpty();
+    boolean isClosed = cause instanceof IOException && !(cause instanceof SSLException);
+    return isClosed && session != null && trust.refusal(session).isEmpty();
   }
 
   /** Asks who listens at an address; the answer is {@code id@host:port}. */
   public CompletionStage<String> identify(Address address) {
-    return open(address)
-        .thenApply(
-            channel -> security != null && security.usesSasl() ? channel : requireNode(channel))
+    return openToNode(address)
         .thenCompose(
             channel -> greet(channel, address).whenComplete((name, failure) -> channel.close()));
+  }
+
+  /** Without a login, only its certificate shows that the peer is a node. */
+  private CompletionStage<Channel> openToNode(Address address) {
+    return security != null && security.usesSasl()
+        ? open(address)
+        : open(address).thenApply(this::requireNode);
   }
 
   private Channel requireNode(Channel channel) {

@@ -1,6 +1,8 @@
 package milena.kafka.api.admin;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -9,20 +11,40 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ImageSource;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.Authorizer;
 
 /**
  * DescribeCluster at a controller listener: tools find the active controller by it (KIP-919).
  *
+ * @param authorizer empty if everybody may do everything
  * @param controllers tells by the name of the listener
  */
 public record DescribeControllersHandler(
-    ImageSource images, Function<String, Controllers> controllers)
+    ImageSource images, Optional<Authorizer> authorizer, Function<String, Controllers> controllers)
     implements ApiHandler<DescribeClusterRequestData> {
+
+  /** As in Kafka, only administrators get this far at a controller. */
+  private static final List<Action> ALTER =
+      List.of(
+          new Action(
+              AclOperation.ALTER,
+              new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL),
+              1,
+              true,
+              true));
 
   /**
    * The controllers that a client can reach.
@@ -39,6 +61,15 @@ public record DescribeControllersHandler(
   @Override
   public CompletionStage<DescribeClusterResponseData> handle(
       RequestContext context, DescribeClusterRequestData request) {
+    if (authorizer.isPresent()
+        && !authorizer
+            .get()
+            .authorize(context, ALTER)
+            .equals(List.of(AuthorizationResult.ALLOWED))) {
+      return CompletableFuture.failedFuture(
+          new ClusterAuthorizationException(
+              "Tools need the permission ALTER on the cluster at a controller's port."));
+    }
     DescribeClusterResponseData response = new DescribeClusterResponseData();
     if (request.endpointType() != DescribeClusterHandler.CONTROLLERS) {
       boolean wantsBrokers = request.endpointType() == DescribeClusterHandler.BROKERS;
