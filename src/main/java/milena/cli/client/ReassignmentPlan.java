@@ -109,7 +109,8 @@ record ReassignmentPlan(Map<TopicPartition, List<Integer>> replicas) {
         int most = gap < 2 ? 0 : Math.max(1, gap / 4);
         int traded = 0;
         while (traded < most
-            && copies.trade(busy, idle, p -> leader[p] == busy, p -> leader[p] != idle)) {
+            && copies.trade(
+                busy, idle, p -> leader[p] == busy, p -> leader[p] != idle && leader[p] != busy)) {
           traded++;
         }
         if (traded > 0) {
