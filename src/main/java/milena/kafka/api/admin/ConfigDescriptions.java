@@ -3,6 +3,7 @@ package milena.kafka.api.admin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -19,6 +20,10 @@ import org.apache.kafka.common.config.ConfigException;
 
 /** Settings as DescribeConfigs and CreateTopics return them: value, source and synonyms. */
 final class ConfigDescriptions {
+  /** In Kafka these are the authorizer's: the broker describes them like unknown ones. */
+  private static final Set<String> OF_AUTHORIZER =
+      Set.of("super.users", "allow.everyone.if.no.acl.found");
+
   private ConfigDescriptions() {}
 
   /**
@@ -90,7 +95,7 @@ final class ConfigDescriptions {
         (name, value) -> {
           List<SourcedValue> sources = new ArrayList<>();
           if (own.containsKey(name)) {
-            sources.add(new SourcedValue(name, own.get(name), ConfigSource.DYNAMIC_TOPIC));
+            sources.add(new SourcedValue(name, value, ConfigSource.DYNAMIC_TOPIC));
           }
           TopicSettings.brokerName(name)
               .ifPresent(above -> sources.addAll(brokerSources.apply(above)));
@@ -103,7 +108,7 @@ final class ConfigDescriptions {
   static List<Described> ofBroker(ConfigLayers layers) {
     TreeSet<String> names = new TreeSet<>();
     for (Setting setting : BrokerSettings.all()) {
-      if (!setting.hidden()) {
+      if (!setting.hidden() && !OF_AUTHORIZER.contains(setting.name())) {
         names.add(setting.name());
       }
     }
@@ -112,11 +117,11 @@ final class ConfigDescriptions {
     names.addAll(layers.ofBroker().keySet());
     List<Described> described = new ArrayList<>();
     for (String name : names) {
-      Setting setting = BrokerSettings.find(name);
-      List<SourcedValue> sources = sinceOwnName(name, layers.sources(name));
-      boolean readOnly = setting == null || !setting.isDynamic();
-      String value = setting == null ? unknownValue(sources) : inForce(layers, name);
-      described.add(described(name, setting, value, readOnly, sources));
+      Setting setting = OF_AUTHORIZER.contains(name) ? null : BrokerSettings.find(name);
+      List<SourcedValue> sources = new ArrayList<>(sinceOwnName(name, layers.sources(name)));
+      sources.removeIf(each -> setting == null && each.source() == ConfigSource.DEFAULT);
+      String value = setting == null ? null : inForce(layers, name);
+      described.add(described(name, setting, value, isReadOnly(name, setting), sources));
     }
     return described;
   }
@@ -134,8 +139,7 @@ final class ConfigDescriptions {
               Setting setting = BrokerSettings.find(name);
               List<SourcedValue> sources =
                   List.of(new SourcedValue(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER));
-              boolean readOnly = setting == null || !setting.isDynamic();
-              described.add(described(name, setting, value, readOnly, sources));
+              described.add(described(name, setting, value, isReadOnly(name, setting), sources));
             });
     return described;
   }
@@ -170,13 +174,15 @@ final class ConfigDescriptions {
       String name = setting.name();
       List<SourcedValue> sources = new ArrayList<>();
       if (own.containsKey(name)) {
-        sources.add(new SourcedValue(name, own.get(name), ConfigSource.GROUP));
+        sources.add(new SourcedValue(name, normal(setting, own.get(name)), ConfigSource.GROUP));
       }
       String above = GroupDefaults.brokerName(name);
       if (above != null) {
         sources.addAll(broker.sources(above));
+      } else {
+        sources.add(new SourcedValue(name, setting.defaultText(), ConfigSource.DEFAULT));
       }
-      String value = sources.isEmpty() ? setting.defaultText() : sources.get(0).value();
+      String value = normal(setting, sources.get(0).value());
       described.add(described(name, setting, value, false, sources));
     }
     return described;
@@ -192,8 +198,18 @@ final class ConfigDescriptions {
     }
   }
 
-  private static String unknownValue(List<SourcedValue> sources) {
-    return sources.isEmpty() ? null : sources.get(0).value();
+  /** The value as Kafka prints it, such as 10 for 010. */
+  private static String normal(Setting setting, String text) {
+    try {
+      return setting.asText(setting.parse(text));
+    } catch (ConfigException e) {
+      return text;
+    }
+  }
+
+  /** As in Kafka, names with a listener's prefix count as read-only, though some can be changed. */
+  private static boolean isReadOnly(String name, Setting setting) {
+    return setting == null || !setting.isDynamic() || !setting.name().equals(name);
   }
 
   /** Drops values of the same setting in another unit, which take precedence. */
