@@ -1,6 +1,7 @@
 package milena.broker.raft;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageCodec;
 import milena.metadata.LaterReleaseException;
@@ -50,6 +52,8 @@ final class MetadataStateMachine extends BaseStateMachine {
 
   private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
   private final List<MetadataLog.Observer> observers = new ArrayList<>();
+  private final Path directory;
+  private final RatisNames names;
   private final Consumer<Throwable> onFailure;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AppliedEntries applied = new AppliedEntries();
@@ -61,10 +65,13 @@ final class MetadataStateMachine extends BaseStateMachine {
   private long nextSnapshotIndex;
 
   /**
+   * @param directory Ratis's directory
    * @param onFailure called when a committed entry can't be applied, so that this node can't
    *     continue
    */
-  MetadataStateMachine(Consumer<Throwable> onFailure) {
+  MetadataStateMachine(Path directory, Consumer<Throwable> onFailure) {
+    this.directory = directory;
+    this.names = new RatisNames(directory);
     this.onFailure = onFailure;
   }
 
@@ -94,6 +101,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     return votes.getMetadata();
   }
 
+  /** As {@link RatisNames#force}. */
+  void forceNames() throws IOException {
+    names.force();
+  }
+
   void stopSnapshots() {
     snapshotsWanted = false;
   }
@@ -111,8 +123,14 @@ final class MetadataStateMachine extends BaseStateMachine {
             });
   }
 
+  /** Called when a snapshot from the leader is complete, before it replaces the log. */
   @Override
   public void pause() {
+    try {
+      ReceivedSnapshot.keep(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
@@ -131,6 +149,7 @@ final class MetadataStateMachine extends BaseStateMachine {
   private void restore() throws IOException {
     SingleFileSnapshotInfo snapshot = storage.getLatestSnapshot();
     if (snapshot == null) {
+      requireNoSnapshot();
       return;
     }
     Path file = snapshot.getFile().getPath();
@@ -142,6 +161,20 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
     setLastAppliedTermIndex(snapshot.getTermIndex());
     applied.add(image.lastSequence(), snapshot.getTermIndex().getIndex());
+  }
+
+  /** Ratis overlooks all snapshots if a digest is damaged, and then waits for ever for entries. */
+  private void requireNoSnapshot() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("sm"))) {
+      if (files
+          .map(file -> file.getFileName().toString())
+          .anyMatch(SimpleStateMachineStorage.SNAPSHOT_REGEX.asMatchPredicate())) {
+        throw new IOException(
+            "The metadata log is damaged: an .md5 file in "
+                + directory.resolve("sm")
+                + " can't be read");
+      }
+    }
   }
 
   /** As {@link MetadataLog#entryOf}. */
@@ -159,6 +192,7 @@ final class MetadataStateMachine extends BaseStateMachine {
       boolean counts =
           entry.term() == raftEntry.getTerm() && entry.firstSequence() == image.lastSequence() + 1;
       if (counts) {
+        forceNames();
         ClusterImage next = image;
         for (MetadataEvent event : entry.events()) {
           next = next.apply(event);
@@ -168,6 +202,9 @@ final class MetadataStateMachine extends BaseStateMachine {
       }
       updateLastAppliedTermIndex(raftEntry.getTerm(), raftEntry.getIndex());
       return CompletableFuture.completedFuture(Message.valueOf(counts ? APPLIED : REFUSED));
+    } catch (IOException e) {
+      onFailure.accept(e);
+      throw new UncheckedIOException(e);
     } catch (RuntimeException e) {
       if (!(e instanceof LaterReleaseException)) {
         LOG.error("Entry {} of the metadata log can't be applied", raftEntry.getIndex(), e);

@@ -97,8 +97,10 @@ public final class RatisMetadataLog implements MetadataLog {
             settings.voters().size(),
             settings.requestTimeout().dividedBy(2));
     TornTail.cut(group.resolve("current"));
+    ReceivedSnapshot.restore(group);
     MetadataStateMachine machine =
         new MetadataStateMachine(
+            group,
             failure -> {
               reserve.release();
               onFailure.accept(failure);
@@ -106,6 +108,7 @@ public final class RatisMetadataLog implements MetadataLog {
     RaftRpc.Transport guarded =
         gate.guard(
             (peer, kind, request) -> {
+              machine.forceNames();
               votes.keep(machine.persistedVote());
               return transport.call(peer, kind, request);
             });
@@ -192,6 +195,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
     gate.requireMayAnswer(kind);
     byte[] answer = RaftRpc.serve(server, kind, request);
+    machine.forceNames();
     votes.keep(machine.persistedVote());
     return answer;
   }

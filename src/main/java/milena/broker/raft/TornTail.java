@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
+import milena.log.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +49,8 @@ final class TornTail {
     try (DirectoryStream<Path> open = Files.newDirectoryStream(directory, "log_inprogress_*")) {
       for (Path segment : open) {
         cutSegment(segment);
+        // Ratis counts all that it finds as forced, but the last run may have been killed before.
+        DurableFiles.forceFile(segment);
       }
     }
   }
@@ -69,7 +72,6 @@ final class TornTail {
         segment);
     try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
       channel.truncate(soundTo);
-      channel.force(true);
     }
   }
 

@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A second copy of a voter's term and vote. Ratis keeps them in {@code raft-meta}. A full disk can
- * leave that file empty, and then Ratis doesn't start; a power failure can leave an old version of
- * it, and then the voter could vote twice in one term. So a voter sends nothing until the copy is
+ * leave that file empty, and then Ratis doesn't start. So a voter sends nothing until the copy is
  * as new as {@code raft-meta}, and the next start repairs {@code raft-meta} before Ratis reads it.
  */
 final class VoteCopy {
@@ -73,7 +72,7 @@ final class VoteCopy {
     if (!isNew) {
       votes.keep(newest.get());
       if (!newest.equals(present)) {
-        DurableFiles.replace(meta, text(newest.get()), true);
+        DurableFiles.replace(meta, text(newest.get()), false); // the copy stays
         LOG.warn("Repaired {} from its copy: {}", meta, newest.get());
       }
     }
