@@ -122,6 +122,11 @@ public final class Compaction {
               cleanedUpTo,
               nowMs,
               config.deleteRetentionMs())) {
+        for (Segment segment : segments) {
+          if (segment.baseOffset() >= dirtyFrom) {
+            segment.force(); // a record may only go once the one that replaces it is on disk
+          }
+        }
         for (List<Segment> sources : grouped()) {
           groups.add(new Group(sources, rewrite(sources, compactor, transactions, limits.pace())));
         }

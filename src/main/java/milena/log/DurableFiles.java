@@ -43,6 +43,19 @@ public final class DurableFiles {
     }
   }
 
+  /** Creates a directory and its missing parents, and forces their names to disk. */
+  static void createDirectories(Path directory) throws IOException {
+    Path created = directory.toAbsolutePath();
+    Path existing = created;
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    Files.createDirectories(directory);
+    for (; !created.equals(existing); created = created.getParent()) {
+      forceDirectory(created.getParent());
+    }
+  }
+
   /** Forces a directory's entries to disk. */
   public static void forceDirectory(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

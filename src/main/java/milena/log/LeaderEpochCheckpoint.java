@@ -13,11 +13,15 @@ final class LeaderEpochCheckpoint {
   private LeaderEpochs written;
   private LeaderEpochs forced;
 
-  LeaderEpochCheckpoint(Path directory, LeaderEpochs current, LeaderEpochs onDisk) {
+  /**
+   * @param isForced false after a crash, when the file may be in the page cache only
+   */
+  LeaderEpochCheckpoint(
+      Path directory, LeaderEpochs current, LeaderEpochs onDisk, boolean isForced) {
     this.file = directory.resolve(LogFiles.LEADER_EPOCHS);
     this.current = current;
     this.written = onDisk;
-    this.forced = onDisk;
+    this.forced = isForced ? onDisk : null;
   }
 
   LeaderEpochs current() {
@@ -31,7 +35,7 @@ final class LeaderEpochCheckpoint {
   /** Writes changes to the file without forcing them to disk. */
   void write() throws IOException {
     if (current != written) {
-      current.write(file, false);
+      current.write(file);
       written = current;
     }
   }
@@ -44,14 +48,5 @@ final class LeaderEpochCheckpoint {
   /** The result of {@link #unforced} was forced to disk. */
   void forced(LeaderEpochs epochs) {
     forced = epochs;
-  }
-
-  /** Writes changes to the file and forces them to disk. */
-  void writeForced() throws IOException {
-    if (current != forced) {
-      current.write(file, true);
-      written = current;
-      forced = current;
-    }
   }
 }

@@ -135,12 +135,12 @@ final class LeaderEpochs {
     }
   }
 
-  void write(Path file, boolean sync) throws IOException {
+  void write(Path file) throws IOException {
     List<String> entries = new ArrayList<>();
     for (int i = 0; i < epochs.length; i++) {
       entries.add(epochs[i] + " " + starts[i]);
     }
-    DurableFiles.replace(file, CheckpointLines.format(entries), sync);
+    DurableFiles.replace(file, CheckpointLines.format(entries), false);
   }
 
   @Override

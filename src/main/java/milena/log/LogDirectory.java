@@ -110,7 +110,7 @@ public final class LogDirectory implements Closeable {
    * @throws IOException when the disk fails
    */
   public static LogDirectory open(Path path) throws IOException {
-    Files.createDirectories(path);
+    DurableFiles.createDirectories(path);
     FileChannel file =
         FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     FileLock lock = null;

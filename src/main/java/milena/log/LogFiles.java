@@ -11,6 +11,9 @@ final class LogFiles {
   static final String TRANSACTION_INDEX = ".txnindex";
   static final String PRODUCER_SNAPSHOT = ".snapshot";
 
+  /** An empty file beside a compacted log's segment, from its roll until it is forced. */
+  static final String UNFORCED = ".unforced";
+
   /** Suffix of files that wait for deletion. */
   static final String DELETED = ".deleted";
 

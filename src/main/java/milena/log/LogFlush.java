@@ -10,13 +10,15 @@ public final class LogFlush {
   private final List<Segment> segments;
   private final LeaderEpochs newEpochs;
   private final boolean newFiles;
+  private final boolean isFirst;
   private final long endOffset;
   private final int truncations;
 
   /**
    * @param segments each retained once
    * @param newEpochs epochs written but not forced; null if there are none
-   * @param newFiles whether there are new segments since the last flush
+   * @param newFiles whether there are new files since the last flush
+   * @param isFirst whether the directory itself may not be on disk yet
    * @param truncations number of truncations before the flush
    */
   LogFlush(
@@ -24,12 +26,14 @@ public final class LogFlush {
       List<Segment> segments,
       LeaderEpochs newEpochs,
       boolean newFiles,
+      boolean isFirst,
       long endOffset,
       int truncations) {
     this.directory = directory;
     this.segments = segments;
     this.newEpochs = newEpochs;
     this.newFiles = newFiles;
+    this.isFirst = isFirst;
     this.endOffset = endOffset;
     this.truncations = truncations;
   }
@@ -59,6 +63,10 @@ public final class LogFlush {
       }
       if (newEpochs != null || newFiles) {
         DurableFiles.forceDirectory(directory);
+      }
+      if (isFirst) {
+        DurableFiles.forceFile(directory.resolve(LogFiles.PARTITION_METADATA));
+        DurableFiles.forceDirectory(directory.toAbsolutePath().getParent());
       }
     } finally {
       segments.forEach(segment -> segment.file().release());

@@ -87,6 +87,9 @@ final class LogRecovery {
       startAt(options.logStartOffset());
       return;
     }
+    if (!options.cleanShutdown()) {
+      segments.get(segments.size() - 1).markCut();
+    }
     logStartOffset = Math.max(options.logStartOffset(), segments.get(0).baseOffset());
     epochs = epochs.truncatedTo(logEndOffset).startingAt(logStartOffset);
     recoveryPoint =
@@ -111,7 +114,7 @@ final class LogRecovery {
     int last = segments.size() - 1;
     int first = last;
     if (!options.cleanShutdown()) {
-      while (first > 0 && segments.get(first).baseOffset() > options.recoveryPoint()) {
+      while (first > 0 && segments.get(first).baseOffset() >= options.recoveryPoint()) {
         first--;
       }
     }
@@ -191,25 +194,27 @@ final class LogRecovery {
         LogFiles.LEADER_EPOCHS);
     for (Segment segment : segments) {
       BatchHeaders headers = new BatchHeaders(segment.file().channel(), 0, segment.size());
-      while (headers.next()) {
+      // A torn batch may have lost its offset.
+      for (long next = segment.baseOffset();
+          headers.next() && headers.header().baseOffset() >= next;
+          next = headers.header().nextOffset()) {
         epochs =
             epochs.with(headers.header().partitionLeaderEpoch(), headers.header().baseOffset());
       }
       segment.file().closeUntilNeeded();
     }
-    epochs.write(directory.resolve(LogFiles.LEADER_EPOCHS), false);
+    epochs.write(directory.resolve(LogFiles.LEADER_EPOCHS));
     epochsOnDisk = epochs;
   }
 
   /**
    * Whether batches are missing between a segment and the next, for instance because the next one
-   * reached the disk first. In compacted logs gaps are normal.
+   * reached the disk first. In compacted logs, gaps after forced segments are normal.
    */
   private boolean isFollowedByHole(int i) {
     return i < segments.size() - 1
-        && segments.get(i + 1).baseOffset() > logEndOffset
-        && !config.compact()
-        && options.cleanedUpTo() == 0;
+        && segments.get(i + 1).baseOffset() > Math.max(logEndOffset, options.recoveryPoint())
+        && (!config.compact() && options.cleanedUpTo() == 0 || segments.get(i).isMarkedUnforced());
   }
 
   private void deleteFrom(int index) throws IOException {

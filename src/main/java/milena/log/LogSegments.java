@@ -54,11 +54,14 @@ final class LogSegments {
     return sealedBytes;
   }
 
-  /** Retains and returns the segments that may have records past the recovery point. */
+  /**
+   * Retains and returns the segments that may have records past the recovery point, and the one
+   * that ends there: it may have been sealed since.
+   */
   List<Segment> retainUnforced(long recoveryPoint) throws IOException {
     List<Segment> unforced = new ArrayList<>();
     for (int i = segments.size() - 1; i >= 0; i--) {
-      if (i < segments.size() - 1 && segments.get(i + 1).baseOffset() <= recoveryPoint) {
+      if (i < segments.size() - 1 && segments.get(i + 1).baseOffset() < recoveryPoint) {
         break;
       }
       segments.get(i).file().retain();
@@ -86,11 +89,18 @@ final class LogSegments {
    * segment.
    *
    * @param epochs history up to the end at least; not changed
+   * @param isFlushed whether flushed records are among them
    * @return the new end offset, at the offset or below it
    */
-  long cutAt(long offset, LeaderEpochs epochs, int indexIntervalBytes) throws IOException {
+  long cutAt(long offset, LeaderEpochs epochs, int indexIntervalBytes, boolean isFlushed)
+      throws IOException {
+    int count = segments.size();
     while (active().baseOffset() > offset) {
       segments.remove(segments.size() - 1).erase();
+    }
+    if (segments.size() < count) {
+      // After a loss of power, they must not follow the records that replace theirs.
+      DurableFiles.forceDirectory(directory);
     }
     Segment before = active();
     Segment cut = before.reopen(directory);
@@ -99,6 +109,11 @@ final class LogSegments {
     changed();
     SegmentRecovery resume = new SegmentRecovery(cut, epochs, indexIntervalBytes, false);
     resume.cut(offset, offset);
+    cut.markCut();
+    if (isFlushed) {
+      // Recovery would trust them, though their epochs and aborted transactions go now.
+      cut.force();
+    }
     cut.indexes().save();
     cut.aborted().truncateTo(offset);
     return resume.endOffset();
@@ -110,6 +125,7 @@ final class LogSegments {
       segments.remove(segments.size() - 1).erase();
     }
     begin(offset);
+    DurableFiles.forceDirectory(directory);
   }
 
   /** Removes the oldest segments and renames their files. */

@@ -71,6 +71,9 @@ final class LogTail {
     long lastOffset = batch.lastOffset();
     epochs.note(epochs.current().with(batch.partitionLeaderEpoch(), baseOffset));
     if (!hasRoomFor(batch, config, nowMs)) {
+      if (config.compact()) {
+        segments.active().markUnforced();
+      }
       roll(baseOffset, nowMs);
     }
     if (batch.hasProducerId()) {
@@ -103,6 +106,10 @@ final class LogTail {
 
   private void roll(long baseOffset, long nowMs) throws IOException {
     write();
+    if (segments.active().isCutUnforced()) {
+      // Rare, since a flush is due. The next segment must not follow truncated batches.
+      segments.active().force();
+    }
     if (segments.active().size() > 0) {
       segments.active().seal();
       snapshots.write(baseOffset, producers.live());

@@ -48,7 +48,10 @@ final class LogTruncation {
     }
     status.changes();
     cleanup.cancelCompaction();
-    long end = segments.cutAt(offset, epochs.current(), indexIntervalBytes);
+    snapshots.deleteAbove(offset);
+    long end =
+        segments.cutAt(
+            offset, epochs.current(), indexIntervalBytes, offset < recoveryPoint.offset());
     recoveryPoint.truncatedTo(end);
     status.endsAt(end);
     endAt(end);
@@ -62,9 +65,9 @@ final class LogTruncation {
     status.changes();
     cleanup.cancelCompaction();
     tail.drop();
+    snapshots.deleteAbove(-1);
     segments.restart(offset);
     producers.clear();
-    snapshots.deleteAbove(-1);
     epochs.note(LeaderEpochs.EMPTY);
     recoveryPoint.restartedAt(offset);
     status.restartedAt(offset);

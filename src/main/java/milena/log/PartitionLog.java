@@ -68,7 +68,9 @@ public final class PartitionLog implements Closeable {
     this.topicId = topicId;
     this.config = config;
     this.segments = new LogSegments(directory, recovered.segments);
-    this.epochs = new LeaderEpochCheckpoint(directory, recovered.epochs, recovered.epochsOnDisk);
+    this.epochs =
+        new LeaderEpochCheckpoint(
+            directory, recovered.epochs, recovered.epochsOnDisk, options.cleanShutdown());
     this.producers = recovered.producers;
     this.snapshots = recovered.snapshots;
     this.status =
@@ -91,7 +93,7 @@ public final class PartitionLog implements Closeable {
             producers,
             snapshots,
             status,
-            options.cleanedUpTo());
+            Math.min(options.cleanedUpTo(), recovered.logEndOffset));
     this.truncation =
         new LogTruncation(
             segments, tail, epochs, producers, snapshots, recoveryPoint, status, cleanup);
@@ -369,7 +371,7 @@ public final class PartitionLog implements Closeable {
     if (status.hasChanged()) {
       segments.active().indexes().indexer().finish();
       startFlush().force();
-      epochs.writeForced();
+      segments.active().indexes().force();
       long end = tail.writtenEnd();
       if (snapshots.newest(end) < end) {
         // Needs no forcing: a lost or torn snapshot is rebuilt from the batches.

@@ -23,7 +23,7 @@ public final class PrivateDirectory {
 
   /** Creates a directory, or takes the rights of others from an existing one. */
   public static void create(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    DurableFiles.createDirectories(directory);
     PosixFileAttributeView view =
         Files.getFileAttributeView(directory, PosixFileAttributeView.class);
     if (view == null) {

@@ -167,9 +167,14 @@ final class ProducerSnapshots {
     offsets.remove(offset);
   }
 
+  /** Deletes them for good: after a loss of power they would describe other records. */
   void deleteAbove(long offset) throws IOException {
-    for (Long above : List.copyOf(offsets.tailSet(offset, false))) {
+    List<Long> stale = List.copyOf(offsets.tailSet(offset, false));
+    for (Long above : stale) {
       delete(above);
+    }
+    if (!stale.isEmpty()) {
+      DurableFiles.forceDirectory(directory);
     }
   }
 

@@ -2,6 +2,7 @@ package milena.log;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import milena.common.config.LogConfig;
 
 /**
@@ -35,25 +36,32 @@ final class RecoveryPoint {
 
   /**
    * Whether to flush up to {@code endOffset} now, because of {@code flush.messages}, {@code
-   * flush.ms} or a rolled segment.
+   * flush.ms}, a rolled segment or a truncation.
    */
   boolean isFlushDue(LogConfig config, long endOffset, long nowMs) {
     long unflushed = endOffset - offset;
     return unflushed > 0
         && (unflushed >= config.flushMessages()
             || nowMs - lastFlushMs >= config.flushMs()
-            || offset < segments.active().baseOffset());
+            || offset < segments.active().baseOffset()
+            || segments.active().isCutUnforced());
   }
 
   /** Starts a flush of all written batches, up to {@code endOffset}. */
   LogFlush startFlush(long endOffset) throws IOException {
-    segments.active().indexes().save();
-    boolean newFiles = segments.active().baseOffset() >= offset;
+    Segment active = segments.active();
+    active.indexes().save();
+    epochs.write();
+    List<TransactionIndex.Entry> aborted = active.aborted().entries();
+    boolean newFiles =
+        active.baseOffset() >= offset
+            || !aborted.isEmpty() && aborted.get(0).lastOffset() >= offset;
     return new LogFlush(
         directory,
         segments.retainUnforced(offset),
         epochs.unforced(),
         newFiles,
+        offset <= segments.first().baseOffset(),
         endOffset,
         truncations);
   }

@@ -19,6 +19,7 @@ final class Segment {
   private final TransactionIndex aborted;
   private volatile int size;
   private volatile boolean sealed;
+  private volatile boolean cutUnforced;
   private int stagedSize;
   private long firstTimestampMs = -1;
 
@@ -51,6 +52,16 @@ final class Segment {
   /** Opens the same files again, for truncation. Readers keep the old instance. */
   Segment reopen(Path directory) throws IOException {
     return new Segment(directory, baseOffset, "", size, !aborted.entries().isEmpty());
+  }
+
+  /** Notes that the file was truncated, or may have been just before a crash. */
+  void markCut() {
+    cutUnforced = true;
+  }
+
+  /** Whether a loss of power may bring back batches that were truncated. */
+  boolean isCutUnforced() {
+    return cutUnforced;
   }
 
   private static Path path(Path directory, long baseOffset, String kind, String suffix) {
@@ -163,15 +174,34 @@ final class Segment {
 
   /** Forces the files to disk. Any thread that has retained the segment may call it. */
   void force() throws IOException {
+    boolean isWhole = sealed;
     try {
       file.channel().force(true);
+      cutUnforced = false;
     } catch (OffsetOutOfLogException gone) {
       return; // truncated or deleted meanwhile
     }
-    if (sealed) {
+    if (isWhole) {
+      Files.deleteIfExists(unforcedMark());
       indexes.force();
     }
     aborted.force();
+  }
+
+  /**
+   * Notes that a loss of power may take this segment's end. In a compacted log, recovery can't tell
+   * that from the gap alone.
+   */
+  void markUnforced() throws IOException {
+    Files.write(unforcedMark(), new byte[0]);
+  }
+
+  private Path unforcedMark() {
+    return file.path().resolveSibling(LogFiles.name(baseOffset, LogFiles.UNFORCED));
+  }
+
+  boolean isMarkedUnforced() {
+    return Files.exists(unforcedMark());
   }
 
   /** The segment's age for retention: its largest timestamp, or its file's time. */
@@ -221,6 +251,7 @@ final class Segment {
     Files.deleteIfExists(file.path());
     indexes.erase();
     Files.deleteIfExists(aborted.path());
+    Files.deleteIfExists(unforcedMark());
   }
 
   @Override

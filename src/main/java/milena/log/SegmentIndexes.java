@@ -82,7 +82,7 @@ final class SegmentIndexes {
     largest = null;
   }
 
-  /** Forces a sealed segment's index files to disk. */
+  /** Forces the index files to disk. */
   void force() throws IOException {
     DurableFiles.forceFile(offsets.path());
     DurableFiles.forceFile(times.path());

@@ -133,6 +133,11 @@ final class SegmentRecovery {
       if (checkCrc && batch.lastOffset() >= trustedUpTo && !headers.isCrcValid()) {
         break;
       }
+      if (checkCrc && epochs.epochOf(batch.baseOffset()) != batch.partitionLeaderEpoch()) {
+        // The checkpoint may be from before a truncation and the batch from after it, or vice
+        // versa.
+        epochs = epochs.truncatedTo(batch.baseOffset());
+      }
       epochs = epochs.with(batch.partitionLeaderEpoch(), batch.baseOffset());
       if (indexed) {
         indexes.indexer().skip(size);
@@ -163,6 +168,12 @@ final class SegmentRecovery {
     ByteBuffer offsets = soundEntries(indexes.offsets());
     ByteBuffer times = soundEntries(indexes.times());
     int kept = indexes.offsets().countUpTo(offsets, trustedUpTo - 1);
+    int lastTime = times.limit() / TimeIndex.ENTRY_SIZE - 1;
+    if (checkCrc && lastTime >= 0) {
+      // A crash may have kept more of the offset index than of the time index.
+      long timesUpTo = indexes.times().offsetAt(times, lastTime);
+      kept = Math.min(kept, indexes.offsets().countUpTo(offsets, timesUpTo));
+    }
     if (kept > 0) {
       int position = OffsetIndex.positionAt(offsets, kept - 1);
       long offset = indexes.offsets().offsetAt(offsets, kept - 1);

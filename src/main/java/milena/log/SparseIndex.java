@@ -103,13 +103,18 @@ abstract class SparseIndex {
     int from = stale ? 0 : saved;
     try (FileChannel file =
         FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      if (from == 0) {
+      boolean replaces = from == 0 && file.size() > 0;
+      if (replaces) {
         file.truncate(0);
       }
       ByteBuffer rest = bytes.duplicate().limit(count * entrySize).position(from * entrySize);
       long at = (long) from * entrySize;
       while (rest.hasRemaining()) {
         at += file.write(rest, at);
+      }
+      if (replaces) {
+        // Missing entries only slow a recovery down; entries of truncated batches mislead it.
+        file.force(true);
       }
     }
     saved = count;

@@ -106,8 +106,13 @@ final class TransactionIndex {
   /** Deletes the transactions whose markers are at {@code offset} or later. */
   void truncateTo(long offset) throws IOException {
     List<Entry> kept = entries().stream().filter(e -> e.lastOffset() < offset).toList();
-    if (kept.size() < entries().size() || Files.exists(path) && kept.isEmpty()) {
-      write(path, kept);
+    if (kept.isEmpty()) {
+      Files.deleteIfExists(path);
+    } else {
+      // In place: the kept entries may be flushed, and a new file is not.
+      try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+        file.truncate((long) kept.size() * ENTRY_SIZE);
+      }
     }
     entries = kept;
     room = NONE;

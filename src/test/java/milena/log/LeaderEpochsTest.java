@@ -54,7 +54,7 @@ public class LeaderEpochsTest extends JUnitSuite {
   public void theFileHasKafkasFormatAndInvalidOnesAreIgnored() throws Exception {
     Path file = folder.getRoot().toPath().resolve(LogFiles.LEADER_EPOCHS);
     assertNull(LeaderEpochs.read(file));
-    history().write(file, false);
+    history().write(file);
     assertEquals("0\n3\n2 0\n4 10\n5 20\n", Files.readString(file));
     assertEquals(history(), LeaderEpochs.read(file));
     Files.writeString(file, "0\n3\n2 0\n");

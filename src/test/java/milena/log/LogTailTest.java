@@ -34,7 +34,7 @@ public class LogTailTest extends JUnitSuite {
     Path directory = folder.getRoot().toPath();
     segments =
         new LogSegments(directory, new ArrayList<>(List.of(Segment.create(directory, 0, ""))));
-    epochs = new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY);
+    epochs = new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, true);
     snapshots = new ProducerSnapshots(directory, List.of());
     tail =
         new LogTail(

@@ -31,7 +31,7 @@ public class RecoveryPointTest extends JUnitSuite {
     segments =
         new LogSegments(directory, new ArrayList<>(List.of(Segment.create(directory, 0, ""))));
     LeaderEpochCheckpoint epochs =
-        new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY);
+        new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, true);
     point = new RecoveryPoint(directory, segments, epochs, 0, OPENED_MS);
   }
 

@@ -101,6 +101,7 @@ final class ReplicaLog {
     committedEnd = 0;
 
     upkeep = new LogUpkeep(context, host, log, directory);
+    directory.note(Checkpoint.CLEANED_UP_TO, name, log.cleanup().cleanedUpTo());
     return Math.min(
         log.logEndOffset(), Math.max(log.logStartOffset(), directory.highWatermark(name)));
   }
