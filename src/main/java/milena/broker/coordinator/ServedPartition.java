@@ -149,9 +149,9 @@ final class ServedPartition<Q, R, V> {
 
   // Requests --------------------------------------------------------------------------------
 
-  /** Whether the partition is loaded. */
+  /** Whether the partition is loaded, and not closed. */
   boolean isServing() {
-    return isServing;
+    return isServing && !isClosed;
   }
 
   /** As {@link Coordinators#ask}. */

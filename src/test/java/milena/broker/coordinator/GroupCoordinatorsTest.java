@@ -232,8 +232,11 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   @Test
   public void aNewTopicOfTheSameNameKeepsItsOffsets() {
     world.lead(1, 1);
-    world.ask("g", commitOf(world.makeTopic("t"), "t", 1), OffsetsCommitted.class);
-    world.ask("g", commitOf(world.makeTopic("u"), "u", 1), OffsetsCommitted.class);
+    Uuid old = world.makeTopic("t");
+    List<OffsetToCommit> two =
+        List.of(
+            new OffsetToCommit(old, "t", 0, 1, -1, ""), new OffsetToCommit(old, "t", 1, 1, -1, ""));
+    world.ask("g", new CommitOffsets("", null, -1, -1, two, true), OffsetsCommitted.class);
     world.refusal = Errors.NOT_ENOUGH_REPLICAS;
     int before = world.appends.size();
     world.deleteTopic("t");
@@ -242,12 +245,9 @@ public class GroupCoordinatorsTest extends JUnitSuite {
     world.refusal = Errors.NONE;
 
     assertEquals(COMMITTED, world.ask("g", commitOf(again, "t", 2)));
-    world.deleteTopic("u");
-    await(() -> fetch("g", "u") == -1);
-    // The next leader looks for deleted topics once more.
-    world.follow(2);
-    world.lead(1, 3);
 
+    FetchOffsets all = new FetchOffsets(null, false, null, -1);
+    await(() -> world.ask("g", all, OffsetsFetched.class).offsets().size() < 2);
     assertEquals(2, fetch("g", "t"));
   }
 
@@ -262,6 +262,26 @@ public class GroupCoordinatorsTest extends JUnitSuite {
     world.lead(1, 3);
 
     await(() -> fetch("g", "t") == -1);
+  }
+
+  @Test
+  public void onlyGroupsWithMembersHaveActors() {
+    world.lead(1, 1);
+    assertEquals(Errors.NONE, commit("g", "t", 1));
+    long before = actors();
+
+    for (int i = 0; i < 100; i++) {
+      assertEquals(Errors.NONE, commit("g" + i, "t", 1));
+    }
+    Joined member = world.join("g");
+    await(() -> actors() == before + 1);
+
+    world.ask("g", new Leave(List.of(new Leaver(member.memberId(), null))));
+    await(() -> actors() == before);
+  }
+
+  private long actors() {
+    return world.kit().system().printTree().lines().count();
   }
 
   /** Sends a request, and returns when its write is in the log, where it stays uncommitted. */
