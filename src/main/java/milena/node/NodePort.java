@@ -22,6 +22,7 @@ import milena.common.config.SettingsException;
 import milena.common.config.ThrottleConfig;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.client.NodeDialer;
+import milena.kafka.server.FailingClients;
 import milena.kafka.server.KafkaServer;
 import milena.kafka.server.NodeConnections;
 import milena.kafka.server.ServerConfig;
@@ -173,6 +174,11 @@ final class NodePort implements NodeConnections, AutoCloseable {
   void serve(ApiRegistry apis) {
     server.join().serve(apis);
     tools.complete(apis);
+  }
+
+  /** The counts of tools and nodes that fail at this port. */
+  FailingClients failingClients() {
+    return server.join().failingClients();
   }
 
   /** The bound address of each listener, by name. */

@@ -4,7 +4,9 @@ import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,26 +15,32 @@ import milena.kafka.client.LinkCheck;
 import milena.kafka.server.FailingClients;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Looks every second for the problems that no request meets, from a node's start to its stop. */
 final class ProblemWatch {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
   private final NodeCore core;
   private final RunState state;
   private final Absences absences;
   private final Optional<LinkCheck> links;
-  private final Optional<FailingClients> clients;
+  private final List<FailingClients> clients = new ArrayList<>();
   private final DiskWatch disks;
   private final Set<Path> directories = new HashSet<>();
   private CompletableFuture<Void> diskLook = CompletableFuture.completedFuture(null);
+  private boolean hasFailed;
 
-  private ProblemWatch(NodeCore core, RunState state, Optional<BrokerNetwork> network) {
+  private ProblemWatch(
+      NodeCore core, RunState state, Optional<BrokerNetwork> network, Optional<NodePort> port) {
     this.core = core;
     this.state = state;
     this.absences = new Absences(core.problems(), () -> core.log().voters().keySet());
     this.links = network.map(each -> each.linkCheck(core.problems()));
-    this.clients = network.map(BrokerNetwork::failingClients);
+    network.map(BrokerNetwork::failingClients).ifPresent(clients::add);
+    port.map(NodePort::failingClients).ifPresent(clients::add);
     this.disks = new DiskWatch(core.problems());
     if (core.config().isBroker()) {
       directories.addAll(core.config().directories().logs());
@@ -46,22 +54,34 @@ final class ProblemWatch {
    * It ends with the node's actor system.
    *
    * @param network empty on a node that is only a controller
+   * @param port for other nodes, if it is not Akka's own
    */
-  static void start(NodeCore core, RunState state, Optional<BrokerNetwork> network) {
-    ProblemWatch watch = new ProblemWatch(core, state, network);
+  static void start(
+      NodeCore core, RunState state, Optional<BrokerNetwork> network, Optional<NodePort> port) {
+    ProblemWatch watch = new ProblemWatch(core, state, network, port);
     core.system()
         .scheduler()
         .scheduleWithFixedDelay(INTERVAL, INTERVAL, watch::look, core.system().executionContext());
   }
 
   private synchronized void look() {
-    if (!state.isRunning()) {
-      return;
+    try {
+      if (state.isRunning()) {
+        lookAround();
+      }
+    } catch (RuntimeException e) { // it would cancel all further looks
+      if (state.isRunning() && !hasFailed) {
+        hasFailed = true;
+        LOG.error("This node may miss some of its problems.", e);
+      }
     }
+  }
+
+  private void lookAround() {
     ClusterImage image = core.images().current();
     absences.look(image, core.log().quorum().leader(), silent(image), Set.copyOf(core.refusing()));
     links.ifPresent(each -> each.look(image));
-    clients.ifPresent(each -> each.report(core.problems()));
+    clients.forEach(each -> each.report(core.problems()));
     if (diskLook.isDone()) { // a disk that hangs gets one thread at most
       diskLook = CompletableFuture.runAsync(() -> disks.look(directories), core.blocking());
     }

@@ -165,7 +165,7 @@ final class RunningNode {
     if (!state.started()) {
       throw removedException(); // after it had joined
     }
-    ProblemWatch.start(core, state, network);
+    ProblemWatch.start(core, state, network, nodes.port());
     SharedSettings.compare(
         settings, new ControllerClient(core.controller(), core.system().scheduler()));
     LOG.info(

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import milena.common.Problem;
 import milena.common.Problems;
@@ -36,6 +37,7 @@ public final class FailingClients {
   static final long REPEAT_S = 15;
 
   private static final long REPEAT_S_MAX = 3_600;
+  private static final AtomicLong IDS = new AtomicLong();
   private static final int CHARS_MAX = 200;
   private static final Kind VARIOUS = new Kind(null, "it fails under many names or in many ways");
 
@@ -49,6 +51,9 @@ public final class FailingClients {
   private record Kind(String user, String reason) {}
 
   private static final class Count {
+    /** Unique on the board, where the same client may stand for several ports. */
+    private final long id = IDS.incrementAndGet();
+
     private final int threshold;
     private long failures;
     private long lastS;
@@ -123,7 +128,7 @@ public final class FailingClients {
     if (!isShown && (isQuiet || count.failures < count.threshold || shown >= SHOWN_MAX)) {
       return !isQuiet;
     }
-    String key = "client " + address + " " + kind;
+    String key = "client " + count.id;
     String who =
         "The client %sat %s"
             .formatted(

@@ -153,9 +153,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
     if (refusal.isPresent()) {
       isRefused = true;
       nodes.refused(peer(ctx.channel()), refusal.get());
-      server
-          .clientLog()
-          .info("Closed the connection {}: {}", server.connectionId(ctx.channel()), refusal.get());
+      server.refused(peer(ctx.channel()), refusal.get());
       ctx.close();
       return;
     }

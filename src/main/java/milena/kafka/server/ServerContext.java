@@ -95,7 +95,7 @@ record ServerContext(
     }
   }
 
-  /** The same for a connection that a limit of its address has refused. */
+  /** The same for a connection that is refused before it has a client. */
   void refused(InetAddress address, String reason) {
     if (failing.add(null, address, reason)) {
       clientLog.info("Refused a connection from {}: {}", address, reason);
