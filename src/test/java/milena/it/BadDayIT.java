@@ -10,11 +10,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import milena.common.Problems;
+import milena.kafka.api.changes.ChangeLog;
 import milena.testing.LogLines;
 import milena.testing.TestKeys;
 import milena.testkit.MilenaCluster;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
@@ -53,7 +56,7 @@ public class BadDayIT extends JUnitSuite {
   }
 
   @Test
-  public void nodesDieAndComeBack() {
+  public void nodesDieAndComeBack() throws Exception {
     try (MilenaCluster cluster =
         MilenaCluster.builder().nodes(3).config("offsets.topic.replication.factor", "1").start()) {
       options.addAll(List.of("-b", cluster.bootstrapServers()));
@@ -76,6 +79,14 @@ public class BadDayIT extends JUnitSuite {
       Await.until(
           "all is well", () -> milena("cluster", "health").output().contains("All is well."));
       assertFalse(log.containing("Node 3 is back").isEmpty());
+
+      cluster.stopNode(3);
+      try (LogLines changes = new LogLines(ChangeLog.class);
+          Admin admin =
+              Admin.create(Map.of("bootstrap.servers", cluster.node(1).bootstrapServers()))) {
+        admin.unregisterBroker(3).all().get();
+        assertFalse(changes.containing("unregistered broker 3").isEmpty());
+      }
     }
   }
 
