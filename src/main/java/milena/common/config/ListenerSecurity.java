@@ -72,7 +72,8 @@ public record ListenerSecurity(
       values.put(BrokerSettings.CLIENT_AUTH, "requested");
     }
     // A node is known by its host, even where no rule names its subject.
-    values.merge("ssl.principal.mapping.rules", "DEFAULT", (rules, last) -> rules + "," + last);
+    String rules = "ssl.principal.mapping.rules";
+    values.put(rules, given.text(rules).map(own -> own + ",DEFAULT").orElse("DEFAULT"));
     return new ListenerSecurity(listener, protocol, values, given.providers());
   }
 
