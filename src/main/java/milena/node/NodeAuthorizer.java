@@ -4,12 +4,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.Set;
+import java.util.function.Function;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.security.AclAuthorizer;
+import milena.kafka.api.security.PluginAuthorizer;
 import milena.metadata.AclImage;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -78,30 +79,40 @@ final class NodeAuthorizer implements AutoCloseable {
       Optional<KafkaPrincipal> self) {
     if (own.isPresent()) {
       self.ifPresent(name -> requireReplication(parts, name));
-      return Optional.of(
-          acls(
-              own.get(),
-              parts.images(),
-              new ControllerClient(parts.controller(), parts.system().scheduler())));
     }
-    plugin.ifPresent(
-        authorizer ->
-            start(authorizer, parts.images(), advertised, config.listeners().interBroker()));
-    return plugin;
+    ControllerClient controller =
+        new ControllerClient(parts.controller(), parts.system().scheduler());
+    return start(parts.images(), controller, advertised, config.listeners().interBroker());
   }
 
   /** The same on a node that is only a controller, which has this one listener. */
   Optional<Authorizer> start(NodeCore core, String listener, BrokerImage.Endpoint endpoint) {
-    plugin.ifPresent(
-        authorizer -> start(authorizer, core.images(), Map.of(listener, endpoint), listener));
     ControllerClient controller =
         new ControllerClient(core.controller(), core.system().scheduler());
-    return own.map(rules -> acls(rules, core.images(), controller)).or(() -> plugin);
+    return start(core.images(), controller, Map.of(listener, endpoint), listener);
   }
 
-  private static Authorizer acls(
-      AclDecisions rules, ImageSource images, ControllerClient controller) {
-    return new AclAuthorizer(rules, images, new ImageWaits(images), controller);
+  private Optional<Authorizer> start(
+      ImageSource images,
+      ControllerClient controller,
+      Map<String, BrokerImage.Endpoint> advertised,
+      String ofNodes) {
+    Function<AclDecisions, AclAuthorizer> builtIn =
+        rules -> new AclAuthorizer(rules, images, new ImageWaits(images), controller);
+    if (plugin.isEmpty()) {
+      return own.map(builtIn);
+    }
+    try {
+      AclAuthorizer store = builtIn.apply(new AclDecisions(Set.of(), false));
+      Authorizer asked = new PluginAuthorizer(plugin.get(), images, store);
+      asked
+          .start(info(images, advertised, ofNodes))
+          .values()
+          .forEach(ready -> ready.toCompletableFuture().join());
+      return Optional.of(asked);
+    } catch (RuntimeException | LinkageError e) {
+      throw PolicyPlugins.failure(AclSettings.CLASS_NAME, plugin.get().getClass().getName(), e);
+    }
   }
 
   /** Without the right to replicate, followers would fall out of sync and acks=all would stop. */
@@ -146,11 +157,8 @@ final class NodeAuthorizer implements AutoCloseable {
                         : "."));
   }
 
-  private void start(
-      Authorizer authorizer,
-      ImageSource images,
-      Map<String, BrokerImage.Endpoint> advertised,
-      String ofNodes) {
+  private ServerInfo info(
+      ImageSource images, Map<String, BrokerImage.Endpoint> advertised, String ofNodes) {
     List<Endpoint> endpoints =
         advertised.entrySet().stream()
             .map(
@@ -166,25 +174,12 @@ final class NodeAuthorizer implements AutoCloseable {
             .filter(each -> each.listener().equals(ofNodes))
             .findFirst()
             .orElseThrow();
-    ServerInfo info =
-        new ServerInfo(
-            new ClusterResource(images.current().clusterId().orElse(null)),
-            config.nodeId(),
-            endpoints,
-            ofBrokers,
-            List.of());
-    try {
-      CompletableFuture.allOf(
-              authorizer.start(info).values().stream()
-                  .map(ready -> ready.toCompletableFuture())
-                  .toArray(CompletableFuture[]::new))
-          .join();
-    } catch (CompletionException e) {
-      throw new CannotStart(
-          "%s: %s does not start: %s"
-              .formatted(AclSettings.CLASS_NAME, authorizer.getClass().getName(), e.getCause()),
-          e.getCause());
-    }
+    return new ServerInfo(
+        new ClusterResource(images.current().clusterId().orElse(null)),
+        config.nodeId(),
+        endpoints,
+        ofBrokers,
+        List.of());
   }
 
   private record ServerInfo(

@@ -9,6 +9,8 @@ import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.telemetry.ClientMetrics;
 import milena.kafka.api.telemetry.TelemetryApis;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
 import org.apache.kafka.common.metrics.MetricsReporter;
@@ -96,6 +98,9 @@ final class NodeTelemetry implements AutoCloseable {
     for (MetricsReporter plugin : plugins) {
       plugin.contextChange(new KafkaMetricsContext("kafka.server", labels));
       plugin.init(List.of());
+      if (plugin instanceof ClusterResourceListener listener) {
+        listener.onUpdate(new ClusterResource(labels.get("kafka.cluster.id")));
+      }
       receivers.add(exporter(plugin));
     }
     return new TelemetryApis(

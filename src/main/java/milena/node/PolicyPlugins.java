@@ -1,17 +1,34 @@
 package milena.node;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import milena.common.config.BrokerConfig;
+import milena.kafka.security.SecurityValues;
 import milena.metadata.Policies;
 import org.apache.kafka.common.Configurable;
+import org.apache.kafka.common.Reconfigurable;
+import org.apache.kafka.common.internals.Plugin;
+import org.apache.kafka.common.metrics.JmxReporter;
+import org.apache.kafka.common.metrics.KafkaMetricsContext;
+import org.apache.kafka.common.metrics.MetricConfig;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.metrics.MetricsReporter;
+import org.apache.kafka.common.metrics.Monitorable;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Loads a controller's policies and closes them. */
+/** Loads plug-ins as Apache Kafka does, among them a controller's policies. */
 final class PolicyPlugins {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
   private PolicyPlugins() {}
 
   /**
@@ -39,16 +56,44 @@ final class PolicyPlugins {
       BrokerConfig config, String setting, String name, Class<T> type) {
     try {
       T plugin = Utils.newInstance(name, type);
-      plugin.configure(Map.copyOf(config.layers().given()));
+      Map<String, Object> settings = new HashMap<>(config.layers().given());
+      settings.put("node.id", Integer.toString(config.nodeId()));
+      settings.put("broker.id", Integer.toString(config.nodeId()));
+      plugin.configure(settings);
+      if (plugin instanceof Monitorable) {
+        Plugin.wrapInstance(plugin, shownByJmx(), setting, "role", "broker");
+      }
+      if (type != MetricsReporter.class
+          && plugin instanceof Reconfigurable changing
+          && !changing.reconfigurableConfigs().isEmpty()) {
+        LOG.warn(
+            "{}: {} gets its settings from the node's file only, not those set at run time.",
+            setting,
+            name);
+      }
       return plugin;
     } catch (ClassNotFoundException | ClassCastException e) {
       throw new CannotStart(
           "%s: there is no %s named %s. Put its jar on the CLASSPATH."
               .formatted(setting, type.getSimpleName(), name),
           e);
-    } catch (RuntimeException e) {
-      throw new CannotStart("%s: %s does not start: %s".formatted(setting, name, e), e);
+    } catch (RuntimeException | LinkageError e) {
+      throw failure(setting, name, e);
     }
+  }
+
+  /** Takes the metrics that a plug-in has of its own. */
+  private static Metrics shownByJmx() {
+    return new Metrics(
+        new MetricConfig(),
+        new ArrayList<>(List.of(new JmxReporter())),
+        Time.SYSTEM,
+        new KafkaMetricsContext("kafka.server"));
+  }
+
+  static CannotStart failure(String setting, String name, Throwable cause) {
+    return new CannotStart(
+        "%s: %s does not start: %s".formatted(setting, name, SecurityValues.reason(cause)), cause);
   }
 
   static void close(Policies policies) {

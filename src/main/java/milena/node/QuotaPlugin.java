@@ -20,11 +20,15 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The plug-in that chooses clients' quotas ({@code client.quota.callback.class}), if there is one.
  */
 final class QuotaPlugin implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
   private final Optional<ClientQuotaCallback> plugin;
   private final String listener;
 
@@ -49,11 +53,20 @@ final class QuotaPlugin implements AutoCloseable {
           images.subscribe(
               (old, now) -> {
                 if (old.brokers() != now.brokers() || old.topics() != now.topics()) {
-                  choosing.updateClusterMetadata(cluster(now, listener));
+                  tell(choosing, cluster(now, listener));
                 }
               });
           server.letChooseQuotas(choosing);
         });
+  }
+
+  /** Runs in the actor that publishes the metadata, which a plug-in's failure must not stop. */
+  private static void tell(ClientQuotaCallback plugin, Cluster cluster) {
+    try {
+      plugin.updateClusterMetadata(cluster);
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      LOG.error("The quota plug-in has failed to take the cluster's metadata.", e);
+    }
   }
 
   /** The cluster as clients of a listener see it. */

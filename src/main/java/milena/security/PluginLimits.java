@@ -11,9 +11,12 @@ import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.apache.kafka.server.quota.ClientQuotaEntity.ConfigEntity;
 import org.apache.kafka.server.quota.ClientQuotaEntity.ConfigEntityType;
 import org.apache.kafka.server.quota.ClientQuotaType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Lets a plug-in choose the limits; it is told those in the cluster's metadata. */
 final class PluginLimits implements ClientLimits {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginLimits.class);
   private static final Map<QuotaType, ClientQuotaType> TYPES =
       new EnumMap<>(
           Map.of(
@@ -61,6 +64,7 @@ final class PluginLimits implements ClientLimits {
     TYPES.forEach(
         (type, its) -> {
           Map<String, String> sharers = plugin.quotaMetricTags(its, user, clientId);
+          plugin.quotaResetRequired(its); // Kafka asks this, and plug-ins update their limits then
           Double limit = plugin.quotaLimit(its, sharers);
           if (limit != null && limit < NO_LIMIT) {
             limits.put(
@@ -88,10 +92,15 @@ final class PluginLimits implements ClientLimits {
         (type, its) -> {
           Double before = old.get(type.key());
           Double limit = now == null ? null : now.get(type.key());
-          if (limit != null && !limit.equals(before)) {
-            plugin.updateQuota(its, Entity.of(entity), limit);
-          } else if (limit == null && before != null) {
-            plugin.removeQuota(its, Entity.of(entity));
+          try {
+            if (limit != null && !limit.equals(before)) {
+              plugin.updateQuota(its, Entity.of(entity), limit);
+            } else if (limit == null && before != null) {
+              plugin.removeQuota(its, Entity.of(entity));
+            }
+          } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            // Each node hears of a stored quota at each start, so this must not stop it.
+            LOG.error("The quota plug-in has failed to take the quota of {}.", entity, e);
           }
         });
   }

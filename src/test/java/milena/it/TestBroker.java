@@ -47,6 +47,7 @@ final class TestBroker implements AutoCloseable {
   private final Path config;
   private final int port;
   private final Thread cleanUpOnExit = new Thread(this::cleanUp);
+  private Map<String, String> environment = Map.of();
   private Process process;
 
   private TestBroker(Kind kind, Map<String, String> settings) throws IOException {
@@ -94,8 +95,15 @@ final class TestBroker implements AutoCloseable {
 
   /** The same, of one kind, whatever {@code -Dbroker} says. */
   static TestBroker start(Kind kind, Map<String, String> settings) {
+    return start(kind, settings, Map.of());
+  }
+
+  /** With variables for its start script. */
+  static TestBroker start(
+      Kind kind, Map<String, String> settings, Map<String, String> environment) {
     try {
       TestBroker broker = new TestBroker(kind, settings);
+      broker.environment = environment;
       Runtime.getRuntime().addShutdownHook(broker.cleanUpOnExit);
       broker.start();
       return broker;
@@ -114,8 +122,10 @@ final class TestBroker implements AutoCloseable {
     if (process != null && process.isAlive()) {
       throw new IllegalStateException("The broker is running already, as " + process.pid() + ".");
     }
+    ProcessBuilder command = new ProcessBuilder(startCommand());
+    command.environment().putAll(environment);
     process =
-        new ProcessBuilder(startCommand())
+        command
             .directory(PROJECT.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(outputFile().toFile()))

@@ -62,12 +62,23 @@ public class NodeAuthorizerTest extends JUnitSuite {
     assertEquals("x, closed", Plugin.life);
   }
 
+  @Test
+  public void aPluginThatLacksALibrarySaysWhichClass() {
+    assertRefused(
+        "does not start: the class com.example.Library is missing",
+        "authorizer.class.name=" + Plugin.class.getName(),
+        "plugin.lacks=com.example.Library");
+  }
+
   /** Not asked here. */
   public static final class Plugin implements Authorizer {
     private static String life = "";
 
     @Override
     public void configure(Map<String, ?> configs) {
+      if (configs.get("plugin.lacks") instanceof String name) {
+        throw (Error) new NoClassDefFoundError(name).initCause(new ClassNotFoundException(name));
+      }
       life = configs.get("plugin.setting").toString();
     }
 

@@ -31,6 +31,10 @@ public final class FilledRequests {
       return Collection.class.isAssignableFrom(field().getType());
     }
 
+    public boolean isKeyed() {
+      return isList() && field().getType() != List.class;
+    }
+
     public boolean isText() {
       return element(field().getGenericType()) == String.class;
     }
@@ -128,7 +132,7 @@ public final class FilledRequests {
     } else if (field.getType() == List.class) {
       field.set(part, values);
     } else {
-      Object keyed = field.getType().getConstructor(int.class).newInstance(entries);
+      Object keyed = field.getType().getConstructor(int.class).newInstance(entries + 2);
       ((Collection<Object>) keyed).addAll(values);
       field.set(part, keyed);
     }

@@ -1,9 +1,13 @@
 package milena.kafka.api;
 
 import java.net.InetAddress;
+import java.util.Optional;
 import milena.security.RequestQuota;
 import milena.security.Requester;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
@@ -52,6 +56,20 @@ public record RequestContext(
 
   public String connectionId() {
     return connection.id();
+  }
+
+  /** The same in the class that Apache Kafka's broker hands to plug-ins, which cast to it. */
+  public AuthorizableRequestContext forPlugins() {
+    return new org.apache.kafka.common.requests.RequestContext(
+        new RequestHeader(api, apiVersion, clientId == null ? "" : clientId, correlationId),
+        connectionId(),
+        clientAddress(),
+        Optional.of(connection.clientPort()),
+        principal(),
+        new ListenerName(listenerName()),
+        securityProtocol(),
+        new ClientInformation(connection.clientSoftwareName(), connection.clientSoftwareVersion()),
+        false);
   }
 
   /** The listener that the client used, which decides the endpoints in responses. */

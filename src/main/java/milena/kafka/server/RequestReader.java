@@ -2,7 +2,9 @@ package milena.kafka.server;
 
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import milena.common.ClientText;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -24,10 +26,35 @@ final class RequestReader extends ByteBufferAccessor {
   /** Each entry may get copies of a name before it, as each partition does of its topic's. */
   private static final int COPIES_PER_ENTRY = 2;
 
-  /** Kafka's keyed lists take the square of their length to read if their keys are equal. */
+  /** Kafka's keyed lists take the square of their length to grow if their keys are dense. */
+  static final int KEYED_ENTRIES_MAX = 32_768;
+
+  /** They take as long to read if their keys are equal. */
   private static final long CPU_MS_MAX = 1_000;
 
   private static final int READS_PER_CHECK = 4096;
+
+  /** The APIs with such lists in their requests, or with partitions as keys in their answers. */
+  private static final Set<ApiKeys> KEYED =
+      EnumSet.of(
+          ApiKeys.PRODUCE,
+          ApiKeys.JOIN_GROUP,
+          ApiKeys.CREATE_TOPICS,
+          ApiKeys.CREATE_PARTITIONS,
+          ApiKeys.DELETE_RECORDS,
+          ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+          ApiKeys.ADD_PARTITIONS_TO_TXN,
+          ApiKeys.ALTER_CONFIGS,
+          ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+          ApiKeys.ALTER_REPLICA_LOG_DIRS,
+          ApiKeys.DESCRIBE_LOG_DIRS,
+          ApiKeys.ELECT_LEADERS,
+          ApiKeys.OFFSET_DELETE,
+          ApiKeys.UPDATE_FEATURES,
+          ApiKeys.SHARE_FETCH,
+          ApiKeys.SHARE_ACKNOWLEDGE,
+          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+          ApiKeys.ADD_RAFT_VOTER);
 
   /** The request is well-formed so far, but costs too much. */
   static final class TooLarge extends RuntimeException {
@@ -37,6 +64,7 @@ final class RequestReader extends ByteBufferAccessor {
   }
 
   private final long heapBytesMax;
+  private ApiKeys api;
   private long heapBytes;
   private int longestChars;
   private int lastCount;
@@ -54,6 +82,7 @@ final class RequestReader extends ByteBufferAccessor {
 
   /** Reads the header, and stays before the message. */
   RequestHeaderData header(ApiKeys api, short version) {
+    this.api = api;
     RequestHeaderData header = new RequestHeaderData(this, api.requestHeaderVersion(version));
     if (hasLongText()) {
       throw new TooLarge(
@@ -88,6 +117,9 @@ final class RequestReader extends ByteBufferAccessor {
   public int remaining() {
     int remaining = super.remaining();
     if (lastCount <= remaining) { // or else the request is malformed
+      if (lastCount > KEYED_ENTRIES_MAX && KEYED.contains(api)) {
+        throw new TooLarge("it has a list of more than " + KEYED_ENTRIES_MAX + " entries");
+      }
       count(lastCount * (ENTRY_BYTES + (long) COPIES_PER_ENTRY * longestChars));
     }
     return remaining;

@@ -8,6 +8,7 @@ import static org.junit.Assert.assertTrue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -47,6 +48,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.After;
+import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -165,6 +167,19 @@ public class RequestLimitsTest extends JUnitSuite {
       if (many != null) {
         assertTrue(place.toString(), isServed(many));
         assertFalse(place.toString(), isServed(place.filled(4097, "x", i -> "n" + i)));
+      }
+    }
+  }
+
+  @Test
+  public void keyedListsAreShortWhateverTheHeap() {
+    for (Place place : places()) {
+      if (place.isKeyed()) {
+        RequestReader reader = new RequestReader(ByteBuffer.allocate(100_000), Long.MAX_VALUE);
+        reader.header(place.api(), place.api().latestVersion());
+        reader.buffer().putInt(reader.buffer().position(), RequestReader.KEYED_ENTRIES_MAX + 1);
+        reader.readInt();
+        Assert.assertThrows(place.toString(), RequestReader.TooLarge.class, reader::remaining);
       }
     }
   }

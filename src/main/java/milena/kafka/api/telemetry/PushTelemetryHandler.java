@@ -82,7 +82,7 @@ public final class PushTelemetryHandler implements ApiHandler<PushTelemetryReque
     if (error != Errors.NONE || !request.metrics().hasRemaining()) {
       return CompletableFuture.completedFuture(response(error));
     }
-    Sender sender = new Sender(client.subscription().intervalMs(), context);
+    Sender sender = new Sender(client.subscription().intervalMs(), context.forPlugins());
     return CompletableFuture.supplyAsync(() -> response(receive(sender, request)), blocking);
   }
 
