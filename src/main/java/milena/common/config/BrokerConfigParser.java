@@ -166,12 +166,21 @@ final class BrokerConfigParser {
     }
   }
 
+  /** Whether a setting names a class from outside Apache Kafka. */
+  private boolean hasPlugins() {
+    return layers.given().entrySet().stream()
+        .filter(each -> each.getKey().matches(".*\\.class(\\.name)?|metric\\.reporters"))
+        .anyMatch(each -> !each.getValue().trim().matches("|(org\\.apache\\.)?kafka\\..*"));
+  }
+
   /** Adds a warning if the setting has no effect or an unexpected one. */
   private void warnIfIneffective(String name, String value, ListenersConfig listeners) {
     Setting setting = BrokerSettings.find(name);
     if (setting == null) {
       if (!ConfigProviders.configures(name)) {
-        warnings.add(SimilarNames.unknown(name));
+        String warning = SimilarNames.unknown(name);
+        warnings.add(
+            hasPlugins() ? warning.replace(" and ignored", "; only plug-ins get it") : warning);
       }
     } else if (setting.support() == Setting.Support.IDLE) {
       if (!setting.isDefault(value)) {

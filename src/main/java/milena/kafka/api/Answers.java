@@ -1,13 +1,46 @@
 package milena.kafka.api;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Combines the answers to the parts of a request. */
 public final class Answers {
+  /** Each open question takes heap, and a place in a coordinator's mailbox. */
+  static final int OPEN_MAX = 1000;
+
   private Answers() {}
+
+  /**
+   * Asks for the parts some at a time, and completes with all answers, in order.
+   *
+   * @param questions asks when an element is taken, which may happen on any thread
+   */
+  public static <T> CompletionStage<List<T>> inTurns(
+      Stream<? extends CompletionStage<T>> questions) {
+    return rest(questions.iterator(), new ArrayList<>());
+  }
+
+  private static <T> CompletionStage<List<T>> rest(
+      Iterator<? extends CompletionStage<T>> questions, List<T> answers) {
+    while (true) {
+      List<CompletionStage<T>> open = new ArrayList<>();
+      while (open.size() < OPEN_MAX && questions.hasNext()) {
+        open.add(questions.next());
+      }
+      if (open.isEmpty()) {
+        return CompletableFuture.completedFuture(answers);
+      }
+      CompletableFuture<?> turn = all(open).thenAccept(answers::addAll).toCompletableFuture();
+      if (!turn.isDone() || turn.isCompletedExceptionally()) {
+        return turn.thenCompose(done -> rest(questions, answers));
+      }
+    }
+  }
 
   /** Completes with all answers, in order. */
   public static <T> CompletionStage<List<T>> all(Collection<? extends CompletionStage<T>> answers) {

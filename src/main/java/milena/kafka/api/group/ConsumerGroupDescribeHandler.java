@@ -59,9 +59,8 @@ public final class ConsumerGroupDescribeHandler
         request.includeAuthorizedOperations()
             ? AuthorizedOperations.GROUP
             : AuthorizedOperations.UNKNOWN;
-    List<CompletionStage<DescribedGroup>> answers =
-        request.groupIds().stream().map(groupId -> describe(groupId, operations)).toList();
-    return Answers.all(answers)
+    return Answers.inTurns(
+            request.groupIds().stream().map(groupId -> describe(groupId, operations)))
         .thenApply(all -> new ConsumerGroupDescribeResponseData().setGroups(all));
   }
 

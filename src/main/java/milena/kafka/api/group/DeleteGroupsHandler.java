@@ -1,7 +1,6 @@
 package milena.kafka.api.group;
 
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -39,9 +38,7 @@ public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest
   @Override
   public CompletionStage<DeleteGroupsResponseData> handle(
       RequestContext context, DeleteGroupsRequestData request) {
-    List<CompletionStage<DeletableGroupResult>> answers =
-        new LinkedHashSet<>(request.groupsNames()).stream().map(this::delete).toList();
-    return Answers.all(answers)
+    return Answers.inTurns(new LinkedHashSet<>(request.groupsNames()).stream().map(this::delete))
         .thenApply(
             all ->
                 new DeleteGroupsResponseData()

@@ -1,6 +1,5 @@
 package milena.kafka.api.group;
 
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse.Described;
@@ -45,11 +44,10 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
       RequestContext context, DescribeGroupsRequestData request) {
     boolean wantsOperations =
         request.includeAuthorizedOperations() && context.apiVersion() >= WITH_AUTHORIZED_OPERATIONS;
-    List<CompletionStage<DescribedGroup>> answers =
-        request.groups().stream()
-            .map(groupId -> describe(groupId, context.apiVersion(), wantsOperations))
-            .toList();
-    return Answers.all(answers).thenApply(all -> new DescribeGroupsResponseData().setGroups(all));
+    return Answers.inTurns(
+            request.groups().stream()
+                .map(groupId -> describe(groupId, context.apiVersion(), wantsOperations)))
+        .thenApply(all -> new DescribeGroupsResponseData().setGroups(all));
   }
 
   private CompletionStage<DescribedGroup> describe(

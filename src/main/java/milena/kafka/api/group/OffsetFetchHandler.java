@@ -56,11 +56,10 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
       return fetch(onlyGroup(request), request.requireStable(), false)
           .thenApply(group -> withoutGroups(group, version));
     }
-    List<CompletionStage<OffsetFetchResponseGroup>> answers = new ArrayList<>();
-    for (OffsetFetchRequestGroup group : request.groups()) {
-      answers.add(fetch(group, request.requireStable(), version >= BY_TOPIC_ID));
-    }
-    return Answers.all(answers).thenApply(all -> new OffsetFetchResponseData().setGroups(all));
+    return Answers.inTurns(
+            request.groups().stream()
+                .map(group -> fetch(group, request.requireStable(), version >= BY_TOPIC_ID)))
+        .thenApply(all -> new OffsetFetchResponseData().setGroups(all));
   }
 
   private static OffsetFetchRequestGroup onlyGroup(OffsetFetchRequestData request) {

@@ -55,7 +55,7 @@ public final class StreamsGroupDescribeHandler
     if (!protocols.servesStreamsGroups()) {
       throw Errors.UNSUPPORTED_VERSION.exception();
     }
-    return Answers.all(
+    return Answers.inTurns(
             request.groupIds().stream()
                 .map(
                     id ->
@@ -64,8 +64,7 @@ public final class StreamsGroupDescribeHandler
                             .thenApply(
                                 response ->
                                     answer(response, request.includeAuthorizedOperations())
-                                        .setGroupId(id)))
-                .toList())
+                                        .setGroupId(id))))
         .thenApply(all -> new StreamsGroupDescribeResponseData().setGroups(all));
   }
 

@@ -1,7 +1,6 @@
 package milena.kafka.api.transaction;
 
 import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
@@ -34,15 +33,13 @@ public final class DescribeTransactionsHandler
   @Override
   public CompletionStage<DescribeTransactionsResponseData> handle(
       RequestContext context, DescribeTransactionsRequestData request) {
-    List<CompletionStage<TransactionState>> states =
-        request.transactionalIds().stream()
-            .map(
-                id ->
-                    transactions
-                        .ask(id, new TransactionRequest.Describe())
-                        .thenApply(response -> state(id, response)))
-            .toList();
-    return Answers.all(states)
+    return Answers.inTurns(
+            request.transactionalIds().stream()
+                .map(
+                    id ->
+                        transactions
+                            .ask(id, new TransactionRequest.Describe())
+                            .thenApply(response -> state(id, response))))
         .thenApply(
             all ->
                 new DescribeTransactionsResponseData().setTransactionStates(new ArrayList<>(all)));

@@ -68,7 +68,7 @@ public final class DescribeShareGroupOffsetsHandler
   public CompletionStage<DescribeShareGroupOffsetsResponseData> handle(
       RequestContext context, DescribeShareGroupOffsetsRequestData request) {
     protocols.requireShareGroups();
-    return Answers.all(request.groups().stream().map(this::describe).toList())
+    return Answers.inTurns(request.groups().stream().map(this::describe))
         .thenApply(all -> new DescribeShareGroupOffsetsResponseData().setGroups(all));
   }
 

@@ -57,7 +57,7 @@ public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDes
         request.includeAuthorizedOperations()
             ? AuthorizedOperations.GROUP
             : AuthorizedOperations.UNKNOWN;
-    return Answers.all(request.groupIds().stream().map(id -> describe(id, operations)).toList())
+    return Answers.inTurns(request.groupIds().stream().map(id -> describe(id, operations)))
         .thenApply(all -> new ShareGroupDescribeResponseData().setGroups(all));
   }
 
