@@ -42,6 +42,8 @@ while [ $# -gt 0 ]; do
   shift
 done
 
+# Here the heap's options are meant for the node, so they win over MILENA_HEAP.
+export KAFKA_OPTS="${KAFKA_HEAP_OPTS-} ${KAFKA_OPTS-}" KAFKA_HEAP_OPTS=
 [ -n "$daemon" ] || exec "${start[@]}"
 logs=${LOG_DIR:-$home/logs}
 mkdir -p "$logs"

@@ -68,6 +68,24 @@ public class JvmOptionsTest extends JUnitSuite {
   }
 
   @Test
+  public void aHeapForOtherProgramsLeavesTheNodesAlone() throws Exception {
+    for (String variable : List.of("KAFKA_HEAP_OPTS", "JAVA_TOOL_OPTIONS")) {
+      Map<String, String> both =
+          Map.of(variable, "-Xmx256m", "MILENA_HEAP", "2g", "MILENA_OPTS", SHOW);
+      String shown = Shell.run(both, home.resolve("bin/milena"), "start");
+      assertEquals(variable, Long.toString(2L << 30), flag(shown, "MaxHeapSize"));
+    }
+    String byKafkasScript = node(Map.of("KAFKA_HEAP_OPTS", "-Xmx1g", "MILENA_HEAP", "2g"));
+    assertEquals(GIB, flag(byKafkasScript, "MaxHeapSize"));
+  }
+
+  @Test
+  public void aCheckKeepsOffThePortsOfTheRunningNode() throws Exception {
+    String ports = "-javaagent:missing.jar -agentlib:missing -Dcom.sun.management.jmxremote.port=x";
+    Shell.run(Map.of("KAFKA_OPTS", ports + SHOW), home.resolve("bin/milena"), "start", "--check");
+  }
+
+  @Test
   public void kafkasVariablesReachTheJvm() throws Exception {
     String shown =
         node(
