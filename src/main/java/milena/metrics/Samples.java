@@ -18,6 +18,11 @@ public interface Samples {
    */
   boolean wantsPartitionsOf(String topic);
 
+  /** Whether the sums over this topic's partitions are wanted. */
+  default boolean wantsSumsOf(String topic) {
+    return !wantsPartitionsOf(topic);
+  }
+
   /** Adds the quantiles of one series. */
   void add(Family family, Recent values, String... labels);
 }

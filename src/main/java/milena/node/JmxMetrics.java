@@ -27,7 +27,8 @@ final class JmxMetrics {
               core.metrics(),
               ManagementFactory.getPlatformMBeanServer(),
               System::currentTimeMillis,
-              (int) (Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BEAN));
+              (int) (Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BEAN),
+              !hasAgent());
       var refreshing =
           core.system()
               .scheduler()
@@ -50,6 +51,12 @@ final class JmxMetrics {
     } catch (JMException e) {
       LOG.error("JMX can't show the metrics of node {}.", core.config().nodeId(), e);
     }
+  }
+
+  /** An exporter gives a topic's sum and its parts one name, so boards would add them up. */
+  private static boolean hasAgent() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .anyMatch(option -> option.startsWith("-javaagent:"));
   }
 
   private interface Work {

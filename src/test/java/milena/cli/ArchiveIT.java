@@ -1,6 +1,7 @@
 package milena.cli;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
@@ -148,19 +149,26 @@ public class ArchiveIT extends JUnitSuite {
       }
     }
     assertTrue(page, page.contains("kafka_server_replicamanager_leadercount "));
+    assertFalse("boards would count it twice", page.contains("kafka_log_log_size{topic="));
 
     Shell.run(Map.of("SIGNAL", "QUIT"), home.resolve("bin/kafka-server-stop.sh"), "--node-id=7");
     awaitLine("Full thread dump");
   }
 
+  /** One test, since unpacking takes longer than all of these. */
   @Test
-  public void theStartScriptExplainsItself() throws Exception {
+  public void whatNeedsNoNodeWorks() throws Exception {
+    assertTheStartScriptExplainsItself();
+    assertEveryScriptFindsItsClass();
+    assertOnlyTheJarThatRunsNamesItsLibraries();
+  }
+
+  private void assertTheStartScriptExplainsItself() throws Exception {
     assertTrue(script("server-start", "", "--help").startsWith("Usage: "));
     assertEquals(AppInfoParser.getVersion() + "\n", script("server-start", "", "--version"));
   }
 
-  @Test
-  public void everyScriptFindsItsClass() throws Exception {
+  private void assertEveryScriptFindsItsClass() throws Exception {
     List<URL> jars = new ArrayList<>();
     try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
       for (Path jar : files.filter(Files::isRegularFile).toList()) {
@@ -180,8 +188,7 @@ public class ArchiveIT extends JUnitSuite {
     }
   }
 
-  @Test
-  public void onlyTheJarThatRunsNamesItsLibraries() throws Exception {
+  private void assertOnlyTheJarThatRunsNamesItsLibraries() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     assertTrue(run("", List.of(java, "-jar", "milena.jar", "version")).startsWith("Milena "));
     try (JarFile forProjects = new JarFile(Shell.built("artifacts", "milena.jar").toFile())) {

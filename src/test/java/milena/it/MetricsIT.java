@@ -277,12 +277,15 @@ public class MetricsIT extends JUnitSuite {
         new TreeSet<>(
             List.of(
                 "kafka.log:type=Log,name=LogEndOffset" + partition,
+                "kafka.log:type=Log,name=Size,topic=orders Value",
                 "kafka.log:type=Log,name=RetentionSizeInPercent" + partition,
                 "kafka.cluster:type=Partition,name=UnderMinIsr" + partition,
                 "kafka.network:type=RequestChannel,name=RequestQueueSize Value",
                 "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=FetchFollower Count",
                 "kafka.network:type=SocketServer,name=ExpiredConnectionsKilledCount Value",
                 "kafka.server:type=DelayedOperationPurgatory,name=PurgatorySize,delayedOperation=Fetch Value",
+                "kafka.controller:type=KafkaController,name=MetadataErrorCount Value",
+                "kafka.server:type=BrokerTopicMetrics,name=FetchMessageConversionsPerSec Count",
                 "kafka.server:type=app-info version",
                 "kafka.server:type=broker-metadata-metrics last-applied-record-offset",
                 "kafka.server:type=group-coordinator-metrics offset-commit-rate",

@@ -72,6 +72,9 @@ public final class ReplicaGauges implements Metrics.Source {
   /** Kafka's label for what brokers fetch from each other. */
   private static final String FOLLOWERS = "Replica";
 
+  private static final Family PRODUCE_CONVERSIONS = conversions("Produce");
+  private static final Family FETCH_CONVERSIONS = conversions("Fetch");
+
   private static final Family SIZE = log("Size", "Bytes of the log on this broker.");
   private static final Family LOG_START = log("LogStartOffset", "Offset of the first record.");
   private static final Family LOG_END = log("LogEndOffset", "Offset of the next record.");
@@ -115,6 +118,14 @@ public final class ReplicaGauges implements Metrics.Source {
 
   private static Family cleaner(String part, String name, String help) {
     return Family.gauge("kafka.log", "LogCleaner" + part, name, help);
+  }
+
+  private static Family conversions(String request) {
+    return Family.counter(
+        "kafka.server",
+        "BrokerTopicMetrics",
+        request + "MessageConversionsPerSec",
+        "0: records have one format only.");
   }
 
   private static Family log(String name, String help) {
@@ -169,6 +180,8 @@ public final class ReplicaGauges implements Metrics.Source {
       samples.add(PRODUCER_IDS, producers);
       samples.add(LATE_TRANSACTIONS, late);
       samples.add(UNCOMPACTABLE, uncompactable);
+      samples.add(PRODUCE_CONVERSIONS, 0);
+      samples.add(FETCH_CONVERSIONS, 0);
       readCompactions();
       samples.add(MAX_LAG, maxLag, FOLLOWERS);
       sizes.forEach((topic, size) -> samples.add(SIZE, size, topic));
@@ -203,7 +216,8 @@ public final class ReplicaGauges implements Metrics.Source {
             retentionBytesOf.computeIfAbsent(
                 topic, name -> settings.topic(image, name).retentionBytes());
         samples.add(RETENTION_USED, limit > 0 ? view.log().sizeInBytes() * 100 / limit : 0, labels);
-      } else {
+      }
+      if (samples.wantsSumsOf(topic)) {
         sizes.merge(topic, view.log().sizeInBytes(), Long::sum);
       }
       if (handle instanceof ReplicaHandle replica) {

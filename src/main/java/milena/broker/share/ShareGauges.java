@@ -52,11 +52,13 @@ public record ShareGauges(ShareLeaders leaders) implements Metrics.Source {
             (key, handle) -> {
               String topic = handle.partition().topic();
               String partition = Integer.toString(handle.partition().partition());
-              List<String> labels =
-                  samples.wantsPartitionsOf(topic)
-                      ? List.of(key.groupId(), topic, partition)
-                      : List.of(key.groupId(), topic);
-              sums.merge(labels, Sum.of(handle.view()), Sum::plus);
+              Sum own = Sum.of(handle.view());
+              if (samples.wantsPartitionsOf(topic)) {
+                sums.put(List.of(key.groupId(), topic, partition), own);
+              }
+              if (samples.wantsSumsOf(topic)) {
+                sums.merge(List.of(key.groupId(), topic), own, Sum::plus);
+              }
             });
     sums.forEach(
         (labels, sum) -> {

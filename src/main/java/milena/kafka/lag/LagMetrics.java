@@ -101,7 +101,7 @@ public final class LagMetrics implements Metrics.Source {
       for (PartitionLag each : group.byTopic()) {
         samples.add(OFFSET_SUM, each.position(), group.group(), each.topic());
         samples.add(LAG_SUM, each.records(), group.group(), each.topic());
-        if (!samples.wantsPartitionsOf(each.topic())) {
+        if (samples.wantsSumsOf(each.topic())) {
           add(samples, each, group.group(), each.topic());
         }
       }

@@ -40,6 +40,7 @@ public final class MetricBeans implements AutoCloseable {
   private final MBeanServer server;
   private final LongSupplier clockMs;
   private final int beansMax;
+  private final boolean showsSums;
   private final Map<Key, MetricBean> beans = new HashMap<>();
   private long readMs;
   private long readings;
@@ -61,22 +62,26 @@ public final class MetricBeans implements AutoCloseable {
     }
   }
 
-  private MetricBeans(Metrics metrics, MBeanServer server, LongSupplier clockMs, int beansMax) {
+  private MetricBeans(
+      Metrics metrics, MBeanServer server, LongSupplier clockMs, int beansMax, boolean showsSums) {
     this.metrics = metrics;
     this.server = server;
     this.clockMs = clockMs;
     this.beansMax = beansMax;
+    this.showsSums = showsSums;
   }
 
   /**
    * Registers the MBeans.
    *
    * @param beansMax with so many MBeans, further partitions get none, and a warning says so
+   * @param showsSums whether the sums over a topic's partitions have MBeans, too; Kafka has none
    * @throws InstanceAlreadyExistsException when another node of this JVM has the same ones
    */
   public static MetricBeans register(
-      Metrics metrics, MBeanServer server, LongSupplier clockMs, int beansMax) throws JMException {
-    MetricBeans registered = new MetricBeans(metrics, server, clockMs, beansMax);
+      Metrics metrics, MBeanServer server, LongSupplier clockMs, int beansMax, boolean showsSums)
+      throws JMException {
+    MetricBeans registered = new MetricBeans(metrics, server, clockMs, beansMax, showsSums);
     try {
       registered.refresh();
       return registered;
@@ -158,6 +163,11 @@ public final class MetricBeans implements AutoCloseable {
     }
 
     @Override
+    public boolean wantsSumsOf(String topic) {
+      return showsSums;
+    }
+
+    @Override
     public void add(Family family, double value, String... labels) {
       if (!shows(family) || lacksRoom(family, labels)) {
         return;
@@ -203,7 +213,7 @@ public final class MetricBeans implements AutoCloseable {
 
     private boolean lacksRoom(Family family, String[] labels) {
       if (beans.size() < beansMax
-          || !family.labels().contains("partition")
+          || !family.labels().subList(0, labels.length).contains("partition")
           || beans.containsKey(Key.of(family, labels))) {
         return false;
       }

@@ -65,7 +65,7 @@ public class MetricBeansTest extends JUnitSuite {
                 Family.state("state", "kafka.server", "raft-metrics", "current-state", ""),
                 1,
                 "leader"));
-    MetricBeans beans = MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX);
+    MetricBeans beans = MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX, true);
     for (int i = 1; i <= 10; i++) {
       sizes.record(i);
     }
@@ -100,7 +100,7 @@ public class MetricBeansTest extends JUnitSuite {
     Family size = Family.gauge("kafka.server", "Log", "Size", "", "topic");
     Set<String> topics = new TreeSet<>(Set.of("old"));
     metrics.add(samples -> topics.forEach(topic -> samples.add(size, 1, topic)));
-    MetricBeans beans = MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX);
+    MetricBeans beans = MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX, true);
     assertEquals(Set.of("kafka.server:type=Log,name=Size,topic=old"), names());
     topics.clear();
     topics.add("new");
@@ -117,25 +117,29 @@ public class MetricBeansTest extends JUnitSuite {
           for (int i = 0; i < 2 * BEANS_MAX && samples.wantsPartitionsOf("t"); i++) {
             samples.add(size, nowMs.get(), "t", Integer.toString(i));
           }
+          if (samples.wantsSumsOf("t")) {
+            samples.add(size, 7, "t");
+          }
         });
     metrics.gauge(Family.gauge("kafka.server", "ReplicaManager", "LeaderCount", ""), () -> 3);
-    MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX);
+    MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX, true);
     nowMs.set(5_000);
     assertEquals(5_000L, read("kafka.server:type=Log,name=Size,topic=t,partition=0", "Value"));
     assertEquals(3L, read("kafka.server:type=ReplicaManager,name=LeaderCount", "Value"));
-    assertEquals(BEANS_MAX + 1, names().size());
+    assertEquals(7L, read("kafka.server:type=Log,name=Size,topic=t", "Value"));
+    assertEquals(BEANS_MAX + 2, names().size());
   }
 
   @Test
   public void theSecondNodeOfAProcessLeavesTheFirstAlone() throws Exception {
     metrics.gauge(Family.gauge("kafka.server", "KafkaServer", "BrokerState", ""), () -> 3);
-    MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX);
+    MetricBeans.register(metrics, server, nowMs::get, BEANS_MAX, true);
     Metrics others = new Metrics();
     others.gauge(Family.gauge("kafka.server", "A", "B", ""), () -> 3);
     others.gauge(Family.gauge("kafka.server", "KafkaServer", "BrokerState", ""), () -> 1);
     Assert.assertThrows(
         InstanceAlreadyExistsException.class,
-        () -> MetricBeans.register(others, server, nowMs::get, BEANS_MAX));
+        () -> MetricBeans.register(others, server, nowMs::get, BEANS_MAX, true));
     assertEquals(Set.of("kafka.server:type=KafkaServer,name=BrokerState"), names());
     assertEquals(3L, read("kafka.server:type=KafkaServer,name=BrokerState", "Value"));
   }
