@@ -193,13 +193,18 @@ final class LogRecovery {
         directory,
         LogFiles.LEADER_EPOCHS);
     for (Segment segment : segments) {
-      BatchHeaders headers = new BatchHeaders(segment.file().channel(), 0, segment.size());
-      // A torn batch may have lost its offset.
-      for (long next = segment.baseOffset();
-          headers.next() && headers.header().baseOffset() >= next;
-          next = headers.header().nextOffset()) {
-        epochs =
-            epochs.with(headers.header().partitionLeaderEpoch(), headers.header().baseOffset());
+      segment.file().retain();
+      try {
+        BatchHeaders headers = new BatchHeaders(segment.file().channel(), 0, segment.size());
+        // A torn batch may have lost its offset.
+        for (long next = segment.baseOffset();
+            headers.next() && headers.header().baseOffset() >= next;
+            next = headers.header().nextOffset()) {
+          epochs =
+              epochs.with(headers.header().partitionLeaderEpoch(), headers.header().baseOffset());
+        }
+      } finally {
+        segment.file().release();
       }
       segment.file().closeUntilNeeded();
     }

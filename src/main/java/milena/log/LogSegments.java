@@ -104,7 +104,7 @@ final class LogSegments {
     }
     Segment before = active();
     Segment cut = before.reopen(directory);
-    before.file().release();
+    before.file().releaseByLog();
     segments.set(segments.size() - 1, cut);
     changed();
     SegmentRecovery resume = new SegmentRecovery(cut, epochs, indexIntervalBytes, false);
@@ -155,6 +155,6 @@ final class LogSegments {
   }
 
   void release() {
-    segments.forEach(segment -> segment.file().release());
+    segments.forEach(segment -> segment.file().releaseByLog());
   }
 }

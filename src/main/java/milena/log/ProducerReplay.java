@@ -24,7 +24,12 @@ final class ProducerReplay {
     long from = Math.max(snapshots.newest(snapshotUpTo), segments.get(0).baseOffset());
     for (int i = 0; i < segments.size() && from < endOffset; i++) {
       if (i == segments.size() - 1 || segments.get(i + 1).baseOffset() > from) {
-        replay(producers, segments.get(i), from);
+        SegmentFile file = segments.get(i).file().retain();
+        try {
+          replay(producers, segments.get(i), from);
+        } finally {
+          file.release();
+        }
       }
     }
   }

@@ -100,8 +100,13 @@ final class Segment {
   /** Largest timestamp of the first batch, the start for {@code segment.ms}. */
   long firstTimestampMs() throws IOException {
     if (firstTimestampMs < 0 && size > 0) {
-      BatchHeaders headers = new BatchHeaders(file.channel(), 0, size);
-      firstTimestampMs = headers.next() ? Math.max(0, headers.header().maxTimestamp()) : -1;
+      file.retain();
+      try {
+        BatchHeaders headers = new BatchHeaders(file.channel(), 0, size);
+        firstTimestampMs = headers.next() ? Math.max(0, headers.header().maxTimestamp()) : -1;
+      } finally {
+        file.release();
+      }
     }
     return firstTimestampMs;
   }
@@ -124,18 +129,23 @@ final class Segment {
 
   /** Writes the first {@code count} buffers, which are all staged batches of this segment. */
   void write(ByteBuffer[] staged, int count) throws IOException {
-    FileChannel channel = file.channel();
-    if (channel != positioned) {
-      channel.position(size);
-      positioned = channel;
-    }
-    long left = stagedSize - size;
-    int first = 0;
-    while (left > 0) {
-      left -= channel.write(staged, first, count - first);
-      while (first < count && !staged[first].hasRemaining()) {
-        first++;
+    file.retain();
+    try {
+      FileChannel channel = file.channel();
+      if (channel != positioned) {
+        channel.position(size);
+        positioned = channel;
       }
+      long left = stagedSize - size;
+      int first = 0;
+      while (left > 0) {
+        left -= channel.write(staged, first, count - first);
+        while (first < count && !staged[first].hasRemaining()) {
+          first++;
+        }
+      }
+    } finally {
+      file.release();
     }
     size = stagedSize;
     indexes.publishLargest();
@@ -157,7 +167,7 @@ final class Segment {
   /** Seals this segment and reopens its files, because aborted transactions were added. */
   Segment sealedWithAborted(Path directory) throws IOException {
     seal();
-    file.release();
+    file.releaseByLog();
     boolean hasAborted = Files.exists(aborted.path());
     String name = file.path().getFileName().toString();
     String suffix = name.substring(LogFiles.name(baseOffset, LogFiles.LOG).length());
@@ -172,11 +182,11 @@ final class Segment {
     sealed = true;
   }
 
-  /** Forces the files to disk. Any thread that has retained the segment may call it. */
+  /** Forces the files to disk. For the writer, and any thread that has retained the segment. */
   void force() throws IOException {
     boolean isWhole = sealed;
     try {
-      file.channel().force(true);
+      file.force();
       cutUnforced = false;
     } catch (OffsetOutOfLogException gone) {
       return; // truncated or deleted meanwhile

@@ -7,19 +7,27 @@ import java.nio.file.StandardOpenOption;
 
 /**
  * A segment's file with a reference count: one for the log, until the segment is deleted, and one
- * for each open slice. The last release closes it. The file is opened on first use, so that idle
- * segments need no descriptor.
+ * for each use, also by the log's writer. The last release closes it. The file is opened on first
+ * use, so that idle segments need no descriptor, and {@link OpenSegments} may close it between
+ * uses.
  *
  * <p>Thread-safe.
  */
 final class SegmentFile {
+  private final OpenSegments openFiles;
   private Path path;
   private int users = 1;
+  private boolean inLog = true;
   private boolean erased;
   private volatile FileChannel channel;
 
   SegmentFile(Path path) {
+    this(path, OpenSegments.OF_PROCESS);
+  }
+
+  SegmentFile(Path path, OpenSegments openFiles) {
     this.path = path;
+    this.openFiles = openFiles;
   }
 
   /** Creates an empty file, replacing an old one. */
@@ -70,9 +78,15 @@ final class SegmentFile {
 
   /** Closes the file if only the log refers to it; the next use opens it again. */
   synchronized void closeUntilNeeded() {
-    if (users == 1) {
+    if (inLog && users == 1) {
       closeChannel();
     }
+  }
+
+  /** Releases the log's reference. */
+  synchronized void releaseByLog() {
+    inLog = false;
+    release();
   }
 
   /**
@@ -80,7 +94,7 @@ final class SegmentFile {
    */
   synchronized void releaseErased() {
     erased = true;
-    release();
+    releaseByLog();
   }
 
   /** Renames the file while no thread can open it. */
@@ -90,13 +104,27 @@ final class SegmentFile {
   }
 
   /**
-   * Returns the open file; the caller must hold a reference.
+   * Returns the open file; the caller must hold a reference beside the log's.
    *
    * @throws OffsetOutOfLogException when the segment was deleted before the file was opened
    */
   FileChannel channel() throws IOException {
     FileChannel open = channel;
-    return open != null && open.isOpen() ? open : open();
+    if (open != null && open.isOpen()) {
+      return open;
+    }
+    openFiles.makeRoom();
+    return open();
+  }
+
+  /** Forces the file to disk. Throws as {@link #retain} does. */
+  void force() throws IOException {
+    retain();
+    try {
+      channel().force(true);
+    } finally {
+      release();
+    }
   }
 
   /** An interrupt of one reader closes the channel for all, so it is opened again. */
@@ -104,6 +132,7 @@ final class SegmentFile {
     if (channel == null || !channel.isOpen()) {
       ensureNotErased();
       channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+      openFiles.opened(this);
     }
     return channel;
   }
@@ -112,10 +141,11 @@ final class SegmentFile {
     FileChannel open = channel;
     channel = null;
     if (open != null) {
+      openFiles.closed(this);
       try {
         open.close();
       } catch (IOException nothingLeftToLose) {
-        // All data has reached the kernel, and was forced where necessary.
+        // All data has reached the kernel. A later force covers it, through any descriptor.
       }
     }
   }

@@ -65,10 +65,15 @@ final class SegmentRecovery {
    * past {@code upTo}, and truncates the file there.
    */
   void cut(long trustedUpTo, long upTo) throws IOException {
-    FileChannel file = segment.file().channel();
-    int fileSize = sizeOf(file);
-    walk(file, startFromIndexes(file, fileSize, trustedUpTo), fileSize, trustedUpTo, upTo);
-    cutBehind(file);
+    segment.file().retain();
+    try {
+      FileChannel file = segment.file().channel();
+      int fileSize = sizeOf(file);
+      walk(file, startFromIndexes(file, fileSize, trustedUpTo), fileSize, trustedUpTo, upTo);
+      cutBehind(file);
+    } finally {
+      segment.file().release();
+    }
   }
 
   /**
@@ -79,7 +84,16 @@ final class SegmentRecovery {
    * @return the number of truncated bytes
    */
   int recover(long trustedUpTo, long keptUpTo, boolean endIsKnown) throws IOException {
-    FileChannel file = segment.file().channel();
+    segment.file().retain();
+    try {
+      return recover(segment.file().channel(), trustedUpTo, keptUpTo, endIsKnown);
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  private int recover(FileChannel file, long trustedUpTo, long keptUpTo, boolean endIsKnown)
+      throws IOException {
     int fileSize = sizeOf(file);
     int start = startFromIndexes(file, fileSize, trustedUpTo);
     walk(file, start, fileSize, trustedUpTo, Long.MAX_VALUE);

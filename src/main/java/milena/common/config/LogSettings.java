@@ -172,7 +172,7 @@ final class LogSettings {
         integer("log.cleaner.threads", 1)
             .atLeast(0)
             .clusterWide()
-            .doc("How many logs are compacted at the same time."),
+            .doc("How many logs are compacted at the same time; more than 3 count as 3."),
         wide("log.cleaner.dedupe.buffer.size", 128L * 1024 * 1024)
             .clusterWide()
             .doc("The memory for the key maps of all compactions."),
