@@ -6,6 +6,9 @@ HEAP=${HEAP:-512m}
 . "$(dirname "$0")/node.sh"
 out=$work/scale.jsonl
 
+# Thousands connect at once, and a connection that finds the queue full waits for a second.
+more() { echo socket.listen.backlog.size=4096; }
+
 counts() { # PART: a fifth, and the whole
   case $1 in
     members) echo "${COUNTS:-1000 5000}" ;;
