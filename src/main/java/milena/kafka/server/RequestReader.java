@@ -23,6 +23,12 @@ final class RequestReader extends ByteBufferAccessor {
   /** Texts and byte arrays are copied into answers, records and messages. */
   private static final int COPIES = 4;
 
+  /**
+   * Room for a member's longest names, which {@link RequestBudget} counts anyway. Thousands of
+   * joins may wait for each other, and none may wait for the heap.
+   */
+  private static final int FREE_TEXT_BYTES = 8 * ClientText.NAME_CHARS_MAX;
+
   /** Each entry may get copies of a name before it, as each partition does of its topic's. */
   private static final int COPIES_PER_ENTRY = 2;
 
@@ -66,6 +72,7 @@ final class RequestReader extends ByteBufferAccessor {
   private final long heapBytesMax;
   private ApiKeys api;
   private long heapBytes;
+  private int freeTextBytes = FREE_TEXT_BYTES;
   private int longestChars;
   private int lastCount;
   private int reads;
@@ -144,7 +151,9 @@ final class RequestReader extends ByteBufferAccessor {
   public byte[] readArray(int size) {
     checkTime();
     if (size <= super.remaining()) {
-      count((long) COPIES * size);
+      int free = Math.min(size, freeTextBytes);
+      freeTextBytes -= free;
+      count((long) COPIES * (size - free));
     }
     return super.readArray(size);
   }

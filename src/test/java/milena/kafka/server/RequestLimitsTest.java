@@ -41,6 +41,7 @@ import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -226,6 +227,23 @@ public class RequestLimitsTest extends JUnitSuite {
     pass(100);
     assertEquals(3, served.size());
     assertTrue(waiting.isOpen());
+  }
+
+  @Test
+  public void joinsWithTheLongestNamesDontWaitForEachOther() {
+    var join =
+        new JoinGroupRequestData()
+            .setGroupId(LONGEST)
+            .setMemberId(LONGEST)
+            .setGroupInstanceId(LONGEST);
+    for (String assignor : List.of("range", "sticky")) {
+      var protocol = new JoinGroupRequestData.JoinGroupRequestProtocol().setName(assignor);
+      join.protocols().add(protocol.setMetadata(new byte[5000]));
+    }
+    for (int i = 0; i < 100; i++) {
+      sendAs(LONGEST, join);
+    }
+    assertEquals(100, served.size());
   }
 
   @Test
