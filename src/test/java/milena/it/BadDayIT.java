@@ -58,7 +58,11 @@ public class BadDayIT extends JUnitSuite {
   @Test
   public void nodesDieAndComeBack() throws Exception {
     try (MilenaCluster cluster =
-        MilenaCluster.builder().nodes(3).config("offsets.topic.replication.factor", "1").start()) {
+        MilenaCluster.builder()
+            .nodes(3)
+            .config("milena.http.listener", "127.0.0.1:0")
+            .config("offsets.topic.replication.factor", "1")
+            .start()) {
       options.addAll(List.of("-b", cluster.bootstrapServers()));
       milena("topics", "create", "orders", "--partitions", "30", "--replication-factor", "3")
           .printed("Created");
@@ -73,6 +77,11 @@ public class BadDayIT extends JUnitSuite {
       healthWith("no majority of the controllers 1, 2, 3");
       health = healthWith("Broker 2 is down");
       assertTrue(health.output(), health.output().contains("no leader"));
+      try (Browser browser = new Browser(files.newFolder().toPath())) {
+        browser.open("http://127.0.0.1:" + cluster.node(1).httpAddress().orElseThrow().getPort());
+        browser.awaitText(log.containing("no majority").get(0));
+        browser.awaitText(log.containing("Broker 2 is down").get(0));
+      }
 
       cluster.startNode(2);
       cluster.startNode(3);
