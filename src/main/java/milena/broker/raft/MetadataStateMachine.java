@@ -165,14 +165,13 @@ final class MetadataStateMachine extends BaseStateMachine {
 
   /** Ratis overlooks all snapshots if a digest is damaged, and then waits for ever for entries. */
   private void requireNoSnapshot() throws IOException {
-    try (Stream<Path> files = Files.list(directory.resolve("sm"))) {
+    Path snapshots = Files.createDirectories(directory.resolve("sm")); // a crash may have taken it
+    try (Stream<Path> files = Files.list(snapshots)) {
       if (files
           .map(file -> file.getFileName().toString())
           .anyMatch(SimpleStateMachineStorage.SNAPSHOT_REGEX.asMatchPredicate())) {
         throw new IOException(
-            "The metadata log is damaged: an .md5 file in "
-                + directory.resolve("sm")
-                + " can't be read");
+            "The metadata log is damaged: an .md5 file in " + snapshots + " can't be read");
       }
     }
   }
