@@ -31,12 +31,19 @@ public final class TopicPatterns {
   /** What makes a part optional, or is an anchor. */
   private static final Pattern OPTIONAL = Pattern.compile("[?*^$]|\\{0|\\\\[bBAz]");
 
+  private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z-]*i");
+  private static final Pattern BEYOND_ASCII = Pattern.compile("[^\\x00-\\x7f]|\\\\x\\{");
+  private static final String FOLDS = "it ignores the case of letters that no topic's name has";
+
   private TopicPatterns() {}
 
   /** What is wrong with a pattern; null if nothing is. */
   public static String fault(String pattern) {
     if (isTooLarge(pattern)) {
       return "it has too many repetitions or groups";
+    }
+    if (mayFoldForEver(pattern)) {
+      return FOLDS;
     }
     if (optionalParts(pattern) * Repetitions.of(pattern).ofGroups() > OPTIONAL_PARTS_MAX) {
       return "it has too many optional parts";
@@ -56,6 +63,11 @@ public final class TopicPatterns {
     return pattern.length() * repetitions.ofGroups() * repetitions.longest() > LENGTH_MAX
         || pattern.chars().filter(each -> each == '(').count() > GROUPS_MAX
         || pattern.contains(EMPTY_QUOTE);
+  }
+
+  /** RE2/J never finds the other cases of U+1C80 to U+1C88, which any wide range may hold. */
+  private static boolean mayFoldForEver(String pattern) {
+    return IGNORES_CASE.matcher(pattern).find() && BEYOND_ASCII.matcher(pattern).find();
   }
 
   private static int optionalParts(String pattern) {
@@ -101,6 +113,9 @@ public final class TopicPatterns {
   public static Set<String> match(String pattern, Collection<String> topics) {
     if (isTooLarge(pattern)) {
       throw new IllegalArgumentException("it has too many repetitions or groups");
+    }
+    if (mayFoldForEver(pattern)) {
+      throw new IllegalArgumentException(FOLDS);
     }
     try {
       Pattern compiled = Pattern.compile(pattern);
