@@ -48,7 +48,8 @@ public final class LogDirectory implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
   private static final String LOCK = ".lock";
   private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
-  private static final Pattern BROKER_EPOCH = Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\d+)");
+  private static final Pattern BROKER_EPOCH =
+      Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\d{1,18})\\b");
   private static final String DELETE = "-delete";
   private static final String FUTURE = "-future";
   private static final String STRAY = "-stray";

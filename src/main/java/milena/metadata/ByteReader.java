@@ -43,7 +43,11 @@ final class ByteReader {
   }
 
   int readInt() {
-    return Math.toIntExact(readNumber());
+    long number = readNumber();
+    if (number != (int) number) {
+      throw new IllegalArgumentException("A number of more than 32 bits");
+    }
+    return (int) number;
   }
 
   long readLong() {
@@ -58,6 +62,9 @@ final class ByteReader {
 
   Uuid readId() {
     int place = readInt();
+    if (place > ids.size()) {
+      throw new IllegalArgumentException("An id that was never written");
+    }
     if (place > 0) {
       return ids.get(place - 1);
     }

@@ -55,6 +55,8 @@ public final class ImageCodec {
       return image.withLastSequence(lastSequence);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("The image of the cluster ends in the middle", e);
+    } catch (IllegalStateException e) {
+      throw new IllegalArgumentException("The image of the cluster contradicts itself", e);
     }
   }
 

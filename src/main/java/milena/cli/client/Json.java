@@ -62,7 +62,7 @@ final class Json {
       return node;
     } catch (JsonProcessingException e) {
       throw new CommandFailure(what + " is no JSON: " + e.getOriginalMessage());
-    } catch (IOException e) {
+    } catch (IOException | NumberFormatException e) {
       throw new CommandFailure(what + " is no JSON: " + e.getMessage());
     }
   }

@@ -1,5 +1,6 @@
 package milena.common.config;
 
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -204,18 +205,24 @@ final class BrokerConfigParser {
     }
   }
 
+  private Path path(String directory) {
+    try {
+      return Path.of(directory).toAbsolutePath().normalize();
+    } catch (InvalidPathException e) {
+      problems.add("A log directory has an impossible name: " + e.getReason() + ".");
+      return Path.of("");
+    }
+  }
+
   private BrokerConfig.Directories directories() {
     List<String> named = layers.list("log.dirs");
     Set<Path> logs = new LinkedHashSet<>();
     for (String directory : named.isEmpty() ? layers.list("log.dir") : named) {
-      logs.add(Path.of(directory).toAbsolutePath().normalize());
+      logs.add(path(directory));
     }
     Optional<String> metadata = layers.optional("metadata.log.dir");
     return new BrokerConfig.Directories(
-        List.copyOf(logs),
-        metadata
-            .map(directory -> Path.of(directory).toAbsolutePath().normalize())
-            .orElseGet(() -> logs.iterator().next()));
+        List.copyOf(logs), metadata.map(this::path).orElseGet(() -> logs.iterator().next()));
   }
 
   /**

@@ -90,7 +90,10 @@ public record ConfigLayers(
   }
 
   private String effective(String name) {
-    Setting setting = setting(name);
+    return effective(name, setting(name));
+  }
+
+  private String effective(String name, Setting setting) {
     for (Map<String, String> layer : List.of(ofBroker, ofCluster)) {
       String text = layer.get(name);
       if (text != null && parses(setting, text)) {
@@ -127,7 +130,7 @@ public record ConfigLayers(
 
   /** Whether exactly this name was set. */
   boolean isSet(String name) {
-    return effective(name) != null;
+    return BrokerSettings.find(name) == null ? given.containsKey(name) : effective(name) != null;
   }
 
   /** A listener's effective number: the one under its prefix, or else the broker's. */
@@ -137,8 +140,9 @@ public record ConfigLayers(
 
   /** A listener's effective value: the one under its prefix, or else the broker's. */
   Object valueFor(String listener, String name) {
-    String own = BrokerSettings.ofListener(listener, name);
-    return value(isSet(own) ? own : name);
+    // Not looked up by its prefixed name: a listener's name may have dots.
+    String own = effective(BrokerSettings.ofListener(listener, name), setting(name));
+    return own == null ? value(name) : setting(name).parse(own);
   }
 
   /**

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import milena.common.Encoding;
 import org.apache.kafka.common.Uuid;
@@ -54,8 +55,11 @@ final class Fields {
     return in.readUuid();
   }
 
-  /** A string, or null. */
   String string() {
+    return Objects.requireNonNull(nullableString());
+  }
+
+  String nullableString() {
     return Encoding.readString(in, true);
   }
 

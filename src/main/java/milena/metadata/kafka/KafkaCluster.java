@@ -1,6 +1,5 @@
 package milena.metadata.kafka;
 
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -157,6 +156,12 @@ public final class KafkaCluster {
         }
         last = new OffsetAndEpoch(batch.nextOffset(), batch.partitionLeaderEpoch());
       }
+    } catch (IllegalArgumentException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      // Kafka's readers throw plain ones, and any field may be null that shouldn't be.
+      throw new IllegalArgumentException(
+          "The batch at byte " + batches.position() + " has a damaged record", e);
     }
     if (batches.ending() != RecordBatches.Ending.CLEAN) {
       throw new IllegalArgumentException("There is no whole batch at byte " + batches.position());
@@ -217,11 +222,7 @@ public final class KafkaCluster {
     in.unsigned(); // the frame's version
     int type = in.unsigned();
     int version = in.unsigned();
-    try {
-      apply(type, version, in);
-    } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("A record of type " + type + " ends too early", e);
-    }
+    apply(type, version, in);
   }
 
   private void apply(int type, int version, Fields in) {
@@ -271,7 +272,7 @@ public final class KafkaCluster {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.forId(in.int8()), in.string());
     Map<String, String> settings = configs.computeIfAbsent(resource, each -> new TreeMap<>());
     String name = in.string();
-    String value = in.string();
+    String value = in.nullableString();
     if (value == null) {
       settings.remove(name);
     } else {

@@ -77,7 +77,7 @@ final class KafkaSecurity {
     in.list(
         () -> {
           String type = in.string();
-          String name = in.string();
+          String name = in.nullableString();
           in.tags();
           return entity.put(type, name);
         });
