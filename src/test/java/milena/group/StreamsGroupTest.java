@@ -32,10 +32,13 @@ import milena.group.streams.Task;
 import milena.group.streams.Topology;
 import milena.group.streams.Topology.InternalTopic;
 import milena.group.streams.Topology.Subtopology;
+import milena.testing.Fuzzer;
+import milena.testing.SeedRule;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 import org.junit.Before;
+import org.junit.Rule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -66,6 +69,8 @@ public class StreamsGroupTest extends JUnitSuite {
   private static InternalTopic internal(String name) {
     return new InternalTopic(name, 0, (short) 0, new TreeMap<>());
   }
+
+  @Rule public final SeedRule seeds = new SeedRule();
 
   private final GroupDriver driver = GroupDriver.withoutDelay();
 
@@ -367,7 +372,9 @@ public class StreamsGroupTest extends JUnitSuite {
     one.acknowledge();
     two.beat();
     answer(new Leave("one", false));
+    Fuzzer fuzzer = new Fuzzer(seeds.random(), 200, RuntimeException.class);
     for (GroupEvent event : driver.journal()) {
+      fuzzer.record(GroupRecords.key("g", event), GroupRecords.value(event), GroupRecords::read);
       assertEquals(
           event,
           GroupRecords.read(GroupRecords.key("g", event), GroupRecords.value(event))
