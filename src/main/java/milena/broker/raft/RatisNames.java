@@ -3,6 +3,7 @@ package milena.broker.raft;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +15,14 @@ import milena.log.DurableFiles;
  * could take a whole new segment, with entries that were acknowledged. Thread-safe.
  */
 final class RatisNames {
-  private final List<Path> directories;
+  /** Changes within this time may leave a directory with the same time of modification. */
+  private static final long TICK_MS = 2_000;
 
-  /** The time and the names of each directory when it was last forced. */
-  private final Map<Path, List<Object>> forced = new HashMap<>();
+  /** A directory as it was forced, and when it was last seen so. */
+  private record Forced(FileTime modified, List<Path> names, long seenMs) {}
+
+  private final List<Path> directories;
+  private final Map<Path, Forced> forced = new HashMap<>();
 
   /**
    * @param group Ratis's directory
@@ -26,14 +31,23 @@ final class RatisNames {
     this.directories = List.of(group.resolve("current"), group, group.getParent());
   }
 
-  /** Forces the directories that have changed. Call it before anybody hears of a write. */
+  /**
+   * Forces the directories that have changed. Call it before anybody hears of a write. Where
+   * nothing has changed lately it opens no file, so it works while clients hold all descriptors.
+   */
   synchronized void force() throws IOException {
     for (Path directory : directories) {
-      try (Stream<Path> names = Files.list(directory)) {
-        List<Object> now = List.of(Files.getLastModifiedTime(directory), names.toList());
-        if (!now.equals(forced.get(directory))) {
-          DurableFiles.forceDirectory(directory);
-          forced.put(directory, now);
+      long nowMs = System.currentTimeMillis();
+      FileTime modified = Files.getLastModifiedTime(directory);
+      Forced last = forced.get(directory);
+      boolean looksSame = last != null && last.modified().equals(modified);
+      if (!looksSame || last.seenMs() < modified.toMillis() + TICK_MS) {
+        try (Stream<Path> listed = Files.list(directory)) {
+          List<Path> names = listed.toList();
+          if (!looksSame || !names.equals(last.names())) {
+            DurableFiles.forceDirectory(directory);
+          }
+          forced.put(directory, new Forced(modified, names, nowMs));
         }
       }
     }
