@@ -23,6 +23,7 @@ import org.pcollections.PMap;
  * @param nextProducerId the first producer id that is not allocated
  * @param membership the members of the actor cluster
  * @param security access rules, users and quotas
+ * @param totals follows from the topics
  */
 public record ClusterImage(
     long lastSequence,
@@ -33,7 +34,8 @@ public record ClusterImage(
     PMap<ConfigResource, PMap<String, String>> configs,
     long nextProducerId,
     MembershipImage membership,
-    SecurityImage security) {
+    SecurityImage security,
+    TopicTotals totals) {
 
   public static final ClusterImage EMPTY =
       new ClusterImage(
@@ -46,6 +48,30 @@ public record ClusterImage(
           0,
           MembershipImage.EMPTY,
           SecurityImage.EMPTY);
+
+  /** Counts the totals. */
+  public ClusterImage(
+      long lastSequence,
+      Optional<String> clusterId,
+      PMap<Integer, BrokerImage> brokers,
+      PMap<Uuid, TopicImage> topics,
+      PMap<String, Uuid> topicIds,
+      PMap<ConfigResource, PMap<String, String>> configs,
+      long nextProducerId,
+      MembershipImage membership,
+      SecurityImage security) {
+    this(
+        lastSequence,
+        clusterId,
+        brokers,
+        topics,
+        topicIds,
+        configs,
+        nextProducerId,
+        membership,
+        security,
+        TopicTotals.of(topics.values()));
+  }
 
   /** An image without an actor cluster, rules, users and quotas. */
   public ClusterImage(
@@ -134,9 +160,10 @@ public record ClusterImage(
     return with(next -> next.brokers = brokers.minus(id));
   }
 
-  ClusterImage withTopic(TopicImage topic) {
+  ClusterImage withTopic(TopicImage topic, TopicTotals totalsNow) {
     return with(
         next -> {
+          next.totals = totalsNow;
           next.topics = topics.plus(topic.id(), topic);
           if (!topic.id().equals(topicIds.get(topic.name()))) {
             next.topicIds = topicIds.plus(topic.name(), topic.id());
@@ -147,6 +174,7 @@ public record ClusterImage(
   ClusterImage withoutTopic(TopicImage topic) {
     return with(
         next -> {
+          next.totals = totals.plus(topic, -1);
           next.topics = topics.minus(topic.id());
           next.topicIds = topicIds.minus(topic.name());
           next.configs = configs.minus(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
@@ -191,6 +219,7 @@ public record ClusterImage(
     private long nextProducerId;
     private MembershipImage membership;
     private SecurityImage security;
+    private TopicTotals totals;
 
     Next(ClusterImage last) {
       lastSequence = last.lastSequence;
@@ -202,6 +231,7 @@ public record ClusterImage(
       nextProducerId = last.nextProducerId;
       membership = last.membership;
       security = last.security;
+      totals = last.totals;
     }
 
     ClusterImage image() {
@@ -214,7 +244,8 @@ public record ClusterImage(
           configs,
           nextProducerId,
           membership,
-          security);
+          security,
+          totals);
     }
   }
 

@@ -22,15 +22,14 @@ import org.apache.kafka.common.protocol.Errors;
  * placement.
  */
 final class ReplicaPlacement {
-  private final ClusterImage image;
   private final int start;
   private final List<Integer> active = new ArrayList<>();
   private final List<Integer> fenced = new ArrayList<>();
   private final Map<Integer, String> racks = new HashMap<>();
   private final Map<Integer, Integer> placedOn = new HashMap<>();
 
-  /** What all topics have, with those placed here; null until the first is placed. */
-  private Load cluster;
+  /** What all topics have, with those placed here. */
+  private final Load cluster = new Load();
 
   private boolean hasCordoned;
 
@@ -38,7 +37,7 @@ final class ReplicaPlacement {
    * @param start a random number that decides between equal brokers and directories
    */
   ReplicaPlacement(ClusterImage image, int start) {
-    this.image = image;
+    cluster.addAll(image.totals());
     for (BrokerImage broker : image.brokers().values()) {
       if (Cordon.isIn(image.config(new ConfigResource(Type.BROKER, "" + broker.id())))) {
         hasCordoned = true;
@@ -73,10 +72,6 @@ final class ReplicaPlacement {
           replicationFactor,
           "All brokers are currently fenced" + (hasCordoned ? " or cordoned." : "."));
     }
-    if (cluster == null) {
-      cluster = new Load();
-      image.topics().values().forEach(topic -> cluster.addAll(topic.partitions()));
-    }
     List<List<Integer>> placed =
         new TopicPlacement(present).place(count, Math.min(replicationFactor, active.size()));
     for (int i = 0; i < count; i++) {
@@ -108,6 +103,11 @@ final class ReplicaPlacement {
   /** Counts replicas and preferred leaders by broker. */
   private static final class Load {
     private final Map<Integer, int[]> counts = new HashMap<>();
+
+    void addAll(TopicTotals totals) {
+      totals.replicas().forEach((broker, count) -> of(broker)[0] += count);
+      totals.leaders().forEach((broker, count) -> of(broker)[1] += count);
+    }
 
     void addAll(List<PartitionImage> partitions) {
       partitions.forEach(partition -> add(partition.replicasWanted()));

@@ -47,13 +47,12 @@ public final class TopicDecisions {
   public Decision<List<CreatedTopic>> create(
       ClusterImage image, List<NewTopic> wanted, RandomGenerator random) {
     Draft draft = new Draft(image);
-    Map<String, String> unified = namesThatCollide(image);
     PartitionPlans plans = new PartitionPlans(image, random.nextInt());
     List<CreatedTopic> answers = new ArrayList<>(wanted.size());
     int made = 0;
     for (NewTopic topic : wanted) {
       try {
-        CreatedTopic created = create(draft, plans, unified, topic, random, made);
+        CreatedTopic created = create(draft, plans, image, topic, random, made);
         made += created.partitions();
         answers.add(created);
       } catch (Refusal refusal) {
@@ -66,11 +65,11 @@ public final class TopicDecisions {
   private CreatedTopic create(
       Draft draft,
       PartitionPlans plans,
-      Map<String, String> unified,
+      ClusterImage before,
       NewTopic topic,
       RandomGenerator random,
       int madeBefore) {
-    requireFreeName(draft.image(), unified, topic.name());
+    requireFreeName(draft.image(), before, topic.name());
     Map<String, String> settings = settings(draft.image(), topic);
     int asked = topic.assignments().isEmpty() ? topic.partitions() : topic.assignments().size();
     requireRoom(madeBefore + Math.max(asked, 1));
@@ -91,8 +90,8 @@ public final class TopicDecisions {
         settings);
   }
 
-  private static void requireFreeName(
-      ClusterImage image, Map<String, String> unified, String name) {
+  /** As in Kafka, names of one request don't collide: only those of the image before it count. */
+  private static void requireFreeName(ClusterImage image, ClusterImage before, String name) {
     try {
       Topic.validate(name);
     } catch (InvalidTopicException e) {
@@ -101,24 +100,18 @@ public final class TopicDecisions {
     if (image.topic(name) != null) {
       throw new Refusal(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
     }
-    String other =
-        Topic.hasCollisionChars(name) ? unified.get(Topic.unifyCollisionChars(name)) : null;
-    if (other != null) {
+    // Metrics can't tell dots from underscores.
+    String unified = Topic.unifyCollisionChars(name);
+    if (before.totals().unifiedNames().containsKey(unified)) {
+      String other =
+          before.topicIds().keySet().stream()
+              .filter(each -> Topic.unifyCollisionChars(each).equals(unified))
+              .findAny()
+              .orElseThrow();
       throw new Refusal(
           Errors.INVALID_TOPIC_EXCEPTION,
           "Topic '" + name + "' collides with existing topic: " + other);
     }
-  }
-
-  /** Existing topics by the name that metrics use, which can't tell dots from underscores. */
-  private static Map<String, String> namesThatCollide(ClusterImage image) {
-    Map<String, String> unified = new HashMap<>();
-    for (String name : image.topicIds().keySet()) {
-      if (Topic.hasCollisionChars(name)) {
-        unified.put(Topic.unifyCollisionChars(name), name);
-      }
-    }
-    return unified;
   }
 
   private Map<String, String> settings(ClusterImage image, NewTopic topic) {

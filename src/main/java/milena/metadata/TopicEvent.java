@@ -19,7 +19,8 @@ public sealed interface TopicEvent extends MetadataEvent {
       if (image.topic(topicId) != null || image.topic(name) != null) {
         throw new IllegalStateException("The topic exists already: " + name + " " + topicId);
       }
-      return image.withTopic(new TopicImage(topicId, name, TreePVector.from(partitions)));
+      TopicImage topic = new TopicImage(topicId, name, TreePVector.from(partitions));
+      return image.withTopic(topic, image.totals().plus(topic, 1));
     }
   }
 
@@ -41,7 +42,8 @@ public sealed interface TopicEvent extends MetadataEvent {
     public ClusterImage applyTo(ClusterImage image) {
       TopicImage topic = image.existingTopic(topicId);
       return image.withTopic(
-          new TopicImage(topicId, topic.name(), topic.partitions().plusAll(partitions)));
+          new TopicImage(topicId, topic.name(), topic.partitions().plusAll(partitions)),
+          image.totals().plus(partitions, 1));
     }
   }
 
@@ -56,7 +58,8 @@ public sealed interface TopicEvent extends MetadataEvent {
       }
       return image.withTopic(
           new TopicImage(
-              topic.id(), topic.name(), topic.partitions().with(id.partition(), partition)));
+              topic.id(), topic.name(), topic.partitions().with(id.partition(), partition)),
+          image.totals().changed(old, partition));
     }
   }
 }

@@ -62,9 +62,10 @@ public class ClusterImageTest extends JUnitSuite {
         EventCodec.decode(ByteBuffer.wrap(first)));
   }
 
-  /** Checks that both topic indexes agree. */
+  /** Checks that both topic indexes and the totals agree. */
   private static void assertWhole(ClusterImage image) {
     assertEquals(image.topics().size(), image.topicIds().size());
+    assertEquals(TopicTotals.of(image.topics().values()), image.totals());
     image.topics().values().forEach(topic -> assertEquals(topic, image.topic(topic.name())));
   }
 
