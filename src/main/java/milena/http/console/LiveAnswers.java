@@ -86,8 +86,9 @@ final class LiveAnswers {
     Map<String, Object> summary = read("cluster", cluster);
     if (began - dueNanos >= 0 || !summary.equals(summaryBefore)) {
       publish(read("page", page));
+      // The first answer is slow because it loads classes, and rates need a second one.
+      dueNanos = summaryBefore == null ? began : began + 6 * (System.nanoTime() - began);
       summaryBefore = summary;
-      dueNanos = began + 6 * (System.nanoTime() - began);
     }
   }
 
