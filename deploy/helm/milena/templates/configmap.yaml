@@ -41,7 +41,14 @@ data:
       roles=broker,controller
       listeners=$listeners,CONTROLLER://:{{ .Values.listeners.controller.port }}
     fi
+    # A console without login answers only to the names that it knows.
+    names=
+    for name in {{ include "milena.name" . }} {{ include "milena.nodes" . }} "$HOSTNAME.{{ include "milena.nodes" . }}"; do
+      full=$name.{{ .Release.Namespace }}
+      names=${names:+$names,}$name,$full,$full.svc,$full.svc.cluster.local
+    done
     {
+      echo "milena.http.names=$names"
       cat "$settings/server.properties"
       echo "node.id=$id"
       echo "process.roles=$roles"

@@ -5,6 +5,8 @@ import com.typesafe.config.ConfigException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -109,6 +111,13 @@ final class NodeHttp implements AutoCloseable {
   private static HostNames names(Config own, InetSocketAddress listener) {
     List<String> names = new ArrayList<>(list(own, HostNames.SETTING));
     names.add(listener.getHostString());
+    try {
+      // InetAddress would ask a name server, which can hold up the start.
+      String machine = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+      names.addAll(List.of(machine, machine.replaceFirst("\\..*", "")));
+    } catch (IOException e) {
+      // Only Linux tells its name this way.
+    }
     return new HostNames(names);
   }
 

@@ -106,6 +106,14 @@ public class HelmChartTest extends JUnitSuite {
         "CLIENT://test-milena-0.test-milena-nodes.ns.svc:9092,EXTERNAL://a:1",
         first.getProperty("advertised.listeners"));
     assertEquals("the secret wins", "5", first.getProperty("log.retention.hours"));
+    assertTrue(
+        "the console answers to the services' names",
+        List.of(first.getProperty("milena.http.names").split(","))
+            .containsAll(
+                List.of(
+                    "test-milena",
+                    "test-milena.ns.svc",
+                    "test-milena-0.test-milena-nodes.ns.svc.cluster.local")));
 
     Properties last = settingsOf(4, settings);
     assertEquals("broker", last.getProperty("process.roles"));

@@ -4,17 +4,20 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import milena.node.FreePorts;
 import milena.node.MilenaNode;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.AfterClass;
+import org.junit.Assume;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
@@ -85,6 +88,29 @@ public class ToolMistakesIT extends JUnitSuite {
     for (String command : List.of("topics list", "produce t x", "consume t")) {
       String said = failure(ToolProcess.milena("", (command + " -b " + http).split(" ")));
       assertTrue(said, said.contains(http + " speaks HTTP"));
+    }
+  }
+
+  @Test
+  public void aSilentAddressHidesNeitherABrokerNorAPortThatSpeaksHttp() throws Exception {
+    String http = "127.0.0.1:" + node.httpAddress().orElseThrow().getPort();
+    String list = "topics list -b 127.0.0.1:" + FreePorts.some(1).get(0) + ",";
+    ToolProcess.milena("", (list + node.bootstrapServers()).split(" ")).succeeded();
+    String said = failure(ToolProcess.milena("", (list + http).split(" ")));
+    assertTrue(said, said.contains(http + " speaks HTTP"));
+  }
+
+  @Test
+  public void thePortForHttpAnswersToTheNameOfItsMachine() throws Exception {
+    Path name = Path.of("/proc/sys/kernel/hostname");
+    Assume.assumeTrue(Files.exists(name));
+    try (Socket socket = new Socket("127.0.0.1", node.httpAddress().orElseThrow().getPort())) {
+      String request =
+          "GET /health/live HTTP/1.0\r\nHost: " + Files.readString(name).strip() + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      assertEquals(
+          "HTTP/1.1 200",
+          new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
     }
   }
 

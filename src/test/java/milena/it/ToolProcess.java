@@ -172,6 +172,7 @@ final class ToolProcess {
         "-XX:TieredStopAtLevel=1",
         "-Xmx512m",
         "-Dslf4j.provider=milena.node.LogbackProvider",
+        "-Dslf4j.internal.verbosity=WARN",
         "-cp",
         loop + ":" + TestBroker.PROJECT.resolve("target/milena.jar"),
         ToolLoop.class.getName(),

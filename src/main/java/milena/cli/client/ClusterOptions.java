@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
-import java.util.stream.Stream;
 import milena.common.FileErrors;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Option;
@@ -107,14 +106,7 @@ final class ClusterOptions {
   /** Finds the mistakes that Kafka's client doesn't explain. */
   private void check(Properties settings) {
     if (!settings.getProperty("security.protocol", "").toUpperCase(Locale.ROOT).contains("SSL")) {
-      Stream.of(bootstrap().split(","))
-          .parallel()
-          .flatMap(address -> PortCheck.problem(address.strip()).stream())
-          .findFirst()
-          .ifPresent(
-              problem -> {
-                throw new CommandFailure(problem);
-              });
+      PortCheck.require(List.of(bootstrap().split(",")));
       return;
     }
     for (String name : List.of("ssl.truststore.location", "ssl.keystore.location")) {

@@ -4,10 +4,16 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.KafkaThread;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -16,6 +22,10 @@ import org.apache.kafka.common.utils.Utils;
  */
 final class PortCheck {
   private static final int PATIENCE_MS = 1_000;
+
+  /** How long the other addresses have once a broker has answered. A dead one costs no more. */
+  private static final int LATECOMERS_MS = 200;
+
   private static final int ANSWER_BYTES_MAX = 1 << 20;
   private static final int HTTP = 0x48545450;
   private static final int TLS_ALERT = 0x1503;
@@ -25,14 +35,46 @@ final class PortCheck {
 
   private PortCheck() {}
 
-  /** What is wrong with this HOST:PORT. Empty if it is silent: Kafka's client deals with that. */
-  static Optional<String> problem(String address) {
-    String host = Utils.getHost(address);
-    if (host == null) {
-      return Optional.empty();
+  /**
+   * Asks all addresses at once. Kafka's client deals with the silent ones.
+   *
+   * @param addresses each as HOST:PORT
+   * @throws CommandFailure when one speaks something else
+   */
+  static void require(List<String> addresses) {
+    CompletableFuture<String> problem = new CompletableFuture<>();
+    AtomicInteger open = new AtomicInteger(addresses.size());
+    for (String address : addresses) {
+      Runnable check =
+          () -> {
+            try {
+              ask(address.strip())
+                  .ifPresentOrElse(
+                      problem::complete,
+                      () -> problem.completeOnTimeout(null, LATECOMERS_MS, TimeUnit.MILLISECONDS));
+            } catch (IOException | IllegalArgumentException e) {
+              // It is silent.
+            } finally {
+              if (open.decrementAndGet() == 0) {
+                problem.complete(null);
+              }
+            }
+          };
+      KafkaThread.daemon("milena-port-check", check).start();
+    }
+    if (!addresses.isEmpty() && problem.join() != null) {
+      throw new CommandFailure(problem.join());
+    }
+  }
+
+  /** What is wrong with the answer of this address; empty if it is a broker's. */
+  private static Optional<String> ask(String address) throws IOException {
+    if (Utils.getHost(address) == null) {
+      throw new UnknownHostException(address);
     }
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(host, Utils.getPort(address)), PATIENCE_MS);
+      socket.connect(
+          new InetSocketAddress(Utils.getHost(address), Utils.getPort(address)), PATIENCE_MS);
       socket.setSoTimeout(PATIENCE_MS);
       socket.getOutputStream().write(apiVersions());
       DataInputStream answer = new DataInputStream(socket.getInputStream());
@@ -48,8 +90,6 @@ final class PortCheck {
               : address
                   + (size == HTTP ? " speaks HTTP, not" : " doesn't speak")
                   + " Kafka's protocol. Give the port of a broker's listener, usually 9092.");
-    } catch (IOException | IllegalArgumentException e) {
-      return Optional.empty();
     }
   }
 
