@@ -211,8 +211,9 @@ public final class LogStory {
   }
 
   /** Follows a new leader, which has less, or has deleted all that this log has. */
-  private void truncate(long offset, boolean isFarBehind) throws IOException {
-    truncated.add(content);
+  private void truncate(long offset, boolean isFarBehind) throws Exception {
+    // A log that is half deleted may lack the records that replaced compacted ones.
+    truncated.add(isFarBehind ? content.keptBy(log) : content);
     content = isFarBehind ? LogContent.EMPTY : content.below(offset);
     flushedEnd = isFarBehind ? 0 : Math.min(flushedEnd, offset);
     highestStart = isFarBehind ? offset : highestStart;
