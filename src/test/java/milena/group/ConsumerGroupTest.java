@@ -15,6 +15,7 @@ import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupResponse.Left;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -196,6 +197,28 @@ public class ConsumerGroupTest extends JUnitSuite {
   }
 
   @Test
+  public void inALargeGroupMembersThatWaitComeBackEarly() {
+    group.play("topic t 100");
+    group.act("a joins t");
+    group.act("m2 joins t");
+    assertEquals("a small group", 5_000, intervalMs("m2", 2));
+    for (int i = 3; i <= 100; i++) {
+      group.act("m" + i + " joins t");
+    }
+    assertEquals(1_000, intervalMs("m100", 100));
+
+    group.act("a at 1 has");
+
+    assertEquals("it has its partition", 5_000, intervalMs("m100", 100));
+  }
+
+  private int intervalMs(String id, int epoch) {
+    Heartbeat heartbeat =
+        new Heartbeat(id, epoch, null, null, "client", "/127.0.0.1", -1, null, null, null, null);
+    return ((ConsumerResponse.Heartbeat) group.driver.ask(heartbeat)).heartbeatIntervalMs();
+  }
+
+  @Test
   public void aPatternThatWouldFillTheMemoryIsRefused() {
     assertNull(TopicPatterns.fault("a|b.+"));
     assertNull(TopicPatterns.fault("(\\d{1,3}\\.){3}\\d{1,3}|([a-z]{1,100}-){5}"));
@@ -213,11 +236,26 @@ public class ConsumerGroupTest extends JUnitSuite {
     assertNotNull(TopicPatterns.fault("a*".repeat(16_000)));
     assertNotNull(TopicPatterns.fault("a{0,1}".repeat(5_000)));
     assertNotNull(TopicPatterns.fault("\\b".repeat(16_000)));
+    assertNotNull(TopicPatterns.fault("(" + "(|)".repeat(100) + "){300}"));
     assertNotNull(TopicPatterns.fault("(" + "a?".repeat(20) + "){1000}"));
 
     String longest = "a?".repeat(2_000) + "x";
     assertNull(TopicPatterns.fault(longest));
-    assertEquals(Set.of("aax"), TopicPatterns.match(longest, List.of("aax", "b")));
+    assertEquals(Set.of("aax"), TopicPatterns.match(longest, List.of("aax", "b"), () -> false));
+  }
+
+  @Test(timeout = 60_000)
+  public void aPatternThatWouldTakeForEverIsRefused() {
+    for (String pattern : List.of("(?i)\u1c80", "(?si:[B-\\x{ffff}])", "\\pL|".repeat(8_000))) {
+      assertNotNull(TopicPatterns.fault(pattern));
+      Assert.assertThrows(
+          IllegalArgumentException.class,
+          () -> TopicPatterns.match(pattern, List.of("t"), () -> false));
+    }
+    assertNull(TopicPatterns.fault("(?i)[B-\\777]\\W[^a]\\p{Cyrillic}[[:^alpha:]]"));
+    assertNull(TopicPatterns.fault("\u1c80|" + "\\pL|".repeat(20)));
+    Assert.assertThrows(
+        IllegalArgumentException.class, () -> TopicPatterns.match("t", List.of("t"), () -> true));
   }
 
   @Test

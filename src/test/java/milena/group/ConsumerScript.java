@@ -75,7 +75,8 @@ final class ConsumerScript {
       case "match" -> {
         Map<String, Set<String>> matches = new HashMap<>();
         unmatched.forEach(
-            each -> matches.put(each, TopicPatterns.match(each, driver.topics.names())));
+            each ->
+                matches.put(each, TopicPatterns.match(each, driver.topics.names(), () -> false)));
         driver.send(new PatternsMatched(matches, driver.topics.version()));
         unmatched = Set.of();
       }

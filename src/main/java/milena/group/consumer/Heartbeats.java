@@ -19,6 +19,14 @@ final class Heartbeats {
   private static final ConsumerMember NOTHING_SAID =
       new ConsumerMember(null, null, "", "", List.of(), null, 0, null, null);
 
+  /** The smallest group whose waiting members are asked to come back early. */
+  private static final int LARGE_GROUP = 100;
+
+  private static final int EARLY_INTERVAL_MIN_MS = 1_000;
+
+  /** Bounds the early heartbeats of one group. */
+  private static final int EARLY_HEARTBEATS_PER_MS = 5;
+
   private final Admission admission;
   private final Rebalance rebalance;
   private final Patterns patterns;
@@ -83,9 +91,22 @@ final class Heartbeats {
     return new ConsumerResponse.Heartbeat(
         id,
         now.epoch(),
-        turn.setting("consumer.heartbeat.interval.ms"),
+        intervalMs(now, draft.state(), turn),
         isNews ? now.assigned().keySet() : null,
         patterns.due(draft.state(), turn));
+  }
+
+  /**
+   * In a large group, some member nearly always asks just before its partitions are free, and would
+   * hold up the rebalance for a whole interval. So members that wait come back early.
+   */
+  private static int intervalMs(Assignment<?> its, ConsumerState state, Turn<?> turn) {
+    int configuredMs = turn.setting("consumer.heartbeat.interval.ms");
+    int size = state.members().size();
+    boolean waits = its.state() == State.UNRELEASED || state.targetEpoch() < state.epoch();
+    return waits && size >= LARGE_GROUP
+        ? Math.min(configuredMs, Math.max(EARLY_INTERVAL_MIN_MS, size / EARLY_HEARTBEATS_PER_MS))
+        : configuredMs;
   }
 
   /** Clients say everything when they join, and after an answer was lost. */

@@ -4,12 +4,13 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.BooleanSupplier;
 
 /**
  * Matches topics against the patterns of subscriptions, which are RE2 expressions for the whole
- * name. Their time grows only with the name's length, so that no client can stall the broker.
+ * name. It refuses the patterns for which RE2/J would need too much memory, stack or time.
  */
 public final class TopicPatterns {
 
@@ -22,6 +23,9 @@ public final class TopicPatterns {
   /** Maximum number of parts that may match nothing. Matching takes a stack frame for each. */
   private static final int OPTIONAL_PARTS_MAX = 2_000;
 
+  /** Maximum number of classes such as \pL. RE2/J sorts hundreds of ranges for each. */
+  private static final int UNICODE_CLASSES_MAX = 20;
+
   /** Says nothing, but hides from RE2/J that a repetition follows another. */
   private static final String EMPTY_QUOTE = "\\Q\\E";
 
@@ -29,23 +33,23 @@ public final class TopicPatterns {
   private static final Pattern REPETITION = Pattern.compile("(\\)?)\\{(\\d{1,4}),?(\\d{0,4})\\}");
 
   /** What makes a part optional, or is an anchor. */
-  private static final Pattern OPTIONAL = Pattern.compile("[?*^$]|\\{0|\\\\[bBAz]");
+  private static final Pattern OPTIONAL = Pattern.compile("[?*^$]|\\{0|\\\\[bBAz]|[(|:]\\||\\|\\)");
 
+  private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
   private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z-]*i");
+
+  /** RE2/J never finds the other cases of U+1C80 to U+1C88, which any wide range may hold. */
   private static final Pattern BEYOND_ASCII = Pattern.compile("[^\\x00-\\x7f]|\\\\x\\{");
-  private static final String FOLDS = "it ignores the case of letters that no topic's name has";
 
   private TopicPatterns() {}
 
   /** What is wrong with a pattern; null if nothing is. */
   public static String fault(String pattern) {
-    if (isTooLarge(pattern)) {
-      return "it has too many repetitions or groups";
+    String excess = excess(pattern);
+    if (excess != null) {
+      return excess;
     }
-    if (mayFoldForEver(pattern)) {
-      return FOLDS;
-    }
-    if (optionalParts(pattern) * Repetitions.of(pattern).ofGroups() > OPTIONAL_PARTS_MAX) {
+    if (count(OPTIONAL, pattern) * Repetitions.of(pattern).ofGroups() > OPTIONAL_PARTS_MAX) {
       return "it has too many optional parts";
     }
     try {
@@ -58,6 +62,19 @@ public final class TopicPatterns {
     }
   }
 
+  /** Why RE2/J must not compile the pattern; null if it may. */
+  private static String excess(String pattern) {
+    if (isTooLarge(pattern)) {
+      return "it has too many repetitions or groups";
+    }
+    if (count(UNICODE_CLASS, pattern) > UNICODE_CLASSES_MAX) {
+      return "it has too many Unicode classes";
+    }
+    return IGNORES_CASE.matcher(pattern).find() && BEYOND_ASCII.matcher(pattern).find()
+        ? "it ignores the case of letters that no topic's name has"
+        : null;
+  }
+
   private static boolean isTooLarge(String pattern) {
     Repetitions repetitions = Repetitions.of(pattern);
     return pattern.length() * repetitions.ofGroups() * repetitions.longest() > LENGTH_MAX
@@ -65,14 +82,9 @@ public final class TopicPatterns {
         || pattern.contains(EMPTY_QUOTE);
   }
 
-  /** RE2/J never finds the other cases of U+1C80 to U+1C88, which any wide range may hold. */
-  private static boolean mayFoldForEver(String pattern) {
-    return IGNORES_CASE.matcher(pattern).find() && BEYOND_ASCII.matcher(pattern).find();
-  }
-
-  private static int optionalParts(String pattern) {
+  private static int count(Pattern part, String pattern) {
     int count = 0;
-    Matcher parts = OPTIONAL.matcher(pattern);
+    Matcher parts = part.matcher(pattern);
     while (parts.find()) {
       count++;
     }
@@ -107,19 +119,28 @@ public final class TopicPatterns {
   /**
    * The topics that match a pattern.
    *
+   * @param isOutOfTime asked before each topic
    * @throws IllegalArgumentException if the pattern can't be matched. An earlier release or Apache
    *     Kafka may have stored such a pattern.
    */
-  public static Set<String> match(String pattern, Collection<String> topics) {
-    if (isTooLarge(pattern)) {
-      throw new IllegalArgumentException("it has too many repetitions or groups");
-    }
-    if (mayFoldForEver(pattern)) {
-      throw new IllegalArgumentException(FOLDS);
+  public static Set<String> match(
+      String pattern, Collection<String> topics, BooleanSupplier isOutOfTime) {
+    String excess = excess(pattern);
+    if (excess != null) {
+      throw new IllegalArgumentException(excess);
     }
     try {
       Pattern compiled = Pattern.compile(pattern);
-      return topics.stream().filter(compiled::matches).collect(Collectors.toSet());
+      Set<String> matching = new HashSet<>();
+      for (String topic : topics) {
+        if (isOutOfTime.getAsBoolean()) {
+          throw new IllegalArgumentException("it takes too long");
+        }
+        if (compiled.matches(topic)) {
+          matching.add(topic);
+        }
+      }
+      return matching;
     } catch (PatternSyntaxException e) {
       throw new IllegalArgumentException("it is no regular expression", e);
     } catch (StackOverflowError e) {

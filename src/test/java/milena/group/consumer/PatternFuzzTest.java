@@ -27,7 +27,7 @@ public class PatternFuzzTest extends JUnitSuite {
               // RE2/J makes garbage by the square of a pattern's length.
               String pattern = text.substring(0, Math.min(text.length(), 1_500));
               if (TopicPatterns.fault(pattern) == null) {
-                TopicPatterns.match(pattern, List.of("orders-1", "a".repeat(249)));
+                TopicPatterns.match(pattern, List.of("orders-1", "a".repeat(249)), () -> false);
               }
             });
   }

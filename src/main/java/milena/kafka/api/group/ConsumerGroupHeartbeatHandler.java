@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.TopicIdPartition;
-import milena.group.consumer.TopicPatterns;
 import milena.group.message.ConsumerRequest;
 import milena.group.message.ConsumerResponse;
 import milena.kafka.api.ApiHandler;
@@ -56,11 +55,22 @@ public final class ConsumerGroupHeartbeatHandler
       return refused(Errors.INVALID_REQUEST, problem);
     }
     String pattern = request.subscribedTopicRegex();
-    String fault = pattern == null || pattern.isEmpty() ? null : TopicPatterns.fault(pattern);
-    if (fault != null) {
-      return refused(
-          Errors.INVALID_REGULAR_EXPRESSION, "SubscribedTopicRegex is not valid: " + fault);
+    if (pattern == null || pattern.isEmpty()) {
+      return ask(context, request);
     }
+    return patterns
+        .fault(pattern)
+        .thenCompose(
+            fault ->
+                fault == null
+                    ? ask(context, request)
+                    : refused(
+                        Errors.INVALID_REGULAR_EXPRESSION,
+                        "SubscribedTopicRegex is not valid: " + fault));
+  }
+
+  private CompletionStage<ConsumerGroupHeartbeatResponseData> ask(
+      RequestContext context, ConsumerGroupHeartbeatRequestData request) {
     return groups.askForReason(
         request.groupId(),
         heartbeat(context, request),

@@ -1,8 +1,12 @@
 package milena.kafka.api.group;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import milena.group.consumer.TopicPatterns;
@@ -20,6 +24,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class PatternMatching {
   private static final Logger LOG = LoggerFactory.getLogger(PatternMatching.class);
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+  /** For one pattern and all topics. It is CPU time, so that a pause costs no group its topics. */
+  private static final long MATCH_MAX_NANOS = 5_000_000_000L;
+
+  /** Longer patterns may take too long to compile for a connection's thread. */
+  private static final int SHORT_PATTERN_CHARS = 1_000;
 
   private final GroupAccess groups;
   private final ImageSource images;
@@ -37,6 +48,13 @@ public final class PatternMatching {
     this.images = images;
     this.visibility = visibility;
     this.blocking = blocking;
+  }
+
+  /** What is wrong with a pattern; null if nothing is. */
+  CompletionStage<String> fault(String pattern) {
+    return CompletableFuture.supplyAsync(
+        () -> TopicPatterns.fault(pattern),
+        pattern.length() <= SHORT_PATTERN_CHARS ? Runnable::run : blocking);
   }
 
   /** Tells the group what its patterns match, after it has asked for that in an answer. */
@@ -64,8 +82,10 @@ public final class PatternMatching {
   }
 
   private static Set<String> topicsOf(String pattern, String groupId, ClusterImage image) {
+    long untilNanos = THREADS.getCurrentThreadCpuTime() + MATCH_MAX_NANOS;
     try {
-      return TopicPatterns.match(pattern, image.topicIds().keySet());
+      return TopicPatterns.match(
+          pattern, image.topicIds().keySet(), () -> THREADS.getCurrentThreadCpuTime() > untilNanos);
     } catch (IllegalArgumentException e) {
       LOG.warn(
           "A pattern of {} characters in group {} gets no topics: {}.",
