@@ -73,10 +73,14 @@ public final class Group<A> {
   private long expiryCheckMs = Long.MAX_VALUE;
 
   public Group(String groupId, GroupConfig config) {
+    this(groupId, config, new CommittedOffsets(config.offsets()));
+  }
+
+  private Group(String groupId, GroupConfig config, CommittedOffsets offsets) {
     this.groupId = groupId;
     this.config = config;
     this.members = config.newMembers(GroupType.CLASSIC);
-    this.offsets = new CommittedOffsets(config.offsets());
+    this.offsets = offsets;
   }
 
   /** Whether the group has stored state, members or expected members. */
@@ -157,6 +161,14 @@ public final class Group<A> {
   /** The offsets that are written by now. */
   public OffsetsFetched fetch(FetchOffsets fetch) {
     return offsets.fetch(fetch);
+  }
+
+  /** Answers a request for a description from the events that are written by now. */
+  public void describeWritten(GroupRequest describe, A from, Turn<A> turn) {
+    Group<A> written = new Group<>(groupId, config, offsets);
+    journal.values().forEach(written::applyToMembers);
+    written.recovered(turn);
+    written.decide(describe, from, turn);
   }
 
   /** A new topic of the same name keeps its offsets. */

@@ -14,6 +14,7 @@ import milena.group.Group;
 import milena.group.GroupConfig;
 import milena.group.GroupRecords;
 import milena.group.GroupView;
+import milena.group.message.ConsumerRequest;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.TransactionEnded;
 import milena.group.message.GroupRequest;
@@ -24,6 +25,8 @@ import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.Turn;
+import milena.group.share.ShareRequest;
+import milena.group.streams.StreamsRequest;
 
 /** A {@link Group} whose events are records of {@code __consumer_offsets}. */
 final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, GroupView> {
@@ -62,6 +65,9 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
 
   @Override
   public Decision<GroupResponse> decide(GroupRequest request, PendingReply<GroupResponse> from) {
+    if (unwrittenChanges > 0 && isDescribe(request)) {
+      return Decision.read(from, () -> describeWritten(request, from));
+    }
     Turn<PendingReply<GroupResponse>> turn = turn();
     boolean existed = group.exists();
     // These are the most frequent, and only move deadlines back.
@@ -79,6 +85,19 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
       deadlineMs = group.nextDeadlineMs();
     }
     return decision;
+  }
+
+  private static boolean isDescribe(GroupRequest request) {
+    return request instanceof GroupRequest.Describe
+        || request instanceof ConsumerRequest.Describe
+        || request instanceof ShareRequest.Describe
+        || request instanceof StreamsRequest.Describe;
+  }
+
+  private GroupResponse describeWritten(GroupRequest request, PendingReply<GroupResponse> from) {
+    Turn<PendingReply<GroupResponse>> turn = turn();
+    group.describeWritten(request, from, turn);
+    return turn.replies().get(0).response();
   }
 
   private static Transaction transactionOf(GroupRequest request) {

@@ -14,6 +14,7 @@ import milena.transaction.TransactionRecords;
 import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.AfterMarkers;
+import milena.transaction.message.TransactionRequest.Describe;
 import milena.transaction.message.TransactionRequest.End;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Refused;
@@ -68,6 +69,10 @@ final class StoredTransaction
   @Override
   public Decision<TransactionResponse> decide(
       TransactionRequest request, PendingReply<TransactionResponse> from) {
+    if (request instanceof Describe) {
+      return Decision.read(
+          from, () -> decide(view == null ? null : view.metadata(), request).response());
+    }
     if (request instanceof AfterMarkers && awaitsMarkers(metadata)) {
       waiting = waiting.isEmpty() ? new ArrayList<>(1) : waiting;
       waiting.add(new Waiting(request, from, kind.steadyMs().getAsLong() + kind.maxWaitMs()));

@@ -149,7 +149,31 @@ public class GroupCoordinatorsTest extends JUnitSuite {
     world.ask("g", new Leave(List.of(new Leaver(first.memberId(), null))));
     assertEquals(Errors.NONE, ((Joined) get(parked)).error());
     world.commitWrites();
-    assertEquals(2, fetch("other", "t"));
+    await(() -> fetch("other", "t") == 2);
+  }
+
+  @Test
+  public void aGroupWhoseChangeIsOverdueIsDescribedAsCommitted() throws Exception {
+    world.lead(1, 1);
+    world.makeTopic("t");
+    world.ask("g", joinOf("first"), ConsumerResponse.Heartbeat.class);
+    CompletableFuture<GroupResponse> join = held("g", joinOf("second"));
+
+    world.clockMs.addAndGet(5_000);
+
+    assertEquals(List.of("first"), describedMembers("g"));
+    assertEquals(ASK_AGAIN, get(join));
+    world.commitWrites();
+    await(() -> describedMembers("g").equals(List.of("first", "second")));
+  }
+
+  private List<String> describedMembers(String group) {
+    return world
+        .ask(group, new ConsumerRequest.Describe(), ConsumerResponse.Described.class)
+        .members()
+        .stream()
+        .map(ConsumerResponse.DescribedMember::memberId)
+        .toList();
   }
 
   @Test

@@ -89,6 +89,16 @@ public class TransactionKindTest extends JUnitSuite {
     assertEquals(TransactionState.PREPARE_COMMIT, metadata().state());
   }
 
+  @Test
+  public void aDescriptionNeedsNoWriteToBeCommitted() {
+    TransactionMetadata committed = metadata();
+    id.decide(
+        new MarkersWritten(committed.updatedMs(), Set.of(FIRST, SECOND)), new PendingReply<>());
+    Decision<TransactionResponse> read =
+        id.decide(new TransactionRequest.Describe(), new PendingReply<>());
+    assertEquals(new TransactionResponse.Described(committed), read.replies().get(0).read().get());
+  }
+
   private AfterMarkers addAfterMarkers(TopicPartition partition) {
     return new AfterMarkers(new AddPartitions(producer(), Set.of(partition), (short) 2));
   }

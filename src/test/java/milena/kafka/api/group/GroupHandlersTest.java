@@ -16,6 +16,8 @@ import milena.broker.group.GroupCoordinators;
 import milena.group.GroupConfig;
 import milena.group.classic.ClassicConfig;
 import milena.group.consumer.ConsumerConfig;
+import milena.group.message.GroupRequest;
+import milena.group.message.GroupResponse;
 import milena.group.offsets.OffsetsConfig;
 import milena.group.share.ShareConfig;
 import milena.group.streams.StreamsConfig;
@@ -219,10 +221,20 @@ public class GroupHandlersTest extends JUnitSuite {
   public void aSyncDuringALoadIsToldToJoinAgain() {
     try (CoordinatorWorld loading = new CoordinatorWorld(GroupConfig.DEFAULTS)) {
       loading.lead(1, 1);
+      CoordinatorWorld.await(() -> loading.groups().list(0) != null);
       loading.follow(2);
       loading.file(0).write("uncommitted", 0);
       loading.lead(1, 3);
-      CoordinatorWorld.await(loading.groups()::isLoading);
+      // Until the partition is hosted again, the answer is NOT_COORDINATOR.
+      GroupResponse stillLoading = new GroupResponse.Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+      CoordinatorWorld.await(
+          () ->
+              stillLoading.equals(
+                  loading
+                      .groups()
+                      .ask("g", new GroupRequest.Describe())
+                      .toCompletableFuture()
+                      .join()));
 
       SyncGroupResponseData synced =
           call(
