@@ -51,25 +51,31 @@ final class RefusedLinks {
       problems.report(
           key,
           problem(
-              "can't connect to the node at " + address, SecurityValues.reason(failure), settings));
+              Problem.Kind.NO_LINK,
+              "can't connect to the node at " + address,
+              SecurityValues.reason(failure),
+              settings));
       endLater(key, loop);
     }
   }
 
   /**
    * This node has refused another. Once is no problem: the other may have stopped during its login.
-   * Anybody can cause this, so all peers share one entry and one line in the log.
+   * Anybody can cause this, so all peers share one entry and one line in the log, and it fails no
+   * check of health. A member that is kept out counts as down.
    */
   void keptOut(InetAddress peer, String why, ScheduledExecutorService loop) {
     if (expiries.containsKey(KEPT_OUT)) {
-      problems.update(KEPT_OUT, problem("refuses a node at " + peer.getHostAddress(), why, LOGIN));
+      problems.update(
+          KEPT_OUT,
+          problem(Problem.Kind.CLIENT, "refuses a node at " + peer.getHostAddress(), why, LOGIN));
     }
     endLater(KEPT_OUT, loop);
   }
 
-  private Problem problem(String what, String why, String settings) {
+  private Problem problem(Problem.Kind kind, String what, String why, String settings) {
     return new Problem(
-        Problem.Kind.NO_LINK,
+        kind,
         problems.nodeId(),
         "Node %d %s: %s. Compare %s of the controller listener on both."
             .formatted(problems.nodeId(), what, why.replaceFirst("\\.$", ""), settings));

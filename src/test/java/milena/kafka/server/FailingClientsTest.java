@@ -36,6 +36,19 @@ public class FailingClientsTest extends JUnitSuite {
   }
 
   @Test
+  public void refusedRequestsCountOnlyWhenThereAreMany() {
+    String reason = "it lacks the permission WRITE on the topic orders";
+    for (int i = 0; i < FailingClients.DENIALS; i++) {
+      pass(1);
+      assertEquals(List.of(), problems.all());
+      clients.addDenial("ann", HERE, reason);
+    }
+    pass(1);
+    String text = problems.all().get(0).text();
+    assertTrue(text, text.contains("ann at 127.0.0.1 has failed 20 times on node 1: " + reason));
+  }
+
+  @Test
   public void anHourOfWrongPasswordsTakesAFewLines() {
     int news = 0;
     for (int second = 0; second < 3_600; second++) {

@@ -11,6 +11,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Gathers in words what one request has changed. Each begins with a verb. */
 final class Changes {
+  /** Further changes of one request are only counted. */
+  static final int LINES_MAX = 100;
+
   private static final int LISTED_MAX = 20;
   private static final int CHARS_MAX = 300;
 
@@ -21,14 +24,21 @@ final class Changes {
   }
 
   private final List<String> lines = new ArrayList<>();
+  private int more;
 
   List<String> lines() {
-    return lines;
+    String rest = "made " + more + " more changes in the same request";
+    return more == 0 ? lines : Stream.concat(lines.stream(), Stream.of(rest)).toList();
   }
 
   /** Adds a change unless it was refused. One that has timed out may still happen. */
   void add(short errorCode, String format, Object... arguments) {
-    if (mayHaveHappened(errorCode)) {
+    if (!mayHaveHappened(errorCode)) {
+      return;
+    }
+    if (lines.size() == LINES_MAX) {
+      more++;
+    } else {
       String change = format.formatted(arguments);
       lines.add(errorCode == 0 ? change : "may have " + change + "; the request timed out");
     }
