@@ -299,6 +299,20 @@ public final class LogDirectory implements Closeable {
     return topicId == null ? Uuid.ZERO_UUID : topicId;
   }
 
+  /**
+   * Writes the id of a folder again whose {@code partition.metadata} is torn.
+   *
+   * @return false if the folder has no such file
+   */
+  public boolean repairTopicId(TopicPartition name, Uuid topicId) throws IOException {
+    Path directory = partitionPath(name);
+    boolean isTorn = Files.exists(directory.resolve(LogFiles.PARTITION_METADATA));
+    if (isTorn) {
+      PartitionFiles.writeTopicId(directory, topicId);
+    }
+    return isTorn;
+  }
+
   private Path suffixed(TopicPartition name, String end) {
     String suffix = "-" + name.partition() + "." + end;
     String topic = name.topic();

@@ -18,7 +18,7 @@ public final class LogFlush {
    * @param segments each retained once
    * @param newEpochs epochs written but not forced; null if there are none
    * @param newFiles whether there are new files since the last flush
-   * @param isFirst whether the directory itself may not be on disk yet
+   * @param isFirst whether the log has records, but its directory may not be on disk yet
    * @param truncations number of truncations before the flush
    */
   LogFlush(

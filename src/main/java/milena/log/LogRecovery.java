@@ -140,10 +140,12 @@ final class LogRecovery {
         new SegmentRecovery(segment, epochs, config.indexIntervalBytes(), !clean);
     long trusted = clean ? Long.MAX_VALUE : options.recoveryPoint();
     long kept = clean && endIfClean() > 0 ? endIfClean() : trusted;
-    int cut = resume.recover(trusted, kept, clean);
+    // Only the indexes of such a segment are in doubt. Its damage must not cost the later ones.
+    boolean isForced = i < segments.size() - 1 && segments.get(i + 1).baseOffset() <= trusted;
+    int cut = resume.recover(trusted, kept, clean || isForced);
     epochs = resume.epochs();
     logEndOffset = resume.endOffset();
-    if (cut > 0 || isFollowedByHole(i)) {
+    if (!isForced && (cut > 0 || isFollowedByHole(i))) {
       LOG.warn("{}: truncated {} invalid bytes after offset {}", directory, cut, logEndOffset);
       deleteFrom(i + 1);
       changed = true;
@@ -151,7 +153,9 @@ final class LogRecovery {
     if (resume.isDamagedToItsEnd()) {
       long end = kept < Long.MAX_VALUE ? kept : logEndOffset + 1;
       reportDamage(resume.damagedFrom(), end, "no valid batch follows in " + segment);
-      continueAt(end);
+      if (!isForced) {
+        continueAt(end);
+      }
     } else if (resume.damagedFrom() >= 0) {
       reportDamage(resume.damagedFrom(), logEndOffset, "see " + segment);
     }

@@ -107,7 +107,7 @@ final class LogTail {
   private void roll(long baseOffset, long nowMs) throws IOException {
     write();
     if (segments.active().isCutUnforced()) {
-      // Rare, since a flush is due. The next segment must not follow truncated batches.
+      // The next segment must not follow truncated batches. A large one was flushed before.
       segments.active().force();
     }
     if (segments.active().size() > 0) {

@@ -162,7 +162,7 @@ final class PartitionFiles {
     }
   }
 
-  /** Writes the topic's id, once in a partition's life. A torn file counts as missing. */
+  /** Writes the topic's id, which is not forced to disk. */
   static void writeTopicId(Path directory, Uuid topicId) throws IOException {
     Files.write(
         directory.resolve(LogFiles.PARTITION_METADATA),

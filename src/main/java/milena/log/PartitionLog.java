@@ -371,7 +371,9 @@ public final class PartitionLog implements Closeable {
     if (status.hasChanged()) {
       segments.active().indexes().indexer().finish();
       startFlush().force();
-      segments.active().indexes().force();
+      if (segments.active().indexes().offsets().growingCount() > 0) { // else a start reads it all
+        segments.active().indexes().force();
+      }
       long end = tail.writtenEnd();
       if (snapshots.newest(end) < end) {
         // Needs no forcing: a lost or torn snapshot is rebuilt from the batches.

@@ -10,6 +10,12 @@ import milena.common.config.LogConfig;
  * when the log is truncated. Owned by the log's writer.
  */
 final class RecoveryPoint {
+  /**
+   * A truncated segment of this size is flushed early, or its roll would block for long. Smaller
+   * ones wait: after a crash, all of a node's logs count as truncated.
+   */
+  static final int LARGE_BYTES = 4 << 20;
+
   private final Path directory;
   private final LogSegments segments;
   private final LeaderEpochCheckpoint epochs;
@@ -36,7 +42,7 @@ final class RecoveryPoint {
 
   /**
    * Whether to flush up to {@code endOffset} now, because of {@code flush.messages}, {@code
-   * flush.ms}, a rolled segment or a truncation.
+   * flush.ms}, a rolled segment or the truncation of a large one.
    */
   boolean isFlushDue(LogConfig config, long endOffset, long nowMs) {
     long unflushed = endOffset - offset;
@@ -44,7 +50,7 @@ final class RecoveryPoint {
         && (unflushed >= config.flushMessages()
             || nowMs - lastFlushMs >= config.flushMs()
             || offset < segments.active().baseOffset()
-            || segments.active().isCutUnforced());
+            || segments.active().isCutUnforced() && segments.active().size() >= LARGE_BYTES);
   }
 
   /** Starts a flush of all written batches, up to {@code endOffset}. */
@@ -61,7 +67,7 @@ final class RecoveryPoint {
         segments.retainUnforced(offset),
         epochs.unforced(),
         newFiles,
-        offset <= segments.first().baseOffset(),
+        endOffset > 0 && offset <= segments.first().baseOffset(),
         endOffset,
         truncations);
   }

@@ -193,6 +193,20 @@ public class DamagedLogTest extends JUnitSuite {
   }
 
   @Test
+  public void afterACrashTheRecordsBehindADamagedEndAreKept() throws Exception {
+    write(true, "a", "b", "c", "d");
+    overwrite(3 * BATCH + RecordBatch.LENGTH, (byte) 0x7f);
+    PartitionLog crashing = open(true, 4);
+    append(crashing, "e");
+    crashing.closeWithoutFlush();
+    try (PartitionLog log = open(false, 4)) {
+      assertEquals(5, log.logEndOffset());
+      assertEquals(List.of("e"), values(log, 4));
+      assertEquals(4L * BATCH, Files.size(segment(0)));
+    }
+  }
+
+  @Test
   public void afterACrashARecoveryPointPastTheLogIsIgnored() throws Exception {
     write(false, "a", "b");
     try (RandomAccessFile file = new RandomAccessFile(segment(0).toFile(), "rw")) {

@@ -59,6 +59,14 @@ public class RecoveryPointTest extends JUnitSuite {
   }
 
   @Test
+  public void afterACrashOnlyALargeSegmentIsFlushedEarly() {
+    segments.active().markCut();
+    assertFalse(isDue(CONFIG, 1, 0));
+    segments.active().recoveredTo(RecoveryPoint.LARGE_BYTES);
+    assertTrue(isDue(CONFIG, 1, 0));
+  }
+
+  @Test
   public void aFlushMovesTheRecoveryPointToTheLogsEndAtItsStart() throws Exception {
     LogFlush earlier = point.startFlush(5);
     LogFlush later = point.startFlush(8);

@@ -2,8 +2,10 @@ package milena.broker.partition;
 
 import static java.util.stream.Collectors.joining;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +92,7 @@ final class PartitionsOnDisk {
         dropCopy(name, copies.remove(name));
       }
     }
+    Map<PartitionDirectory, ReplicaDirectory> withoutId = new LinkedHashMap<>();
     for (ReplicaDirectory directory : directories) {
       List<PartitionDirectory> obsolete = new ArrayList<>();
       for (PartitionDirectory folder : directory.unopened()) {
@@ -97,7 +100,7 @@ final class PartitionsOnDisk {
         if (partition != null) {
           keep(directory, folder, partition.directoryOf(host.brokerId()));
         } else if (folder.topicId().equals(Uuid.ZERO_UUID)) {
-          setAside(directory, folder.name(), "it has no topic id");
+          withoutId.put(folder, directory);
         } else if (isObsolete(image, folder, knewThisNode)) {
           obsolete.add(folder);
         } else {
@@ -108,6 +111,26 @@ final class PartitionsOnDisk {
         delete(directory, obsolete);
       }
     }
+    withoutId.forEach(
+        (folder, directory) ->
+            host.onDisk(directory, () -> repairOrSetAside(image, directory, folder.name())));
+  }
+
+  /**
+   * A loss of power can tear the file with the id, and earlier releases went on with it. Such a
+   * folder goes by its name, unless its replica has another.
+   */
+  private void repairOrSetAside(ClusterImage image, ReplicaDirectory directory, TopicPartition name)
+      throws IOException {
+    TopicImage topic = image.topic(name.topic());
+    if (topic != null && ours(image, name, topic.id()) != null) {
+      TopicIdPartition id = new TopicIdPartition(topic.id(), name.partition());
+      if (!has(id) && directory.repairTopicId(name, topic.id())) {
+        untaken.put(id, directory);
+        return;
+      }
+    }
+    directory.setAside(name, "it has no topic id");
   }
 
   /** The partition, if it has this name and a replica on this node; otherwise null. */

@@ -203,6 +203,16 @@ public final class ReplicaDirectory {
         why);
   }
 
+  /** Gives a folder whose topic id is torn to this topic; false if it never had an id. */
+  boolean repairTopicId(TopicPartition name, Uuid topicId) throws IOException {
+    if (!files.repairTopicId(name, topicId)) {
+      return false;
+    }
+    unopened.put(name, new PartitionDirectory(partitionPath(name), name, topicId));
+    LOG.warn("Repaired the topic id of {}, which was empty or damaged.", partitionPath(name));
+    return true;
+  }
+
   private void forget(TopicPartition name) {
     for (Checkpoint checkpoint : Checkpoint.values()) {
       note(checkpoint, name, 0);

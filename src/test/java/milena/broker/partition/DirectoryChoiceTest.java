@@ -82,6 +82,26 @@ public class DirectoryChoiceTest extends JUnitSuite {
   }
 
   @Test
+  public void keepsAFolderWhoseTopicIdALossOfPowerHasTorn() throws IOException {
+    tear(second);
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), SECOND));
+    assertEquals(TOPIC, second.topicIdOf(new TopicPartition("t", 0)));
+  }
+
+  @Test
+  public void prefersAFolderWithItsTopicIdToATornOne() throws IOException {
+    tear(first);
+    hold(second, TOPIC);
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
+    assertEquals(List.of("stray"), folders(first));
+  }
+
+  private static void tear(LogDirectory directory) throws IOException {
+    Path partition = Files.createDirectory(directory.path().resolve("t-0"));
+    Files.createFile(partition.resolve("partition.metadata"));
+  }
+
+  @Test
   public void aNewReplicaGoesWhereTheFewestAreWhateverTheControllerSays() throws IOException {
     List<ReplicaDirectory> directories = bothDirectories();
     assertEquals(Optional.of(SECOND), choice(directories, SECOND));
