@@ -38,12 +38,19 @@ final class InitialVoters {
     if (named.stream().anyMatch(voter -> voter.id() == config.nodeId())) {
       return named.size() > 1 ? named : alone(config, ownAddress(config));
     }
+    boolean isNew = !RatisMetadataLog.exists(config.directories().metadata());
     if (named.isEmpty()
         && bootstrap.size() == 1
         && isOwn(config, bootstrap.get(0), formatted.isEmpty())) {
+      if (formatted.isPresent() && isNew) {
+        throw new CannotStart(
+            "This controller is formatted to join a cluster, but"
+                + " controller.quorum.bootstrap.servers names only itself: add the other"
+                + " controllers there, or format with --standalone to begin a new cluster.");
+      }
       return alone(config, bootstrap.get(0));
     }
-    if (formatted.isEmpty() && !RatisMetadataLog.exists(config.directories().metadata())) {
+    if (formatted.isEmpty() && isNew) {
       throw new CannotStart(
           "controller.quorum.bootstrap.servers names "
               + (bootstrap.size() == 1 ? "another node" : bootstrap.size() + " controllers")
@@ -77,7 +84,8 @@ final class InitialVoters {
   /**
    * Two controllers that both believe to be the only one would form two clusters.
    *
-   * @param ifUnknown the answer for a host that can't be resolved
+   * @param ifUnknown the answer for a host that can't be resolved, and for an address of this
+   *     machine at which this node doesn't listen
    */
   private static boolean isOwn(BrokerConfig config, Address address, boolean ifUnknown) {
     Listener told = advertised(config);
@@ -92,7 +100,9 @@ final class InitialVoters {
       return true;
     }
     try {
-      return NetworkInterface.getByInetAddress(InetAddress.getByName(address.host())) != null;
+      InetAddress host = InetAddress.getByName(address.host());
+      return NetworkInterface.getByInetAddress(host) != null
+          && (ifUnknown || listensAt(bound, host));
     } catch (UnknownHostException | SocketException e) {
       if (ifUnknown) {
         LOG.warn(
@@ -103,5 +113,13 @@ final class InitialVoters {
       }
       return ifUnknown;
     }
+  }
+
+  private static boolean listensAt(Listener bound, InetAddress host) throws UnknownHostException {
+    if (bound.host().isEmpty()) {
+      return true;
+    }
+    InetAddress own = InetAddress.getByName(bound.host());
+    return own.isAnyLocalAddress() || own.equals(host);
   }
 }

@@ -125,7 +125,7 @@ final class NodePort implements NodeConnections, AutoCloseable {
 
   @Override
   public void refused(InetAddress peer, String why) {
-    if (security.isLogOpen()) { // else it doesn't know yet whom to let in
+    if (!why.equals(NodeSecurity.UNDECIDED)) { // that is usual during an upgrade
       server.thenAccept(bound -> refused.keptOut(peer, why, loop(bound)));
     }
   }
@@ -166,8 +166,7 @@ final class NodePort implements NodeConnections, AutoCloseable {
   }
 
   private NodeDialer dialer(KafkaServer bound) {
-    return new NodeDialer(
-        loop(bound), security.client(), session -> security.refusal(null, session), dialling);
+    return new NodeDialer(loop(bound), security.client(), security, dialling);
   }
 
   /** Serves Kafka's tools, which have waited until now. */

@@ -13,6 +13,7 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.QuorumConfig.Voter;
 import milena.common.config.SettingsException;
+import milena.kafka.client.NodeDialer;
 import milena.kafka.security.ClientSecurity;
 import milena.kafka.security.OwnAccountCallbacks;
 import milena.kafka.security.SecureListener;
@@ -27,7 +28,11 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * Secures the connections between nodes by the settings of the controller listener, and decides who
  * is a node. Thread-safe.
  */
-final class NodeSecurity implements AutoCloseable {
+final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
+  /** The refusal of a peer without a login, by a node that can't tell how its cluster began. */
+  static final String UNDECIDED =
+      "a node must log in at this port until this node has its metadata";
+
   /** Marks a cluster that began with logins. In others, nodes of earlier releases have none. */
   private static final ConfigResource LOGIN =
       new ConfigResource(ConfigResource.Type.UNKNOWN, "node-login");
@@ -43,6 +48,9 @@ final class NodeSecurity implements AutoCloseable {
   private final NodeCertificates certificates;
 
   private final CompletableFuture<MetadataLog> log;
+
+  /** Before the metadata, only this shows that the cluster began without logins. */
+  private volatile boolean hasMetEarlierRelease;
 
   /**
    * @param voters those that the node knows at its start
@@ -92,7 +100,7 @@ final class NodeSecurity implements AutoCloseable {
         new ImageSource() {
           @Override
           public ClusterImage current() {
-            return isLogOpen() ? log.join().image() : ClusterImage.EMPTY;
+            return image();
           }
 
           @Override
@@ -102,8 +110,12 @@ final class NodeSecurity implements AutoCloseable {
         });
   }
 
-  boolean isLogOpen() {
+  private boolean isLogOpen() {
     return log.isDone() && !log.isCompletedExceptionally();
+  }
+
+  private ClusterImage image() {
+    return isLogOpen() ? log.join().image() : ClusterImage.EMPTY;
   }
 
   /** Whether connections between nodes use TLS or a login. */
@@ -139,6 +151,16 @@ final class NodeSecurity implements AutoCloseable {
           ? Optional.empty()
           : Optional.of("%s is no node's account: super.users doesn't name it".formatted(user));
     }
+    boolean isUndecided =
+        settings.usesSasl()
+            && session != null
+            && !hasMetEarlierRelease
+            && image().clusterId().isEmpty();
+    return isUndecided ? Optional.of(UNDECIDED) : refusal(session);
+  }
+
+  @Override
+  public Optional<String> refusal(SSLSession session) {
     if (!isSecure()) {
       return Optional.empty();
     }
@@ -148,8 +170,13 @@ final class NodeSecurity implements AutoCloseable {
     return certificates.refusal(session);
   }
 
+  @Override
+  public void metEarlierRelease() {
+    hasMetEarlierRelease = true;
+  }
+
   private boolean isLoginRequired() {
-    return !isLogOpen() || !log.join().image().config(LOGIN).isEmpty();
+    return !isLogOpen() || !image().config(LOGIN).isEmpty();
   }
 
   @Override

@@ -105,9 +105,10 @@ public class RollingRestartIT extends JUnitSuite {
       try (KafkaStreams streams = clicks.start(home.resolve("state"))) {
         // With a node away, it could not create its own topics.
         assertTrue("it runs", ProcessCluster.await(180, () -> streams.state() == State.RUNNING));
+        int window = 0;
         for (Path release : releases.subList(1, releases.size())) {
           for (NodeProcess node : cluster.nodes()) {
-            clicks.click(node.id);
+            clicks.click(++window);
             if (node.id % 2 == 0) {
               node.kill();
             } else {

@@ -3,18 +3,23 @@ package milena.node;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.broker.raft.RaftSettings;
 import org.junit.Assert;
+import org.junit.Rule;
 import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The checks of a node's settings. */
 public class NodeConfigTest extends JUnitSuite {
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   /** Kafka's server.properties, without paths and addresses. */
   private static final Map<String, String> SHIPPED =
@@ -82,6 +87,26 @@ public class NodeConfigTest extends JUnitSuite {
     NodeConfig.of(Settings.of(follower));
     follower.put(name, "elsewhere:9093,there:9093");
     NodeConfig.of(Settings.of(follower));
+  }
+
+  @Test
+  public void aControllerThatIsFormattedToJoinBeginsNoCluster() throws IOException {
+    // With --no-initial-controllers, the format names no voters.
+    folder.newFile("bootstrap.checkpoint");
+    Map<String, String> settings = with("log.dirs", folder.getRoot().toString());
+    refuses(settings, "names only itself");
+
+    Map<String, String> beside = new HashMap<>(settings);
+    beside.put("listeners", "PLAINTEXT://127.0.0.2:9092,CONTROLLER://127.0.0.2:9093");
+    beside.remove("advertised.listeners");
+    beside.put("controller.quorum.bootstrap.servers", "127.0.0.1:9093");
+    NodeConfig second = NodeConfig.of(Settings.of(beside));
+    assertEquals(List.of(), second.voters());
+    assertEquals("127.0.0.2", second.remoting().host());
+
+    folder.newFolder(RaftSettings.DIRECTORY);
+    assertEquals(
+        "it has run alone before", 1, NodeConfig.of(Settings.of(settings)).voters().size());
   }
 
   /** What it shows names topics and groups. */

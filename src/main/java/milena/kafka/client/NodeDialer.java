@@ -64,6 +64,9 @@ public record NodeDialer(EventLoop loop, ClientSecurity security, Trust trust, E
      * @param session of TLS, or null
      */
     Optional<String> refusal(SSLSession session);
+
+    /** A node has turned out to know no login, as those of earlier releases. */
+    void metEarlierRelease();
   }
 
   /** A secure channel that is ready for the bytes of Akka's remoting. */
@@ -76,7 +79,7 @@ public record NodeDialer(EventLoop loop, ClientSecurity security, Trust trust, E
                     .exceptionallyCompose(
                         failure ->
                             knowsNoGreeting(channel, failure.getCause())
-                                ? open(address).thenApply(this::requireNode)
+                                ? openWithoutGreeting(address)
                                 : CompletableFuture.failedFuture(failure)));
   }
 
@@ -85,6 +88,17 @@ public record NodeDialer(EventLoop loop, ClientSecurity security, Trust trust, E
     SSLSession session = channel.attr(SESSION).get();
     boolean isClosed = cause instanceof IOException && !(cause instanceof SSLException);
     return isClosed && session != null && trust.refusal(session).isEmpty();
+  }
+
+  private CompletionStage<Channel> openWithoutGreeting(Address address) {
+    return open(address)
+        .thenApply(this::requireNode)
+        .whenComplete(
+            (channel, failure) -> {
+              if (failure == null) {
+                trust.metEarlierRelease();
+              }
+            });
   }
 
   /** Asks who listens at an address; the answer is {@code id@host:port}. */
