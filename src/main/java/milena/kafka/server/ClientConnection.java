@@ -262,6 +262,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       return false;
     }
     if (next.start(client)) {
+      gate.serves(next.isFollowers());
       return true;
     }
     requests.putBack();

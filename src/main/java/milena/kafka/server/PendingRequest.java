@@ -45,6 +45,8 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   private int messageIndex;
   private long wantedHeapBytes;
   private long takenHeapBytes;
+  private boolean tookReserve;
+  private boolean isFollowers;
   private long waitsSinceMs;
   private boolean answeredFirst;
   private RequestQuota quota = RequestQuota.NONE;
@@ -140,10 +142,23 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   }
 
   private boolean takeHeap() {
-    if (takenHeapBytes == 0 && connection.server().heap().take(wantedHeapBytes)) {
+    if (takenHeapBytes == 0) {
+      RequestHeap heap = connection.server().heap();
+      boolean isFetch = handler.api() == ApiKeys.FETCH || handler.api() == ApiKeys.SHARE_FETCH;
+      if (!heap.take(wantedHeapBytes, isFetch && !isFollowers)) {
+        tookReserve = isFollowers && heap.takeReserve(wantedHeapBytes);
+        if (!tookReserve) {
+          return false;
+        }
+      }
       takenHeapBytes = wantedHeapBytes;
     }
-    return takenHeapBytes == wantedHeapBytes;
+    return true;
+  }
+
+  /** Whether it is the fetch of a follower, or claims to be. */
+  boolean isFollowers() {
+    return isFollowers;
   }
 
   /** A request that must wait drops its objects, and is parsed again. */
@@ -167,6 +182,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       return true;
     }
     wantedHeapBytes = reader.heapBytes();
+    isFollowers = message instanceof FetchRequestData fetch && FetchRequest.replicaId(fetch) >= 0;
     if (!takeHeap()) {
       waitsSinceMs = connection.server().nowMs();
       return false;
@@ -182,7 +198,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       RequestHeaderData header,
       Q message,
       boolean hasLongText) {
-    timing.started(meter(message));
+    timing.started(meter());
     try {
       quota =
           Throttling.quota(
@@ -202,11 +218,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     workedNanos = timing.workedNanos();
   }
 
-  private RequestMeter meter(ApiMessage message) {
+  private RequestMeter meter() {
     RequestMeters meters = connection.server().meters();
-    return message instanceof FetchRequestData fetch && FetchRequest.replicaId(fetch) >= 0
-        ? meters.fetchOfFollowers()
-        : meters.of(handler.api());
+    return isFollowers ? meters.fetchOfFollowers() : meters.of(handler.api());
   }
 
   private RequestContext context(Connection client, RequestHeaderData header) {
@@ -322,7 +336,11 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     } else if (left == 0) {
       buffer.release();
       budget.give(bytes);
-      connection.server().heap().give(takenHeapBytes);
+      if (tookReserve) {
+        connection.server().heap().giveReserve(takenHeapBytes);
+      } else {
+        connection.server().heap().give(takenHeapBytes);
+      }
     } else if (left < 0) {
       throw new IllegalStateException("Released more often than held");
     }

@@ -12,6 +12,9 @@ import java.util.function.LongSupplier;
  * exhausted, the client doesn't read its responses, or too many of its requests are unanswered.
  * Closes a connection whose partial request stalls while others wait for memory.
  *
+ * <p>Writes hold their part of the budget until followers have fetched them. So a follower's next
+ * request is read even without room.
+ *
  * <p>Runs on the connection's event loop.
  */
 final class ReadGate {
@@ -35,6 +38,7 @@ final class ReadGate {
   private boolean closed;
   private boolean awaitingRoom;
   private boolean watchingFrame;
+  private boolean servesFollower;
   private volatile long lastReadNanos;
   private long readableSinceNanos;
 
@@ -78,6 +82,11 @@ final class ReadGate {
   /** The time of the last read, by the server's clock; any thread. */
   long lastReadNanos() {
     return lastReadNanos;
+  }
+
+  /** A request has started, which is a follower's fetch or not. */
+  void serves(boolean follower) {
+    servesFollower = follower;
   }
 
   /** There may be room in the budget. */
@@ -145,7 +154,7 @@ final class ReadGate {
   private boolean hasRoom() {
     if (!reader.midFrame()) {
       budget.endOverrun(reader);
-      return !budget.exhausted();
+      return !budget.exhausted() || servesFollower && unanswered.getAsInt() == 0;
     }
     // Takes memory before reading, so that other connections see how much is left.
     if (reader.frameBytes() == 0 || reader.hasSpareMemory() || reader.grow()) {

@@ -7,6 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * large request waits until it leaves room for smaller ones beside it. Small requests always start,
  * but their connections serve one at a time while there is no room.
  *
+ * <p>Writes hold their room until followers have fetched them, so followers have a reserve.
+ *
  * <p>Thread-safe.
  */
 final class RequestHeap {
@@ -17,6 +19,7 @@ final class RequestHeap {
 
   private final long maxBytes;
   private final AtomicLong takenBytes = new AtomicLong();
+  private final AtomicLong takenReserveBytes = new AtomicLong();
 
   /**
    * @param heapBytes the JVM's largest heap, of which requests get a third
@@ -39,12 +42,17 @@ final class RequestHeap {
     return bytes <= (maxBytes - taken) / 2;
   }
 
-  /** Takes a request's bytes; false if it must wait. */
-  boolean take(long bytes) {
+  /**
+   * Takes a request's bytes; false if it must wait.
+   *
+   * @param isLongPoll whether it stays for as long as its client likes. It must leave more room
+   */
+  boolean take(long bytes, boolean isLongPoll) {
+    long leftBytes = isLongPoll ? maxBytes / 4 : 0;
     while (bytes > UNCOUNTED_BYTES) {
       long taken = takenBytes.get();
       // Other requests are always under way, and must not keep the largest one out for ever.
-      if (bytes > SMALL_BYTES && !fits(bytes, taken) && taken > maxBytes / 4) {
+      if (bytes > SMALL_BYTES && !fits(bytes, taken + leftBytes) && taken > maxBytes / 4) {
         return false;
       } else if (takenBytes.compareAndSet(taken, taken + bytes)) {
         break;
@@ -60,7 +68,20 @@ final class RequestHeap {
     }
   }
 
+  /** Takes the bytes of a follower's fetch that has found no other room; false if it must wait. */
+  boolean takeReserve(long bytes) {
+    if (takenReserveBytes.addAndGet(bytes) <= maxBytes / 4) {
+      return true;
+    }
+    giveReserve(bytes);
+    return false;
+  }
+
+  void giveReserve(long bytes) {
+    takenReserveBytes.addAndGet(-bytes);
+  }
+
   long takenBytes() {
-    return takenBytes.get();
+    return takenBytes.get() + takenReserveBytes.get();
   }
 }

@@ -36,6 +36,8 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfig
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -230,6 +232,51 @@ public class RequestLimitsTest extends JUnitSuite {
   }
 
   @Test
+  public void followersAreServedWhileTheRequestsThatWaitForThemFillTheHeap() {
+    while (!server.heap().isFull()) {
+      send(describe(100));
+    }
+    served.clear();
+    send(fetch(-1, 1000));
+    assertEquals(0, served.size());
+    send(fetch(2, 1000));
+    assertEquals(1, served.size());
+
+    send(fetch(3, 1000));
+    send(fetch(4, 1000));
+    assertEquals("their room has an end, too", 2, served.size());
+    answers.get(answers.size() - 1).complete(new FetchResponseData());
+    pass(100);
+    assertEquals(3, served.size());
+  }
+
+  @Test
+  public void followersAreReadWhileTheRequestsThatWaitForThemFillTheBudget() {
+    EmbeddedChannel consumer = send(fetch(-1, 1));
+    EmbeddedChannel follower = send(fetch(2, 1));
+    long all = server.config().queuedRequestMaxBytes();
+    server.budget().take(all);
+    answers.forEach(answer -> answer.complete(new FetchResponseData()));
+    pass(0);
+    assertFalse(consumer.config().isAutoRead());
+    assertTrue(follower.config().isAutoRead());
+
+    follower.writeInbound(Frames.request(ApiKeys.FETCH, 17, 2, fetch(2, 1)));
+    assertFalse("one request at a time", follower.config().isAutoRead());
+    server.budget().give(all);
+  }
+
+  @Test
+  public void fetchesThatWaitForRecordsLeaveRoomForOthers() {
+    for (int i = 0; i < 50; i++) {
+      send(fetch(-1, 200));
+    }
+    served.clear();
+    send(describe(1000));
+    assertEquals(1, served.size());
+  }
+
+  @Test
   public void joinsWithTheLongestNamesDontWaitForEachOther() {
     var join =
         new JoinGroupRequestData()
@@ -295,6 +342,14 @@ public class RequestLimitsTest extends JUnitSuite {
   private static DescribeGroupsRequestData describe(int groups) {
     return new DescribeGroupsRequestData()
         .setGroups(IntStream.range(0, groups).mapToObj(Integer::toString).toList());
+  }
+
+  private static FetchRequestData fetch(int replicaId, int partitions) {
+    var topic = new FetchRequestData.FetchTopic();
+    topic.setPartitions(Collections.nCopies(partitions, new FetchRequestData.FetchPartition()));
+    return new FetchRequestData()
+        .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(replicaId))
+        .setTopics(List.of(topic));
   }
 
   private void answerLast(int bytes) {
