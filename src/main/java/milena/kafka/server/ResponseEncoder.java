@@ -25,6 +25,9 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 final class ResponseEncoder {
   static final int COPIED_BYTES_MAX = 64 << 10;
 
+  /** Copies stay in memory until a slow client has read them, so a response has only so many. */
+  static final int COPIES_BYTES_MAX = 4 << 20;
+
   private ResponseEncoder() {}
 
   /**
@@ -49,14 +52,15 @@ final class ResponseEncoder {
       response.addSize(size, cache, version);
       boolean tagged = api.responseHeaderVersion(version) > 0;
       int bytes = Integer.BYTES + (tagged ? 1 : 0) + size.totalSize();
-      bufferBytes = Integer.BYTES + inBuffer(bytes, response);
+      int copiedBytesMax = copiedBytesMax(bytes, response);
+      bufferBytes = Integer.BYTES + inBuffer(bytes, response, copiedBytesMax);
       if (bufferBytes < 0 || bufferBytes > maxBytes) {
         throw new ConnectionClosing(
             "the response to its %s would take more than %d MiB"
                 .formatted(api.name, maxBytes >> 20));
       }
       ByteBuf buffer = allocator.directBuffer(bufferBytes);
-      writer = new ResponseWriter(buffer);
+      writer = new ResponseWriter(buffer, copiedBytesMax);
       buffer.writeInt(bytes).writeInt(correlationId);
       if (tagged) {
         buffer.writeByte(0);
@@ -81,14 +85,26 @@ final class ResponseEncoder {
     }
   }
 
-  private static int inBuffer(int bytes, ApiMessage response) {
+  /** The longest range that is copied into a response of this size. */
+  private static int copiedBytesMax(int bytes, ApiMessage response) {
+    int copied = COPIED_BYTES_MAX;
+    if (bytes > COPIES_BYTES_MAX && response instanceof RecordsAnswer) {
+      int withoutRecords = inBuffer(bytes, response, 0);
+      while (inBuffer(bytes, response, copied) - withoutRecords > COPIES_BYTES_MAX) {
+        copied /= 2;
+      }
+    }
+    return copied;
+  }
+
+  private static int inBuffer(int bytes, ApiMessage response, int copiedBytesMax) {
     if (!(response instanceof RecordsAnswer answer)) {
       return bytes;
     }
     int[] left = {bytes};
     answer.forEachRecords(
         records -> {
-          if (records instanceof RecordsSlice && records.sizeInBytes() > COPIED_BYTES_MAX) {
+          if (records instanceof RecordsSlice && records.sizeInBytes() > copiedBytesMax) {
             left[0] -= records.sizeInBytes();
           }
         });
@@ -98,12 +114,14 @@ final class ResponseEncoder {
   /** Fills the buffer and remembers where the file ranges belong. */
   private static final class ResponseWriter extends ByteBufWritable {
     private final ByteBuf buffer;
+    private final int copiedBytesMax;
     private final List<SliceRegion> regions = new ArrayList<>(1);
     private final List<Integer> cuts = new ArrayList<>(1);
 
-    ResponseWriter(ByteBuf buffer) {
+    ResponseWriter(ByteBuf buffer, int copiedBytesMax) {
       super(buffer);
       this.buffer = buffer;
+      this.copiedBytesMax = copiedBytesMax;
     }
 
     @Override
@@ -113,7 +131,7 @@ final class ResponseEncoder {
         return;
       }
       RecordsSlice ranged = (RecordsSlice) records;
-      if (ranged.sizeInBytes() <= COPIED_BYTES_MAX) {
+      if (ranged.sizeInBytes() <= copiedBytesMax) {
         copy(ranged.slice());
       } else {
         cuts.add(buffer.writerIndex());

@@ -2,6 +2,7 @@ package milena.kafka.server;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNotNull;
 import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
@@ -14,6 +15,9 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -501,6 +505,33 @@ public class ClientConnectionTest extends JUnitSuite {
     assertEquals(1, slice.closed);
   }
 
+  @Test
+  public void aResponseOfManyShortRangesKeepsFewOfThemInMemory() throws IOException {
+    Path path = Files.createTempFile("records", null);
+    Files.write(path, new byte[ResponseEncoder.COPIED_BYTES_MAX]);
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.DELETE_ON_CLOSE)) {
+      FetchAnswer answer = new FetchAnswer();
+      List<Slice> slices = new ArrayList<>();
+      for (int i = 1; i <= 800; i++) {
+        slices.add(new Slice(file, 64 * i));
+        answer.responses().addAll(answerOf(slices.get(i - 1)).responses());
+      }
+      int memory =
+          ResponseEncoder.write(
+              channel, channel.alloc(), ApiKeys.FETCH, (short) 17, 1, answer, Long.MAX_VALUE);
+      assertTrue(memory + " bytes", memory < ResponseEncoder.COPIES_BYTES_MAX);
+
+      channel.flush();
+      long sent = 0;
+      for (Object part : channel.outboundMessages()) {
+        sent += FileCountingEstimator.INSTANCE.newHandle().size(part);
+      }
+      assertEquals(Integer.BYTES + ((ByteBuf) channel.outboundMessages().peek()).getInt(0), sent);
+      channel.releaseOutbound();
+      assertTrue(slices.stream().allMatch(slice -> slice.closed == 1));
+    }
+  }
+
   private static FetchAnswer answerOf(LogSlice slice) {
     FetchAnswer answer = new FetchAnswer();
     answer
@@ -638,11 +669,23 @@ public class ClientConnectionTest extends JUnitSuite {
   }
 
   private static final class Slice implements LogSlice {
+    private final FileChannel file;
+    private final int bytes;
     int closed;
+
+    Slice() {
+      this(null, 1);
+    }
+
+    Slice(FileChannel file, int bytes) {
+      this.file = file;
+      this.bytes = bytes;
+    }
 
     @Override
     public FileChannel channel() {
-      throw new AssertionError("Nobody is to read it");
+      assertNotNull("Nobody is to read it", file);
+      return file;
     }
 
     @Override
@@ -652,7 +695,7 @@ public class ClientConnectionTest extends JUnitSuite {
 
     @Override
     public int sizeInBytes() {
-      return 1;
+      return bytes;
     }
 
     @Override
