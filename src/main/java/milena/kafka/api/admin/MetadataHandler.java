@@ -10,6 +10,7 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.ListenerView;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.UnknownTopics;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
@@ -61,6 +62,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequestData> {
   public CompletionStage<MetadataResponseData> handle(
       RequestContext context, MetadataRequestData request) {
     requireReadable(context, request);
+    UnknownTopics.requireFew(request, images.current());
     Set<String> missing = missing(request, images.current(), context.apiVersion());
     if (missing.isEmpty()
         || !request.allowAutoTopicCreation()

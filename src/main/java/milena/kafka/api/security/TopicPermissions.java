@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import milena.common.ClientText;
 import milena.kafka.api.AuthorizedOperations;
+import milena.kafka.api.UnknownTopics;
 import milena.kafka.api.security.PermissionCheck.Refused;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.Uuid;
@@ -59,6 +60,7 @@ final class TopicPermissions {
               || access.context().apiVersion() == 0 && request.topics().isEmpty();
       List<Refused<MetadataRequestTopic>> refused = new ArrayList<>();
       if (!wantsAll) {
+        UnknownTopics.requireFew(request, images.current());
         refused.addAll(takeTooLong(request.topics()));
         refused.addAll(
             new TopicsById<>(

@@ -9,6 +9,8 @@ import akka.actor.testkit.typed.javadsl.TestKitJunitResource;
 import java.util.ArrayList;
 import java.util.List;
 import milena.kafka.api.AuthorizedOperations;
+import milena.kafka.api.ConnectionClosing;
+import milena.kafka.api.UnknownTopics;
 import milena.metadata.BrokerEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicDecisions.TopicDefaults;
@@ -88,6 +90,18 @@ public class MetadataHandlerTest extends JUnitSuite {
     assertEquals(new Uuid(4, 4), unknown.topicId());
 
     Assert.assertThrows(InvalidRequestException.class, () -> admin.call(10, named(null, WORDS)));
+  }
+
+  @Test
+  public void onlyUnknownAndRepeatedTopicsAreLimited() {
+    addWords(1);
+    MetadataRequestData request = request(12);
+    for (int i = 0; i <= UnknownTopics.MAX; i++) {
+      request.topics().add(new MetadataRequestTopic().setName("words"));
+    }
+    assertEquals(1, admin.<MetadataResponseData>call(12, request).topics().size());
+    request.topics().add(new MetadataRequestTopic().setName(null).setTopicId(new Uuid(4, 4)));
+    Assert.assertThrows(ConnectionClosing.class, () -> admin.call(12, request));
   }
 
   @Test
