@@ -40,13 +40,15 @@ final class RequestReader extends ByteBufferAccessor {
 
   private static final int READS_PER_CHECK = 4096;
 
-  /** The APIs with such lists in their requests, or with partitions as keys in their answers. */
+  /** The APIs with such lists in their requests, or whose entries become keys in their answers. */
   private static final Set<ApiKeys> KEYED =
       EnumSet.of(
           ApiKeys.PRODUCE,
           ApiKeys.JOIN_GROUP,
           ApiKeys.CREATE_TOPICS,
           ApiKeys.CREATE_PARTITIONS,
+          ApiKeys.DELETE_TOPICS,
+          ApiKeys.DELETE_GROUPS,
           ApiKeys.DELETE_RECORDS,
           ApiKeys.OFFSET_FOR_LEADER_EPOCH,
           ApiKeys.ADD_PARTITIONS_TO_TXN,

@@ -177,7 +177,9 @@ public class RequestLimitsTest extends JUnitSuite {
   @Test
   public void keyedListsAreShortWhateverTheHeap() {
     for (Place place : places()) {
-      if (place.isKeyed()) {
+      boolean hasKeyedAnswer =
+          place.api() == ApiKeys.DELETE_TOPICS || place.api() == ApiKeys.DELETE_GROUPS;
+      if (place.isKeyed() || hasKeyedAnswer) {
         RequestReader reader = new RequestReader(ByteBuffer.allocate(100_000), Long.MAX_VALUE);
         reader.header(place.api(), place.api().latestVersion());
         reader.buffer().putInt(reader.buffer().position(), RequestReader.KEYED_ENTRIES_MAX + 1);
