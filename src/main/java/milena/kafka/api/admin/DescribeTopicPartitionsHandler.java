@@ -9,6 +9,7 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.ListenerView;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.UnknownTopics;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
@@ -47,6 +48,7 @@ public final class DescribeTopicPartitionsHandler
   public CompletionStage<DescribeTopicPartitionsResponseData> handle(
       RequestContext context, DescribeTopicPartitionsRequestData request) {
     ListenerView view = new ListenerView(images.current(), context.listenerName());
+    UnknownTopics.requireFew(request, view.image());
     boolean all = request.topics().isEmpty();
     String from = request.cursor() == null ? "" : request.cursor().topicName();
     int fromPartition = request.cursor() == null ? 0 : request.cursor().partitionIndex();

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import milena.common.ClientText;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.HandlerInFront;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Logs who changed what: a line for each change, on the node that was asked, before the client
  * hears of it. Refused and merely validated requests leave none.
  */
-public final class ChangeLog<Q extends ApiMessage> implements ApiHandler<Q> {
+public final class ChangeLog<Q extends ApiMessage> implements HandlerInFront<Q> {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
 
   /** Consumers, producers and brokers use these, too. Only the client id tells them from tools. */
@@ -81,28 +82,8 @@ public final class ChangeLog<Q extends ApiMessage> implements ApiHandler<Q> {
   }
 
   @Override
-  public ApiKeys api() {
-    return handler.api();
-  }
-
-  @Override
-  public short minVersion() {
-    return handler.minVersion();
-  }
-
-  @Override
-  public short maxVersion() {
-    return handler.maxVersion();
-  }
-
-  @Override
-  public boolean overlaps() {
-    return handler.overlaps();
-  }
-
-  @Override
-  public boolean endsWithClient() {
-    return handler.endsWithClient();
+  public ApiHandler<Q> handler() {
+    return handler;
   }
 
   @Override

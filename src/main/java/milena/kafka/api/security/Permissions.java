@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.HandlerInFront;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.data.FetchHandler;
 import milena.kafka.api.group.TopicVisibility;
@@ -221,32 +222,7 @@ public final class Permissions {
 
   private record Checked<Q extends ApiMessage>(
       Authorizer authorizer, PermissionCheck<Q, ApiMessage> check, ApiHandler<Q> handler)
-      implements ApiHandler<Q> {
-    @Override
-    public ApiKeys api() {
-      return handler.api();
-    }
-
-    @Override
-    public short minVersion() {
-      return handler.minVersion();
-    }
-
-    @Override
-    public short maxVersion() {
-      return handler.maxVersion();
-    }
-
-    @Override
-    public boolean overlaps() {
-      return handler.overlaps();
-    }
-
-    @Override
-    public boolean endsWithClient() {
-      return handler.endsWithClient();
-    }
-
+      implements HandlerInFront<Q> {
     @Override
     @SuppressWarnings("unchecked") // The response is only read or changed, never replaced.
     public CompletionStage<ApiMessage> handle(RequestContext context, Q request) {

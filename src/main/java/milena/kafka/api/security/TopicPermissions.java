@@ -188,6 +188,7 @@ final class TopicPermissions {
       if (request.topics().isEmpty()) {
         nameVisible(access, images, request);
       } else {
+        UnknownTopics.requireFew(request, images.current());
         forbidden =
             takeForbidden(
                 access,

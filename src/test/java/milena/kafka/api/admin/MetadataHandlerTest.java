@@ -18,6 +18,7 @@ import milena.metadata.TopicEvent;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -102,6 +103,15 @@ public class MetadataHandlerTest extends JUnitSuite {
     assertEquals(1, admin.<MetadataResponseData>call(12, request).topics().size());
     request.topics().add(new MetadataRequestTopic().setName(null).setTopicId(new Uuid(4, 4)));
     Assert.assertThrows(ConnectionClosing.class, () -> admin.call(12, request));
+  }
+
+  @Test
+  public void unknownTopicsAreLimitedInPagesOfPartitionsToo() {
+    DescribeTopicPartitionsRequestData request = new DescribeTopicPartitionsRequestData();
+    for (int i = 0; i <= UnknownTopics.MAX; i++) {
+      request.topics().add(new DescribeTopicPartitionsRequestData.TopicRequest().setName("t" + i));
+    }
+    Assert.assertThrows(ConnectionClosing.class, () -> admin.call(0, request));
   }
 
   @Test
