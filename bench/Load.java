@@ -269,7 +269,7 @@ public final class Load {
   }
 
   /** Topics of so many partitions: until all leaders are named, and until each has a record. */
-  static void create(String server, String prefix, int topics, int partitions) throws Exception {
+  static long create(String server, String prefix, int topics, int partitions) throws Exception {
     try (Admin admin = Admin.create(config(server));
         KafkaProducer<byte[], byte[]> producer =
             producer(server, "acks", "all", "delivery.timeout.ms", 400_000)) {
@@ -296,6 +296,7 @@ public final class Load {
       System.out.printf(
           "\"leaders_ms\":%.0f,\"all_written_ms\":%.0f,\"failures\":%d%n",
           led, msSince(start), failures.get());
+      return failures.get();
     }
   }
 

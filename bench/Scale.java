@@ -70,8 +70,7 @@ public final class Scale {
       case "ids" -> scale.each(count, i -> transactionalId("id-" + i));
       case "groups" -> scale.each(count, i -> commit("group-" + i));
       case "names" -> scale.names(count);
-      case "partitions" ->
-          Load.create(servers, "many", count / PARTITIONS_PER_TOPIC, PARTITIONS_PER_TOPIC);
+      case "partitions" -> partitions(servers, count);
       default -> throw new IllegalArgumentException(part);
     }
     double seconds = (System.nanoTime() - startNanos) / 1e9;
@@ -86,6 +85,14 @@ public final class Scale {
         cpu,
         (scale.heapMiB() - heapBefore) / scale.pids.length);
     System.exit(0);
+  }
+
+  private static void partitions(String servers, int count) throws Exception {
+    long failures =
+        Load.create(servers, "many", count / PARTITIONS_PER_TOPIC, PARTITIONS_PER_TOPIC);
+    if (failures > 0) {
+      throw new IllegalStateException(failures + " partitions have taken no record");
+    }
   }
 
   /** A request, and who sends it. */
