@@ -90,7 +90,7 @@ final class AppendCheck {
 
   private static AppendOutcome objection(
       ProducerStates producers, RecordBatch batch, long offset, AppendOrigin origin) {
-    if (origin.isClient() && !batch.isControl()) {
+    if (origin instanceof AppendOrigin.Client && !batch.isControl()) {
       ProducerState.Batch same = producers.get(batch.producerId()).duplicateOf(batch);
       if (same != null) {
         return new AppendOutcome.Duplicate(

@@ -27,7 +27,7 @@ final class ProducerCheck {
             "Producer %d has no transaction open in this partition",
             batch.producerId());
       }
-      if (origin.isClient() && !isFirst(batch, known, verified)) {
+      if (origin instanceof AppendOrigin.Client && !isFirst(batch, known, verified)) {
         return refused(
             Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
             "The transaction of producer %d can't begin with the sequence number %d",
@@ -35,14 +35,14 @@ final class ProducerCheck {
             batch.baseSequence());
       }
     }
-    if (origin.isClient() && producers.isEarly(batch, known)) {
+    if (origin instanceof AppendOrigin.Client && producers.isEarly(batch, known)) {
       return refused(
           Errors.NOT_LEADER_OR_FOLLOWER,
           "Producer %d begins with the sequence number %d: an earlier batch may still arrive",
           batch.producerId(),
           batch.baseSequence());
     }
-    if (origin.isClient() && !isInSequence(batch, known)) {
+    if (origin instanceof AppendOrigin.Client && !isInSequence(batch, known)) {
       return refused(
           Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "The sequence number %d of producer %d, epoch %d, does not follow %d of epoch %d",

@@ -29,14 +29,13 @@ public sealed interface AppendOrigin {
    * @param transactionVersion from WriteTxnMarkers. From version 2 on, each transaction has an
    *     epoch of its own, and its marker has the next one.
    */
-  record Marker(int transactionVersion) implements AppendOrigin {}
-
-  default boolean isClient() {
-    return this instanceof Client;
+  record Marker(int transactionVersion) implements AppendOrigin {
+    @Override
+    public VerificationGuard guard() {
+      return null;
+    }
   }
 
   /** The guard that came with the batches; null for none. */
-  default VerificationGuard guard() {
-    return null;
-  }
+  VerificationGuard guard();
 }

@@ -103,7 +103,7 @@ public final class BatchValidator implements AutoCloseable {
     batches.wrap(records);
     while (batches.next()) {
       RecordBatch batch = batches.batch();
-      if (origin.isClient() && end > from) {
+      if (origin instanceof AppendOrigin.Client && end > from) {
         return Outcome.refused(
             Errors.INVALID_RECORD, "A produce request has one record batch for each partition");
       }
@@ -128,7 +128,7 @@ public final class BatchValidator implements AutoCloseable {
           rebuilt.add(records.slice(batch.position(), sizeBefore));
         }
       } else {
-        if (origin.isClient() && made.remaining() > config.maxMessageBytes()) {
+        if (origin instanceof AppendOrigin.Client && made.remaining() > config.maxMessageBytes()) {
           return tooLarge(made.remaining(), config);
         }
         if (rebuilt == null) {
@@ -173,7 +173,7 @@ public final class BatchValidator implements AutoCloseable {
   }
 
   private static Outcome checkHeader(RecordBatch batch, LogConfig config, AppendOrigin origin) {
-    boolean client = origin.isClient();
+    boolean client = origin instanceof AppendOrigin.Client;
     if (client && batch.baseOffset() != 0) {
       return Outcome.refused(
           Flaw.OFFSETS_OR_SEQUENCE,
@@ -321,7 +321,8 @@ public final class BatchValidator implements AutoCloseable {
           .leaderEpoch(RecordBatch.NO_LEADER_EPOCH);
       cursor.start(batch);
       // A batch that has become too large is refused, so the rest of it needn't fill the heap.
-      int bytesMax = origin.isClient() ? config.maxMessageBytes() : Integer.MAX_VALUE;
+      int bytesMax =
+          origin instanceof AppendOrigin.Client ? config.maxMessageBytes() : Integer.MAX_VALUE;
       while (builder.sizeInBytes() <= bytesMax && cursor.next()) {
         builder.append(cursor.timestamp(), cursor.key(), cursor.value(), cursor.headers());
       }

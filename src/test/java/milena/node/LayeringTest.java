@@ -4,6 +4,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethodWhere;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.Assert.assertEquals;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -109,6 +110,30 @@ public class LayeringTest extends JUnitSuite {
             "protocol decisions are plain, single-threaded, deterministic objects: the actor, the"
                 + " socket and the Raft log around them are other packages' affair")
         .check(classes);
+  }
+
+  /**
+   * A class waits for its superclass to be initialised, and for its interfaces with default
+   * methods. If that one makes a constant of the class meanwhile, on another thread, both wait for
+   * ever.
+   */
+  @Test
+  public void noTypeMakesAConstantOfASubtypeThatWaitsForIt() {
+    List<String> found =
+        classes.stream()
+            .filter(
+                type ->
+                    !type.isInterface()
+                        || type.getMethods().stream()
+                            .anyMatch(method -> method.reflect().isDefault()))
+            .flatMap(type -> type.getStaticInitializer().stream())
+            .flatMap(initializer -> initializer.getConstructorCallsFromSelf().stream())
+            .filter(call -> !call.getTargetOwner().isAnonymousClass())
+            .filter(
+                call -> call.getOriginOwner().getAllSubclasses().contains(call.getTargetOwner()))
+            .map(call -> call.getDescription())
+            .toList();
+    assertEquals(List.of(), found);
   }
 
   @Test
