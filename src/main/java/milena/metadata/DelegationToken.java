@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Lets programs log in as a user without the user's password. The token's own password isn't
- * stored: {@link milena.security.TokenPasswords} derives it from the id.
+ * stored: {@link milena.access.TokenPasswords} derives it from the id.
  *
  * @param owner the user, like the other principals as {@code User:name}
  * @param requester who asked for the token

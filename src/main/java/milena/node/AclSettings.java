@@ -2,8 +2,8 @@ package milena.node;
 
 import java.util.Optional;
 import java.util.Set;
+import milena.access.AclDecisions;
 import milena.common.config.BrokerConfig;
-import milena.security.AclDecisions;
 
 /** The settings of Milena's own authorizer, which stands in for Kafka's. */
 final class AclSettings {

@@ -18,7 +18,7 @@ import milena.kafka.api.Connection;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.changes.ChangeLog;
-import milena.kafka.api.security.Access;
+import milena.kafka.api.permission.Access;
 import milena.kafka.api.security.Permissions;
 import milena.metadata.ClusterImage;
 import milena.streams.link.BrokerLink;

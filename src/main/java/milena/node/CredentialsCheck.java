@@ -15,10 +15,10 @@ import milena.broker.raft.StoredMetadata;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig.Listener;
-import milena.kafka.security.BrokerLogin;
-import milena.kafka.security.SaslOutcome;
-import milena.kafka.security.SecureListener;
-import milena.kafka.security.TlsEngines;
+import milena.kafka.authentication.BrokerLogin;
+import milena.kafka.authentication.SaslOutcome;
+import milena.kafka.authentication.SecureListener;
+import milena.kafka.authentication.TlsEngines;
 import milena.metadata.ClusterImage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 

@@ -1,8 +1,8 @@
 package milena.node;
 
 import java.util.concurrent.ScheduledExecutorService;
+import milena.access.Requester;
 import milena.kafka.api.Connection;
-import milena.security.Requester;
 
 /**
  * Stands for the connection of requests from inside this JVM.

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import milena.kafka.security.MadeUpKeys;
+import milena.kafka.authentication.MadeUpKeys;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.SecurityImage;

@@ -3,6 +3,7 @@ package milena.node;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import milena.access.Requester;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig;
 import milena.common.config.ListenersConfig.Listener;
@@ -10,7 +11,6 @@ import milena.http.HttpHandler;
 import milena.http.console.Console;
 import milena.http.console.PasswordLogin;
 import milena.http.console.ReachableImage;
-import milena.security.Requester;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.server.authorizer.Authorizer;
 

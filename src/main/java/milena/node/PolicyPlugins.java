@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import milena.common.config.BrokerConfig;
-import milena.kafka.security.SecurityValues;
+import milena.kafka.authentication.SecurityValues;
 import milena.metadata.Policies;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Reconfigurable;

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLException;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.config.QuorumConfig.Address;
-import milena.kafka.security.SecurityValues;
+import milena.kafka.authentication.SecurityValues;
 import org.apache.kafka.common.errors.ApiException;
 
 /**

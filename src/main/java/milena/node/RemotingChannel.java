@@ -10,7 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import milena.kafka.security.SecurityValues;
+import milena.kafka.authentication.SecurityValues;
 
 /**
  * A connection between two nodes, as a stream of Akka's remoting sees it: bytes come when the

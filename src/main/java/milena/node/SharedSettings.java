@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import milena.access.TokenPasswords;
 import milena.broker.controller.Controller.CompareSettings;
 import milena.broker.controller.Controller.SettingsCompared;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ControllerClient;
-import milena.security.TokenPasswords;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -30,7 +30,7 @@ public class LayeringTest extends JUnitSuite {
           List.of("common"),
           List.of("record", "metrics"),
           List.of("log"),
-          List.of("metadata", "replication", "group", "share", "transaction", "security"),
+          List.of("metadata", "replication", "group", "share", "transaction", "access", "quota"),
           List.of("broker"),
           List.of("kafka", "streams"),
           List.of("http"),
@@ -47,7 +47,8 @@ public class LayeringTest extends JUnitSuite {
     "milena.group..",
     "milena.share..",
     "milena.transaction..",
-    "milena.security..",
+    "milena.access..",
+    "milena.quota..",
     "milena.metrics..",
     "milena.streams.core.."
   };

@@ -21,7 +21,7 @@ import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
 import milena.metadata.ReadableMetadata;
-import milena.security.QuotaLimit;
+import milena.quota.QuotaLimit;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 

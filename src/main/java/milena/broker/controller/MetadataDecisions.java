@@ -45,7 +45,7 @@ import milena.metadata.InSyncDecisions;
 import milena.metadata.ProducerIds;
 import milena.metadata.Reassignments;
 import milena.metadata.TopicDecisions;
-import milena.security.MutationQuotas;
+import milena.quota.MutationQuotas;
 
 /**
  * Decides the commands that don't depend on which nodes were heard from. Each method asks one of

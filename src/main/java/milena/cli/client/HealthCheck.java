@@ -18,7 +18,7 @@ import milena.common.ClientText;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
 import milena.kafka.api.admin.ProblemsQuestion;
-import milena.kafka.security.SecurityValues;
+import milena.kafka.authentication.SecurityValues;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;

@@ -15,11 +15,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import milena.access.Requester;
 import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpRequest;
-import milena.security.Requester;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

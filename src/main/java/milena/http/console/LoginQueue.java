@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import milena.security.LoginFailures;
+import milena.quota.LoginFailures;
 
 /**
  * Checks one password at a time, on a thread of its own: hashing is costly, and strangers can ask

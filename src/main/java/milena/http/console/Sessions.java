@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import milena.access.Requester;
 import milena.http.console.PasswordLogin.Login;
-import milena.security.Requester;
 
 /** The users who are logged in, in memory only: after a restart, they log in again. Thread-safe. */
 final class Sessions {

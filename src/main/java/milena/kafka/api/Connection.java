@@ -1,7 +1,7 @@
 package milena.kafka.api;
 
 import java.util.concurrent.ScheduledExecutorService;
-import milena.security.Requester;
+import milena.access.Requester;
 
 /** A client's connection. */
 public interface Connection {

@@ -2,8 +2,8 @@ package milena.kafka.api;
 
 import java.net.InetAddress;
 import java.util.Optional;
-import milena.security.RequestQuota;
-import milena.security.Requester;
+import milena.access.Requester;
+import milena.quota.RequestQuota;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;

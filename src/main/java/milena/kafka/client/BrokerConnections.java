@@ -14,7 +14,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import milena.broker.partition.FetcherConnection;
-import milena.kafka.security.ClientSecurity;
+import milena.kafka.authentication.ClientSecurity;
 import milena.kafka.server.EventLoops;
 import milena.metadata.BrokerImage.Endpoint;
 

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLException;
 import javax.security.sasl.SaslException;
 import milena.common.Problem;
 import milena.common.Problems;
-import milena.kafka.security.SecurityValues;
+import milena.kafka.authentication.SecurityValues;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;

@@ -30,7 +30,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import milena.common.config.QuorumConfig.Address;
-import milena.kafka.security.ClientSecurity;
+import milena.kafka.authentication.ClientSecurity;
 import milena.kafka.server.EventLoops;
 import milena.kafka.server.NodeConnections;
 import org.apache.kafka.common.errors.AuthenticationException;

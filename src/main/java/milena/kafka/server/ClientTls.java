@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import milena.kafka.security.KeyUpdateFiller;
+import milena.kafka.authentication.KeyUpdateFiller;
 
 /**
  * Encrypts the connections of clients. A client gets one handshake, since each takes long, and

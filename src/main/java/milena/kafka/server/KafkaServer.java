@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
 import milena.kafka.api.ApiRegistry;
-import milena.kafka.security.SecureListener;
+import milena.kafka.authentication.SecureListener;
 import milena.metrics.Metrics;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.server.quota.ClientQuotaCallback;

@@ -16,7 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import milena.common.PortErrors;
-import milena.kafka.security.SecureListener;
+import milena.kafka.authentication.SecureListener;
 
 /** The listening sockets of a server, by listener name. Thread-safe. */
 final class Listeners {

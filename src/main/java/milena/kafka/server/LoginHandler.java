@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
-import milena.kafka.security.SecureListener;
-import milena.kafka.security.SecurityValues;
+import milena.kafka.authentication.SecureListener;
+import milena.kafka.authentication.SecurityValues;
 import milena.kafka.server.LoginCounters.End;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 

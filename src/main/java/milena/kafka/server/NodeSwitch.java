@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import milena.kafka.security.SecureListener;
+import milena.kafka.authentication.SecureListener;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**

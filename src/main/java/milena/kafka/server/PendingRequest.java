@@ -12,7 +12,7 @@ import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.metrics.RequestMeter;
 import milena.metrics.RequestMeters;
-import milena.security.RequestQuota;
+import milena.quota.RequestQuota;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;

@@ -6,8 +6,8 @@ import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
-import milena.security.ClientUse;
-import milena.security.QuotaType;
+import milena.quota.ClientUse;
+import milena.quota.QuotaType;
 
 /** Shows what clients with quotas use, and how long they must pause. */
 record QuotaGauges(ServerContext server) implements Metrics.Source {

@@ -7,15 +7,15 @@ import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslException;
 import milena.kafka.api.ConnectionClosing;
-import milena.kafka.security.ClaimedUser;
-import milena.kafka.security.SaslExchange;
-import milena.kafka.security.SaslLogin;
-import milena.kafka.security.SaslLogin.Evaluate;
-import milena.kafka.security.SaslLogin.Refuse;
-import milena.kafka.security.SaslLogin.Step;
-import milena.kafka.security.SaslOutcome;
-import milena.kafka.security.SecureListener;
-import milena.kafka.security.SecurityValues;
+import milena.kafka.authentication.ClaimedUser;
+import milena.kafka.authentication.SaslExchange;
+import milena.kafka.authentication.SaslLogin;
+import milena.kafka.authentication.SaslLogin.Evaluate;
+import milena.kafka.authentication.SaslLogin.Refuse;
+import milena.kafka.authentication.SaslLogin.Step;
+import milena.kafka.authentication.SaslOutcome;
+import milena.kafka.authentication.SecureListener;
+import milena.kafka.authentication.SecurityValues;
 
 /**
  * A SASL login under way on a connection. The mechanism judges tokens on threads that may block.

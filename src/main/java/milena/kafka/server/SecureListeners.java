@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
-import milena.kafka.security.SecureListener;
+import milena.kafka.authentication.SecureListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import milena.common.config.ThrottleConfig.Windows;
-import milena.kafka.security.SecureListener;
-import milena.security.ConnectionRates;
+import milena.kafka.authentication.SecureListener;
+import milena.quota.ConnectionRates;
 
 /**
  * The server's settings, as Kafka defines them.

@@ -11,9 +11,9 @@ import java.util.function.LongSupplier;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RateLimitedLog;
 import milena.metrics.RequestMeters;
-import milena.security.ClientQuotas;
-import milena.security.ConnectionRates;
-import milena.security.LoginFailures;
+import milena.quota.ClientQuotas;
+import milena.quota.ConnectionRates;
+import milena.quota.LoginFailures;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -42,7 +42,7 @@ import milena.metadata.PreviousStop;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityDecisions.QuotaChange;
 import milena.metadata.SecurityDecisions.UserChange;
-import milena.security.QuotaLimit;
+import milena.quota.QuotaLimit;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;

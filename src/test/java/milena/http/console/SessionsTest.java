@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import milena.access.Requester;
 import milena.http.console.PasswordLogin.Login;
-import milena.security.Requester;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
-import milena.security.RequestQuota;
-import milena.security.Requester;
+import milena.access.Requester;
+import milena.quota.RequestQuota;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Creates contexts for calls of a handler without a connection. */

@@ -9,7 +9,7 @@ import java.net.UnknownHostException;
 import java.util.Map;
 import milena.kafka.server.ConnectionLimits.Admission;
 import milena.kafka.server.ServerConfig.Limits;
-import milena.security.ConnectionRates;
+import milena.quota.ConnectionRates;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 

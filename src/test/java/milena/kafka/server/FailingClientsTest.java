@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import milena.common.Problems;
-import milena.kafka.security.ClaimedUser;
+import milena.kafka.authentication.ClaimedUser;
 import milena.testing.LogLines;
 import org.junit.After;
 import org.junit.Test;

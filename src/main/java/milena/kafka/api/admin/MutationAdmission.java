@@ -9,8 +9,8 @@ import milena.broker.controller.Controller.MutationsAdmitted;
 import milena.common.Outcome;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.RequestContext;
-import milena.security.QuotaLimit;
-import milena.security.QuotaType;
+import milena.quota.QuotaLimit;
+import milena.quota.QuotaType;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

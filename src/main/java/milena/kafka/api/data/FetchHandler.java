@@ -10,7 +10,7 @@ import milena.broker.partition.PartitionView;
 import milena.broker.partition.ReplicationThrottle;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.security.QuotaType;
+import milena.quota.QuotaType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;

@@ -1,7 +1,7 @@
 package milena.kafka.api.data;
 
 import milena.metrics.RecentRate;
-import milena.security.RequestQuota;
+import milena.quota.RequestQuota;
 
 /**
  * Measures how one consumer reads a partition. Times are milliseconds of a monotonic clock.

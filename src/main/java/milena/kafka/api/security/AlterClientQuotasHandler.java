@@ -17,7 +17,7 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.RequestContext;
 import milena.metadata.SecurityDecisions.QuotaChange;
-import milena.security.QuotaType;
+import milena.quota.QuotaType;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;

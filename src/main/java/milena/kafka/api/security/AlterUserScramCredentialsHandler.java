@@ -14,7 +14,7 @@ import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.RequestContext;
-import milena.kafka.security.MadeUpKeys;
+import milena.kafka.authentication.MadeUpKeys;
 import milena.metadata.ImageSource;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityDecisions.UserChange;

@@ -4,11 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import milena.access.TokenPasswords;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.permission.TokenPermissions;
 import milena.metadata.DelegationToken;
-import milena.security.TokenPasswords;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData.CreatableRenewers;
@@ -30,7 +31,7 @@ record CreateDelegationTokenHandler(DelegationTokens tokens, BrokerConfig.Tokens
   public CompletionStage<CreateDelegationTokenResponseData> handle(
       RequestContext context, CreateDelegationTokenRequestData request) {
     TokenPasswords passwords = tokens.require(context);
-    KafkaPrincipal owner = requireUser(owner(context, request));
+    KafkaPrincipal owner = requireUser(TokenPermissions.owner(context, request));
     List<String> renewers = new ArrayList<>();
     for (CreatableRenewers renewer : request.renewers()) {
       renewers.add(
@@ -68,14 +69,6 @@ record CreateDelegationTokenHandler(DelegationTokens tokens, BrokerConfig.Tokens
                         token.id(),
                         ByteBuffer.wrap(passwords.of(token.id())))
                     .data());
-  }
-
-  /** The user for whom a token is asked. */
-  static KafkaPrincipal owner(RequestContext context, CreateDelegationTokenRequestData request) {
-    String name = request.ownerPrincipalName();
-    return name == null || name.isEmpty()
-        ? context.principal()
-        : new KafkaPrincipal(request.ownerPrincipalType(), name);
   }
 
   /** Logins with a token always name a user. */

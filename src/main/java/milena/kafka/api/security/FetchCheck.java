@@ -4,6 +4,7 @@ import java.util.concurrent.CompletionStage;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.data.FetchHandler;
+import milena.kafka.api.permission.Access;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;

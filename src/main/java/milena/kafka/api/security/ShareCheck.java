@@ -3,6 +3,7 @@ package milena.kafka.api.security;
 import java.util.concurrent.CompletionStage;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.permission.Access;
 import milena.kafka.api.share.ShareApi;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;

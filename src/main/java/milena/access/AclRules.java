@@ -1,0 +1,78 @@
+package milena.access;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * The cluster's access rules, indexed so that a decision depends neither on their number nor on the
+ * length of a name.
+ *
+ * @param byPattern the rules on each resource pattern, by the principal that they are about
+ * @param byPrincipal the patterns that a principal's rules name, by {@code User:name}
+ * @param prefixLengths the lengths of the rules' prefixes, the longest first
+ */
+public record AclRules(
+    Map<ResourcePattern, ? extends Map<String, ? extends Set<AccessControlEntry>>> byPattern,
+    Map<String, ? extends Set<ResourcePattern>> byPrincipal,
+    List<Integer> prefixLengths) {
+
+  /** Takes time for each pattern, so keep the result while the rules stay. */
+  public AclRules(
+      Map<ResourcePattern, ? extends Map<String, ? extends Set<AccessControlEntry>>> byPattern,
+      Map<String, ? extends Set<ResourcePattern>> byPrincipal) {
+    this(
+        byPattern,
+        byPrincipal,
+        byPattern.keySet().stream()
+            .filter(pattern -> pattern.patternType() == PatternType.PREFIXED)
+            .map(pattern -> pattern.name().length())
+            .distinct()
+            .sorted(Comparator.reverseOrder())
+            .toList());
+  }
+
+  /** Handles the rules on one pattern. */
+  interface Visitor {
+    /** Returns whether the search goes on. */
+    boolean visit(
+        ResourcePattern pattern, Map<String, ? extends Set<AccessControlEntry>> byPrincipal);
+  }
+
+  /** Visits the rules that apply to a resource by its name, by a prefix of it, or to all names. */
+  void visit(ResourceType type, String name, Visitor visitor) {
+    ResourcePattern exact = new ResourcePattern(type, name, PatternType.LITERAL);
+    if (visit(exact, visitor)) {
+      visitWider(exact, visitor);
+    }
+  }
+
+  /** Visits the rules on all other patterns that cover everything that this pattern covers. */
+  void visitWider(ResourcePattern pattern, Visitor visitor) {
+    ResourcePattern all = allNames(pattern.resourceType());
+    boolean goesOn = !pattern.equals(all) && visit(all, visitor);
+    for (int length : prefixLengths) {
+      if (goesOn && length <= pattern.name().length()) {
+        String prefix = pattern.name().substring(0, length);
+        goesOn =
+            visit(
+                new ResourcePattern(pattern.resourceType(), prefix, PatternType.PREFIXED), visitor);
+      }
+    }
+  }
+
+  private boolean visit(ResourcePattern pattern, Visitor visitor) {
+    Map<String, ? extends Set<AccessControlEntry>> rules = byPattern.get(pattern);
+    return rules == null || visitor.visit(pattern, rules);
+  }
+
+  /** The pattern that stands for every resource of a type. */
+  static ResourcePattern allNames(ResourceType type) {
+    return new ResourcePattern(type, ResourcePattern.WILDCARD_RESOURCE, PatternType.LITERAL);
+  }
+}

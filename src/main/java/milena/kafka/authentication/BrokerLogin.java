@@ -1,0 +1,44 @@
+package milena.kafka.authentication;
+
+import javax.security.sasl.SaslClient;
+import javax.security.sasl.SaslException;
+
+/**
+ * One login of this broker to another: the messages of its SASL mechanism. Each method may block,
+ * since a Kerberos server may have to be asked.
+ */
+public final class BrokerLogin {
+  private final JaasLogin account;
+  private final SaslClient client;
+
+  BrokerLogin(JaasLogin account, SaslClient client) {
+    this.account = account;
+    this.client = client;
+  }
+
+  public String mechanism() {
+    return client.getMechanismName();
+  }
+
+  /** The first message; empty if the other broker has the first word. */
+  public byte[] first() throws SaslException {
+    return client.hasInitialResponse() ? evaluate(new byte[0]) : new byte[0];
+  }
+
+  /**
+   * The next message.
+   *
+   * @return null when the login is complete
+   */
+  public byte[] answer(byte[] challenge) throws SaslException {
+    byte[] message = client.isComplete() ? null : evaluate(challenge);
+    if (message == null && !client.isComplete()) {
+      throw new SaslException("The other broker ended the login too early");
+    }
+    return message;
+  }
+
+  private byte[] evaluate(byte[] challenge) throws SaslException {
+    return account.call(() -> client.evaluateChallenge(challenge));
+  }
+}

@@ -1,0 +1,106 @@
+package milena.kafka.authentication;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.SSLSession;
+import javax.security.sasl.SaslServer;
+import milena.common.config.BrokerSettings;
+import milena.common.config.ListenerSecurity;
+import milena.common.config.SettingsException;
+import org.apache.kafka.common.network.ChannelBuilders;
+import org.apache.kafka.common.security.auth.AuthenticationContext;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
+import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
+import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
+import org.apache.kafka.common.security.auth.SslAuthenticationContext;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
+import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+
+/**
+ * Names a listener's clients by their login, their certificate or their address. Plug-ins may
+ * block.
+ */
+record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
+
+  /**
+   * @throws SettingsException when the rules or the plug-in of the settings can't be used
+   */
+  static ClientNames of(ListenerSecurity settings) {
+    try {
+      return new ClientNames(
+          settings,
+          ChannelBuilders.createPrincipalBuilder(
+              SecurityValues.of(settings),
+              settings.usesSasl() && settings.mechanisms().contains("GSSAPI")
+                  ? KerberosServers.shortNames(settings)
+                  : null,
+              subjectRules(settings)));
+    } catch (RuntimeException | LinkageError e) {
+      throw new SettingsException(
+          List.of(
+              "Listener %s can't name its clients: %s"
+                  .formatted(settings.listener(), SecurityValues.reason(e))));
+    }
+  }
+
+  private static SslPrincipalMapper subjectRules(ListenerSecurity settings) {
+    return SslPrincipalMapper.fromRules(
+        settings.text("ssl.principal.mapping.rules").orElse("DEFAULT"));
+  }
+
+  /**
+   * The name of a client that has logged in.
+   *
+   * @param session of TLS, or null
+   */
+  KafkaPrincipal ofLogin(SaslServer login, InetAddress client, SSLSession session) {
+    return name(
+        new SaslAuthenticationContext(
+            login, settings.protocol(), client, settings.listener(), Optional.ofNullable(session)));
+  }
+
+  /**
+   * The name of a client of a listener without logins.
+   *
+   * @param session of TLS, or null
+   */
+  KafkaPrincipal ofConnection(SSLSession session, InetAddress client) {
+    return name(
+        session == null
+            ? new PlaintextAuthenticationContext(client, settings.listener())
+            : new SslAuthenticationContext(session, client, settings.listener()));
+  }
+
+  private KafkaPrincipal name(AuthenticationContext client) {
+    return Objects.requireNonNull(builder.build(client), "principal.builder.class gave it no name");
+  }
+
+  /**
+   * This broker's name for the same listener of other brokers; empty if a plug-in gives names.
+   *
+   * @throws SettingsException when no rule names the subject of its certificate
+   */
+  Optional<KafkaPrincipal> ofBroker(ClientSecurity self) {
+    if (builder.getClass() != DefaultKafkaPrincipalBuilder.class) {
+      return Optional.empty();
+    } else if (settings.usesSasl()) {
+      return self.user().map(ClientNames::user);
+    } else if (settings.text(BrokerSettings.CLIENT_AUTH).orElse("none").equals("none")) {
+      return Optional.of(KafkaPrincipal.ANONYMOUS);
+    }
+    try {
+      return Optional.of(user(subjectRules(settings).getName(self.subject().orElseThrow())));
+    } catch (IOException e) {
+      throw new SettingsException(
+          List.of("ssl.principal.mapping.rules: no rule names this broker's own certificate"));
+    }
+  }
+
+  private static KafkaPrincipal user(String name) {
+    return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name);
+  }
+}

@@ -1,0 +1,30 @@
+package milena.kafka.authentication;
+
+import java.util.OptionalLong;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/** The answer of a SASL mechanism to a client's token. */
+public sealed interface SaslOutcome {
+  /**
+   * The client must go on.
+   *
+   * @param token null if the mechanism has none
+   */
+  record Challenge(byte[] token) implements SaslOutcome {}
+
+  /**
+   * The client is who it claims to be.
+   *
+   * @param token the mechanism's last one; null if it has none
+   * @param expiryMs when the client's credentials end; empty if they don't
+   */
+  record Accepted(byte[] token, KafkaPrincipal principal, OptionalLong expiryMs)
+      implements SaslOutcome {}
+
+  /**
+   * The login has failed.
+   *
+   * @param message for the client; null for the general one, which tells nothing of the reason
+   */
+  record Refused(String message) implements SaslOutcome {}
+}

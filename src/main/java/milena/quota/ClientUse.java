@@ -1,0 +1,40 @@
+package milena.quota;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.utils.Sanitizer;
+
+/**
+ * What the clients that share a limit have used lately.
+ *
+ * @param user empty if the limit is for all users together
+ * @param clientId empty if the limit is for all client ids together
+ * @param perSecond in the units of the type
+ * @param pauseMs the average pause after the requests that exceeded the limit; 0 if none did
+ */
+public record ClientUse(
+    QuotaType type, String user, String clientId, double perSecond, double pauseMs) {
+  /** As {@link QuotaPrecedence} names them. Plug-ins may group clients by something else. */
+  private static final Pattern SHARERS =
+      Pattern.compile("(\\S+)(?: user=(\\S*))?(?: client-id=(\\S*))?");
+
+  static Optional<ClientUse> of(String sharers, UseCounter counter, long nowMs) {
+    Matcher names = SHARERS.matcher(sharers);
+    return names.matches()
+        ? QuotaType.find(names.group(1), false)
+            .map(
+                type ->
+                    new ClientUse(
+                        type,
+                        name(names.group(2)),
+                        name(names.group(3)),
+                        counter.perSecond(type, nowMs),
+                        counter.pauseMs(nowMs)))
+        : Optional.empty();
+  }
+
+  private static String name(String sanitized) {
+    return sanitized == null ? "" : Sanitizer.desanitize(sanitized);
+  }
+}

@@ -1,0 +1,36 @@
+package milena.quota;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import org.apache.kafka.common.utils.Sanitizer;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * A limit that applies to a client.
+ *
+ * @param perSecond in the units of its {@link QuotaType}
+ * @param sharers names the clients whose use counts together
+ */
+public record QuotaLimit(double perSecond, String sharers) {
+  private static final int KEY_CHARS_MAX = 300;
+
+  /** The first characters of a long name, which stay readable. */
+  private static final int KEPT_CHARS = 20;
+
+  /** A name as part of {@code sharers}. Counters outlive their clients, so a long one is hashed. */
+  static String key(String name) {
+    String key = Sanitizer.sanitize(name);
+    if (key.length() <= KEY_CHARS_MAX) {
+      return key;
+    }
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(Utils.utf8(key));
+      return Sanitizer.sanitize(name.substring(0, KEPT_CHARS))
+          + "..."
+          + HexFormat.of().formatHex(hash);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e); // every Java has it
+    }
+  }
+}

@@ -1,2 +1,0 @@
-/** Access rules and quotas: decides what the sender of a request may do. Deterministic. */
-package milena.security;
