@@ -3,16 +3,16 @@ package milena.node;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import milena.broker.share.ShareLeaders;
+import milena.broker.share.delivery.ShareLeaders;
 import milena.broker.share.state.ShareStates;
 import milena.common.config.FirstOffset;
 import milena.common.config.GroupDefaults;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.group.GroupProtocols;
-import milena.kafka.api.share.ShareApis;
+import milena.kafka.api.share.delivery.ShareApis;
 import milena.metadata.ClusterImage;
-import milena.share.ShareSettings;
+import milena.share.delivery.ShareSettings;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** The APIs of share consumers, at the leaders of partitions. */

@@ -30,7 +30,7 @@ import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.security.AclAuthorizer;
 import milena.kafka.api.security.Permissions;
-import milena.kafka.api.share.ShareApi;
+import milena.kafka.api.share.delivery.ShareApi;
 import milena.metadata.PartitionImage;
 import milena.metadata.SecurityEvent;
 import milena.metadata.TopicEvent;

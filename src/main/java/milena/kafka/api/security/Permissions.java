@@ -24,7 +24,7 @@ import milena.kafka.api.permission.StreamsPermissions;
 import milena.kafka.api.permission.TokenPermissions;
 import milena.kafka.api.permission.TopicPermissions;
 import milena.kafka.api.permission.TransactionPermissions;
-import milena.kafka.api.share.ShareApi;
+import milena.kafka.api.share.delivery.ShareApi;
 import milena.kafka.api.streams.CreatableTopics;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;

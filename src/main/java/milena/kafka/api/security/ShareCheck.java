@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.permission.Access;
-import milena.kafka.api.share.ShareApi;
+import milena.kafka.api.share.delivery.ShareApi;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;

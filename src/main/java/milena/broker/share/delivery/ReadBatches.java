@@ -1,0 +1,109 @@
+package milena.broker.share.delivery;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.List;
+import milena.log.LogSlice;
+import milena.log.LogView.AbortedTransaction;
+import milena.record.RecordBatch;
+import milena.share.delivery.LogBatch;
+
+/** The headers of the batches in a range of a log, which are all that acquiring needs. */
+final class ReadBatches {
+  private static final int CHUNK_BYTES = 8 << 10;
+
+  private final LogSlice slice;
+  private final List<LogBatch> batches = new ArrayList<>();
+  private final List<Integer> positions = new ArrayList<>();
+  private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES).limit(0);
+  private final RecordBatch header = new RecordBatch();
+  private int chunkAt;
+  private int end;
+
+  /**
+   * Reads the headers.
+   *
+   * @param upTo batches that begin after this offset are left out
+   * @param aborted the transactions whose records are hidden
+   */
+  ReadBatches(LogSlice slice, long upTo, List<AbortedTransaction> aborted) throws IOException {
+    this.slice = slice;
+    while (end < slice.sizeInBytes()) {
+      RecordBatch batch = headerAt(end);
+      if (batch.baseOffset() > upTo) {
+        return;
+      }
+      boolean hidden = batch.isControl() || isAborted(batch, aborted);
+      batches.add(new LogBatch(batch.baseOffset(), batch.lastOffset(), hidden));
+      positions.add(end);
+      end += batch.sizeInBytes();
+    }
+  }
+
+  List<LogBatch> batches() {
+    return batches;
+  }
+
+  private RecordBatch headerAt(int position) throws IOException {
+    if (position + RecordBatch.HEADER_SIZE > chunkAt + chunk.limit()) {
+      FileChannel channel = slice.channel();
+      chunk.clear().limit(Math.min(CHUNK_BYTES, slice.sizeInBytes() - position));
+      while (chunk.hasRemaining()) {
+        if (channel.read(chunk, slice.position() + position + chunk.position()) < 0) {
+          throw new EOFException("A segment file ends before its published records");
+        }
+      }
+      chunkAt = position;
+    }
+    return header.wrap(chunk, position - chunkAt);
+  }
+
+  private static boolean isAborted(RecordBatch batch, List<AbortedTransaction> aborted) {
+    return batch.isTransactional()
+        && aborted.stream()
+            .anyMatch(
+                each ->
+                    each.producerId() == batch.producerId()
+                        && each.firstOffset() <= batch.baseOffset()
+                        && each.lastOffset() >= batch.lastOffset());
+  }
+
+  /** The part of the range with all batches that have one of these offsets; closes the rest. */
+  LogSlice part(long first, long last) {
+    int from = 0;
+    int to = end;
+    long next = last + 1;
+    for (int i = 0; i < batches.size(); i++) {
+      LogBatch batch = batches.get(i);
+      if (batch.last() < first) {
+        from = i + 1 < positions.size() ? positions.get(i + 1) : end;
+      } else if (batch.first() > last) {
+        to = positions.get(i);
+        break;
+      }
+      next = batch.last() + 1;
+    }
+    return new Part(slice, slice.position() + from, to - from, next);
+  }
+
+  private record Part(LogSlice whole, long position, int sizeInBytes, long nextOffset)
+      implements LogSlice {
+    @Override
+    public FileChannel channel() {
+      return whole.channel();
+    }
+
+    @Override
+    public void load() throws IOException {
+      whole.load();
+    }
+
+    @Override
+    public void close() {
+      whole.close();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package milena.broker.share.delivery;
+
+import akka.actor.typed.ActorRef;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import milena.share.delivery.Acknowledgement;
+import milena.share.delivery.Demand;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Thread-safe access to a {@link ShareLeader}. It keeps the unanswered requests, and fails all of
+ * them when the actor ends.
+ */
+public final class ShareHandle {
+  private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
+  private final TopicPartition partition;
+  private final ActorRef<ShareLeader.Command> leader;
+  private volatile ShareView view = ShareView.LOADING;
+  private volatile Errors end;
+
+  ShareHandle(
+      TopicPartition partition, Function<ShareHandle, ActorRef<ShareLeader.Command>> start) {
+    this.partition = partition;
+    this.leader = start.apply(this);
+  }
+
+  TopicPartition partition() {
+    return partition;
+  }
+
+  /** The newest published view; never null. */
+  public ShareView view() {
+    return view;
+  }
+
+  /** Why the actor has ended; null while it runs. */
+  public Errors end() {
+    return end;
+  }
+
+  /** Calls {@code watcher} after each change of the view, and at the end. It must not block. */
+  void watch(Runnable watcher) {
+    watchers.add(watcher);
+  }
+
+  public void unwatch(Runnable watcher) {
+    watchers.remove(watcher);
+  }
+
+  /**
+   * Acquires records. The caller closes what it gets.
+   *
+   * @param maxBytes only a single batch may be larger
+   */
+  public CompletableFuture<Delivery> fetch(Demand demand, int maxBytes) {
+    return ask(reply -> new ShareLeader.Fetch(demand, maxBytes, reply));
+  }
+
+  /** Takes acknowledgements, and answers when they are stored. */
+  public CompletableFuture<Errors> acknowledge(String member, List<Acknowledgement> all) {
+    return ask(reply -> new ShareLeader.Acknowledge(member, all, reply));
+  }
+
+  void release(String member, boolean isLast) {
+    leader.tell(new ShareLeader.Release(member, isLast));
+  }
+
+  private <R> CompletableFuture<R> ask(Function<CompletableFuture<R>, ShareLeader.Command> ask) {
+    CompletableFuture<R> reply = new CompletableFuture<>();
+    unanswered.add(reply);
+    reply.whenComplete((answer, failure) -> unanswered.remove(reply));
+    leader.tell(ask.apply(reply));
+    if (end != null) {
+      reply.completeExceptionally(end.exception());
+    }
+    return reply;
+  }
+
+  boolean isWatched() {
+    return !watchers.isEmpty();
+  }
+
+  // Called by the actor ---------------------------------------------------------------------
+
+  void publish(ShareView now) {
+    if (!now.equals(view)) {
+      view = now;
+      watchers.forEach(Runnable::run);
+    }
+  }
+
+  void end(Errors why) {
+    end = why;
+    unanswered.forEach(reply -> reply.completeExceptionally(why.exception()));
+    watchers.forEach(Runnable::run);
+  }
+}

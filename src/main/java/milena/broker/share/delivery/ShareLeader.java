@@ -1,0 +1,321 @@
+package milena.broker.share.delivery;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import milena.broker.partition.PartitionHandle;
+import milena.broker.partition.PartitionView;
+import milena.share.delivery.Acknowledgement;
+import milena.share.delivery.Demand;
+import milena.share.delivery.SharePartition;
+import milena.share.delivery.ShareSettings;
+import milena.share.state.SharePartitionKey;
+import milena.share.state.ShareStateRequest;
+import milena.share.state.ShareStateResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One share group's use of one partition, on the node that leads the partition. {@link
+ * SharePartition} decides; this actor reads the log, stores changes, and answers.
+ *
+ * <pre>
+ *   reading the stored state --> serving --> ended
+ * </pre>
+ *
+ * It ends with the replica's leadership, when the share coordinator has heard of a newer leader or
+ * state, and when the group's last consumer has gone. The next fetch starts another one.
+ */
+final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
+  private static final Logger LOG = LoggerFactory.getLogger(ShareLeader.class);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** Maximum of old records in one response. */
+  private static final int OLD_BYTES_MAX = 4 << 20;
+
+  sealed interface Command {}
+
+  record Fetch(Demand demand, int maxBytes, CompletableFuture<Delivery> reply) implements Command {}
+
+  record Acknowledge(String member, List<Acknowledgement> all, CompletableFuture<Errors> reply)
+      implements Command {}
+
+  record Release(String member, boolean isLast) implements Command {}
+
+  /** The stored state has been read, and the group's first offset was found if it has none. */
+  private record Loaded(ShareStateResponse state, long firstOffset) implements Command {}
+
+  private record Written(ShareStateResponse answer) implements Command {}
+
+  /** Old records of a fetch are in the page cache. */
+  private record InCache(Fetch fetch) implements Command {}
+
+  private enum Signal implements Command {
+    LOAD,
+    LOCK_ENDS,
+    /** The replica leads no longer, or in another epoch. */
+    DEPOSED
+  }
+
+  private final ActorRef<Command> self;
+  private final ShareLeaders leaders;
+  private final ShareLeaders.Setup setup;
+  private final SharePartitionKey key;
+  private final ShareHandle handle;
+  private final TimerScheduler<Command> timers;
+  private final ShareLog log;
+  private final PartitionHandle replica;
+  private final PartitionHandle.Watcher watcher;
+  private final int leaderEpoch;
+
+  private final ShareWrites writes;
+  private SharePartition state; // null until it has been read
+  private boolean isUnused;
+  private long timerMs = Long.MAX_VALUE;
+  private long endedLocks;
+  private Errors end = Errors.NOT_LEADER_OR_FOLLOWER;
+
+  static Behavior<Command> create(
+      ShareLeaders leaders,
+      ShareLeaders.Setup setup,
+      SharePartitionKey key,
+      PartitionHandle replica,
+      ShareHandle handle) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new ShareLeader(context, timers, leaders, setup, key, replica, handle)));
+  }
+
+  private ShareLeader(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      ShareLeaders leaders,
+      ShareLeaders.Setup setup,
+      SharePartitionKey key,
+      PartitionHandle replica,
+      ShareHandle handle) {
+    super(context);
+    this.self = context.getSelf();
+    this.leaders = leaders;
+    this.setup = setup;
+    this.key = key;
+    this.handle = handle;
+    this.timers = timers;
+    this.replica = replica;
+    this.writes = new ShareWrites(setup.states(), key, answer -> self.tell(new Written(answer)));
+    this.log = new ShareLog(replica, setup.wallMs());
+    this.leaderEpoch = replica.view().leaderEpoch();
+    this.watcher = new Leadership(leaderEpoch, () -> self.tell(Signal.DEPOSED));
+    replica.watch(watcher);
+    watcher.published(replica.view());
+    load();
+  }
+
+  /** Watches whether the replica still leads; runs on the replica's thread. */
+  private record Leadership(int epoch, Runnable lost) implements PartitionHandle.Watcher {
+    @Override
+    public void published(PartitionView view) {
+      if (!view.leading() || view.leaderEpoch() != epoch) {
+        lost.run();
+      }
+    }
+
+    @Override
+    public void stopped() {
+      lost.run();
+    }
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Fetch.class, fetch -> onFetch(fetch, false))
+        .onMessage(InCache.class, loaded -> onFetch(loaded.fetch(), true))
+        .onMessage(Acknowledge.class, this::onAcknowledge)
+        .onMessage(Release.class, this::onRelease)
+        .onMessage(Written.class, this::onWritten)
+        .onMessage(Loaded.class, this::onLoaded)
+        .onMessageEquals(Signal.LOCK_ENDS, this::onLockEnds)
+        .onMessageEquals(Signal.LOAD, this::load)
+        .onMessageEquals(Signal.DEPOSED, () -> end(Errors.NOT_LEADER_OR_FOLLOWER))
+        .onSignal(PostStop.class, this::onPostStop)
+        .build();
+  }
+
+  private ShareSettings settings() {
+    return setup.settings().apply(key.groupId());
+  }
+
+  // The stored state ------------------------------------------------------------------------
+
+  private Behavior<Command> load() {
+    ShareSettings settings = settings();
+    setup
+        .states()
+        .ask(key, new ShareStateRequest.Read(leaderEpoch))
+        .thenApplyAsync(read -> new Loaded(read, log.firstOffset(read, settings)), setup.disk())
+        .whenComplete(
+            (loaded, failure) ->
+                self.tell(
+                    failure == null
+                        ? loaded
+                        : new Loaded(
+                            new ShareStateResponse.Refused(Errors.COORDINATOR_NOT_AVAILABLE), -1)));
+    return this;
+  }
+
+  private Behavior<Command> onLoaded(Loaded loaded) {
+    if (loaded.state() instanceof ShareStateResponse.State stored) {
+      state = new SharePartition(stored, leaderEpoch, loaded.firstOffset(), settings());
+      return next();
+    }
+    Errors error = error(loaded.state());
+    if (error != Errors.COORDINATOR_NOT_AVAILABLE) {
+      return end(error);
+    }
+    timers.startSingleTimer(Signal.LOAD, RETRY);
+    return this;
+  }
+
+  /** What consumers hear when the coordinator refuses a request. */
+  private static Errors error(ShareStateResponse answer) {
+    Errors error =
+        answer instanceof ShareStateResponse.Refused refused ? refused.error() : Errors.NONE;
+    return switch (error) {
+      case NONE, COORDINATOR_NOT_AVAILABLE -> error;
+      case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH -> Errors.NOT_LEADER_OR_FOLLOWER;
+      default -> Errors.UNKNOWN_TOPIC_OR_PARTITION; // the group has no state for this partition
+    };
+  }
+
+  private Behavior<Command> onWritten(Written written) {
+    Errors error = error(written.answer());
+    boolean goesOn = error == Errors.NONE || error == Errors.COORDINATOR_NOT_AVAILABLE;
+    state.written(error == Errors.NONE);
+    List<CompletableFuture<Errors>> replies = writes.ended();
+    // First, so that a client that hears of an end doesn't find this leader again.
+    Behavior<Command> next = goesOn ? next() : end(error);
+    replies.forEach(reply -> reply.complete(error));
+    return next;
+  }
+
+  // Consumers -------------------------------------------------------------------------------
+
+  private Behavior<Command> onFetch(Fetch fetch, boolean isInCache) {
+    if (fetch.reply().isDone()) {
+      return this;
+    }
+    isUnused = false;
+    if (state == null) {
+      fetch.reply().complete(Delivery.NOTHING);
+      return this;
+    }
+    ShareSettings settings = settings();
+    state.follow(settings);
+    if (!isInCache && log.isOld(state)) {
+      return readAhead(fetch);
+    }
+    try {
+      Delivery delivery =
+          log.acquire(state, settings, fetch.demand(), fetch.maxBytes(), setup.steadyMs());
+      if (!fetch.reply().complete(delivery)) {
+        delivery.close();
+      }
+    } catch (IOException e) {
+      fetch.reply().completeExceptionally(e);
+    }
+    return next();
+  }
+
+  /** Loads old records into the page cache first, so that this thread doesn't wait for the disk. */
+  private Behavior<Command> readAhead(Fetch fetch) {
+    long from = state.nextOffset();
+    int maxBytes = Math.min(fetch.maxBytes(), OLD_BYTES_MAX);
+    Fetch smaller = new Fetch(fetch.demand(), maxBytes, fetch.reply());
+    try {
+      setup
+          .disk()
+          .execute(
+              () -> {
+                log.load(from, maxBytes);
+                self.tell(new InCache(smaller));
+              });
+    } catch (RejectedExecutionException e) {
+      fetch.reply().complete(Delivery.NOTHING); // the node is stopping
+    }
+    return this;
+  }
+
+  private Behavior<Command> onAcknowledge(Acknowledge command) {
+    if (state == null) {
+      command.reply().complete(Errors.INVALID_RECORD_STATE); // the last leader had delivered them
+      return this;
+    }
+    state.follow(settings());
+    Errors error = state.acknowledge(command.member(), command.all(), setup.steadyMs().getAsLong());
+    if (error != Errors.NONE) {
+      command.reply().complete(error);
+      return this;
+    }
+    writes.answerLater(command.reply());
+    return next();
+  }
+
+  private Behavior<Command> onRelease(Release release) {
+    isUnused = release.isLast();
+    if (state == null) {
+      return this;
+    }
+    state.release(release.member());
+    return next();
+  }
+
+  private Behavior<Command> onLockEnds() {
+    timerMs = Long.MAX_VALUE;
+    endedLocks += state.endLocks(setup.steadyMs().getAsLong());
+    return next();
+  }
+
+  /** Does what follows from a change of the state. */
+  private Behavior<Command> next() {
+    writes.write(state);
+    handle.publish(
+        new ShareView(
+            state.nextOffset(), state.isFull(), state.records(), state.batches(), endedLocks));
+    OptionalLong lockEnd = state.nextLockEndMs();
+    if (lockEnd.isPresent() && lockEnd.getAsLong() < timerMs) {
+      timerMs = lockEnd.getAsLong();
+      long delayMs = Math.max(1, timerMs - setup.steadyMs().getAsLong());
+      timers.startSingleTimer(Signal.LOCK_ENDS, Duration.ofMillis(delayMs));
+    }
+    boolean isIdle = !writes.isUnfinished() && lockEnd.isEmpty();
+    return isUnused && isIdle && leaders.retire(key, handle) ? Behaviors.stopped() : this;
+  }
+
+  private Behavior<Command> end(Errors why) {
+    LOG.debug("The leader of {} ends: {}", key, why);
+    end = why;
+    leaders.remove(key, handle);
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Command> onPostStop(PostStop stop) {
+    replica.unwatch(watcher);
+    leaders.remove(key, handle); // also after a failure
+    handle.end(end);
+    return this;
+  }
+}

@@ -1,0 +1,102 @@
+package milena.broker.share.delivery;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.LongSupplier;
+import milena.broker.partition.PartitionHandle;
+import milena.broker.partition.PartitionView;
+import milena.common.config.FirstOffset;
+import milena.log.LogSlice;
+import milena.log.LogView.AbortedTransaction;
+import milena.log.LogView.TimestampAndOffset;
+import milena.share.delivery.Acquired;
+import milena.share.delivery.Demand;
+import milena.share.delivery.SharePartition;
+import milena.share.delivery.ShareSettings;
+import milena.share.state.ShareStateRequest;
+import milena.share.state.ShareStateResponse;
+
+/**
+ * The partition's log, as a share group reads it.
+ *
+ * @param wallMs milliseconds since 1970
+ */
+record ShareLog(PartitionHandle replica, LongSupplier wallMs) {
+  /** Where a group begins that has never used the partition; blocks. */
+  long firstOffset(ShareStateResponse read, ShareSettings settings) {
+    PartitionView view = replica.view();
+    if (!(read instanceof ShareStateResponse.State state)
+        || state.startOffset() != ShareStateRequest.NO_START_OFFSET) {
+      return -1;
+    }
+    if (settings.firstOffset() instanceof FirstOffset.Ago ago) {
+      try {
+        return view.log()
+            .offsetForTimestamp(wallMs.getAsLong() - ago.duration().toMillis())
+            .map(TimestampAndOffset::offset)
+            .orElse(view.highWatermark());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return settings.firstOffset() == FirstOffset.Edge.EARLIEST
+        ? view.log().logStartOffset()
+        : view.highWatermark();
+  }
+
+  /** Whether the next records may have left the page cache. */
+  boolean isOld(SharePartition state) {
+    PartitionView view = replica.view();
+    long from = state.nextOffset();
+    return from < view.highWatermark() && !view.log().isRecent(from, wallMs.getAsLong());
+  }
+
+  /** Loads records into the page cache; blocks. */
+  void load(long from, int maxBytes) {
+    PartitionView view = replica.view();
+    try (LogSlice slice = view.log().read(from, view.highWatermark(), maxBytes, true)) {
+      slice.load();
+    } catch (IOException e) {
+      // The fetch meets the same failure when it reads the records, and reports it.
+    }
+  }
+
+  /** Acquires the next records that a consumer may read, and reads their batches. */
+  Delivery acquire(
+      SharePartition state,
+      ShareSettings settings,
+      Demand demand,
+      int maxBytes,
+      LongSupplier steadyMs)
+      throws IOException {
+    PartitionView view = replica.view();
+    state.logStartsAt(view.log().logStartOffset());
+    long from = state.nextOffset();
+    long end = settings.committedOnly() ? view.lastStableOffset() : view.highWatermark();
+    if (from >= end || state.isFull()) {
+      return Delivery.NOTHING;
+    }
+    LogSlice slice = view.log().read(from, end, maxBytes, true);
+    boolean isDelivered = false;
+    try {
+      List<AbortedTransaction> aborted =
+          settings.committedOnly()
+              ? view.log().abortedTransactions(from, slice.nextOffset())
+              : List.of();
+      long upTo = Math.max(from, state.endOffset()) + demand.recordsMax();
+      ReadBatches read = new ReadBatches(slice, upTo, aborted);
+      List<Acquired> acquired = state.acquire(demand, from, read.batches(), steadyMs.getAsLong());
+      isDelivered = !acquired.isEmpty();
+      return isDelivered
+          ? new Delivery(
+              read.part(acquired.get(0).first(), acquired.get(acquired.size() - 1).last()),
+              acquired)
+          : Delivery.NOTHING;
+    } finally {
+      if (!isDelivered) {
+        slice.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,16 @@
+package milena.broker.share.delivery;
+
+/**
+ * What other threads see of a group's use of a partition.
+ *
+ * @param nextOffset the first offset that can be acquired, if the log has it
+ * @param isFull whether nothing can be acquired before something else is stored
+ * @param records the number of offsets from the start offset to the last that was delivered
+ * @param batches the number of runs of records with one state
+ * @param endedLocks the number of records that were released since their lock had ended
+ */
+public record ShareView(
+    long nextOffset, boolean isFull, long records, int batches, long endedLocks) {
+  /** While the stored state is being read. */
+  static final ShareView LOADING = new ShareView(Long.MAX_VALUE, true, 0, 0, 0);
+}

@@ -1,0 +1,211 @@
+package milena.kafka.api.share.delivery;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import milena.broker.share.delivery.Delivery;
+import milena.common.TopicIdPartition;
+import milena.share.delivery.Demand;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The records of a ShareFetch request. It asks the leaders of its partitions in turn. If they have
+ * too little, it waits until one of them changes or its partition has new records, or until the
+ * request's time is up.
+ *
+ * <p>Runs on the connection's event loop; partitions and leaders only wake it.
+ */
+final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, ShareFetchCall.Result>> {
+  /**
+   * What the request gets from one partition.
+   *
+   * @param delivery null for an error
+   */
+  record Result(Errors error, Delivery delivery) {}
+
+  /**
+   * The request's parameters.
+   *
+   * @param recordsMax the number of records that the client wants in all
+   */
+  record Params(int minBytes, int maxBytes, int recordsMax, boolean wholeBatches, int batchSize) {}
+
+  private final ShareFetchSources sources;
+  private final ShareSession session;
+  private final Params params;
+  private final Map<TopicIdPartition, Result> results = new LinkedHashMap<>();
+  private final AtomicBoolean woken = new AtomicBoolean();
+  private Future<?> timeout;
+  private int bytes;
+  private int records;
+  private boolean isAsking;
+  private boolean hasChanged; // while it was asking
+  private boolean isDue; // answer with whatever there is
+
+  ShareFetchCall(ShareFetchSources sources, ShareSession session, Params params) {
+    this.sources = sources;
+    this.session = session;
+    this.params = params;
+  }
+
+  ShareFetchCall start(List<TopicIdPartition> partitions, long maxWaitMs) {
+    if (partitions.isEmpty() || params.recordsMax() <= 0 || params.maxBytes() <= 0) {
+      complete(results);
+      return this;
+    }
+    session.onEnd(this::wake);
+    sources.open(partitions, this::wake);
+    long waitNanos =
+        TimeUnit.MILLISECONDS.toNanos(maxWaitMs)
+            - (System.nanoTime() - sources.context().receivedNanos());
+    if (waitNanos <= 0) {
+      isDue = true;
+    } else {
+      timeout =
+          sources
+              .context()
+              .connection()
+              .eventLoop()
+              .schedule(this::onTimeout, waitNanos, TimeUnit.NANOSECONDS);
+    }
+    attempt();
+    return this;
+  }
+
+  String groupId() {
+    return session.key.groupId();
+  }
+
+  private void onTimeout() {
+    isDue = true;
+    attempt();
+  }
+
+  /** Asks the leaders that have records, if there is enough. */
+  private void attempt() {
+    if (isAsking) {
+      hasChanged = true;
+      return;
+    }
+    if (isDone()) {
+      return;
+    }
+    if (session.hasEnded()) {
+      finish();
+      return;
+    }
+    hasChanged = false;
+    List<ShareFetchSources.Source> ready = sources.ready();
+    boolean isUrgent = isDue || sources.hasUrgentError();
+    if (!isUrgent && (ready.isEmpty() || !isEnough(ready))) {
+      return;
+    }
+    // A client that has used up its quota must not acquire what it doesn't get.
+    if (!ready.isEmpty() && !sources.takeQuota(0)) {
+      finish();
+      return;
+    }
+    isAsking = true;
+    ask(ready, 0);
+  }
+
+  private boolean isEnough(List<ShareFetchSources.Source> ready) {
+    long available = 0;
+    for (ShareFetchSources.Source source : ready) {
+      if (available >= params.minBytes()) {
+        break;
+      }
+      available += params.minBytes() <= 1 ? 1 : source.bytes(params.maxBytes());
+    }
+    return available >= params.minBytes();
+  }
+
+  private void ask(List<ShareFetchSources.Source> ready, int next) {
+    int left = params.maxBytes() - bytes;
+    int wanted = params.recordsMax() - records;
+    if (next == ready.size() || left <= 0 || wanted <= 0 || session.hasEnded()) {
+      asked();
+      return;
+    }
+    ShareFetchSources.Source source = ready.get(next);
+    Demand demand =
+        new Demand(session.key.member(), wanted, params.wholeBatches(), params.batchSize());
+    source
+        .leader()
+        .fetch(demand, left / (ready.size() - next))
+        .whenComplete(
+            (delivery, failure) -> {
+              try {
+                sources
+                    .context()
+                    .connection()
+                    .eventLoop()
+                    .execute(
+                        () -> {
+                          onAnswer(source, delivery, failure);
+                          ask(ready, next + 1);
+                        });
+              } catch (RejectedExecutionException e) {
+                if (delivery != null) {
+                  delivery.close(); // the server has stopped, and this call with it
+                }
+              }
+            });
+  }
+
+  private void onAnswer(ShareFetchSources.Source source, Delivery delivery, Throwable failure) {
+    if (failure != null) {
+      Errors error =
+          failure instanceof IOException unreadable
+              ? sources.readError(source, unreadable)
+              : Errors.forException(failure);
+      results.put(source.id(), new Result(error, null));
+    } else if (delivery.records() != null) {
+      bytes += delivery.records().sizeInBytes();
+      delivery.acquired().forEach(each -> records += (int) (each.last() - each.first() + 1));
+      sources.sent(source, delivery.records().sizeInBytes());
+      results.put(source.id(), new Result(Errors.NONE, delivery));
+    }
+  }
+
+  private void asked() {
+    isAsking = false;
+    if (!results.isEmpty() || isDue || sources.hasUrgentError()) {
+      finish();
+    } else if (hasChanged) {
+      attempt();
+    }
+  }
+
+  private void finish() {
+    session.onEnd(() -> {});
+    sources.close();
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
+    sources.errors().forEach((id, error) -> results.putIfAbsent(id, new Result(error, null)));
+    complete(results);
+  }
+
+  /** Makes the call look again; any thread. */
+  private void wake() {
+    if (woken.compareAndSet(false, true)) {
+      try {
+        sources.context().connection().eventLoop().execute(this::onWoken);
+      } catch (RejectedExecutionException e) {
+        return; // the server has stopped, and this call with it
+      }
+    }
+  }
+
+  private void onWoken() {
+    woken.set(false);
+    attempt();
+  }
+}

@@ -1,2 +1,0 @@
-/** The APIs with which share groups read records and acknowledge them (KIP-932). */
-package milena.kafka.api.share;

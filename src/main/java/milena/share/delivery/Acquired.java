@@ -1,0 +1,9 @@
+package milena.share.delivery;
+
+/**
+ * Records that a consumer has acquired.
+ *
+ * @param last the last offset, inclusive
+ * @param deliveries how often they have been delivered, this time included
+ */
+public record Acquired(long first, long last, int deliveries) {}

@@ -1,0 +1,144 @@
+package milena.share.delivery;
+
+import java.util.ArrayList;
+import java.util.List;
+import milena.share.state.DeliveryState;
+
+/**
+ * Chooses and locks the records that a consumer gets with one fetch.
+ *
+ * <p>A record that kills its consumers takes the whole batch with it, which is then delivered
+ * again. So records that were delivered too often come in smaller and smaller parts, and alone
+ * before they are archived. That spares the other records of the batch.
+ */
+final class Acquisition {
+  private final Runs runs;
+  private final ShareSettings settings;
+  private final Demand demand;
+  private final List<LogBatch> log;
+  private final long logStart;
+  private final long logEnd;
+  private final long nowMs;
+  private final List<Acquired> acquired = new ArrayList<>();
+
+  /**
+   * @param log the batches that were read; at least one
+   */
+  Acquisition(Runs runs, ShareSettings settings, Demand demand, List<LogBatch> log, long nowMs) {
+    this.runs = runs;
+    this.settings = settings;
+    this.demand = demand;
+    this.log = log;
+    this.logStart = log.get(0).first();
+    this.logEnd = log.get(log.size() - 1).last() + 1;
+    this.nowMs = nowMs;
+  }
+
+  /**
+   * @param from where the log was read from
+   */
+  List<Acquired> acquire(long from) {
+    addNew();
+    hide(from, logStart - 1); // compaction has removed them
+    for (LogBatch batch : log) {
+      if (batch.hidden()) {
+        hide(batch.first(), batch.last());
+      }
+    }
+    acquireAvailable();
+    return acquired;
+  }
+
+  /** Adds records that were never delivered, as far as they are wanted and locks are left. */
+  private void addNew() {
+    if (logStart > runs.end()) {
+      runs.add(logStart - 1);
+    }
+    long room = Math.min(settings.locksMax() - runs.size(), demand.recordsMax());
+    if (room > 0 && logEnd > runs.end()) {
+      long last = Math.min(runs.end() + room, logEnd) - 1;
+      runs.add(demand.wholeBatches() ? endOfBatch(last) : last);
+    }
+  }
+
+  /** The last offset of the batch that has this one. */
+  private long endOfBatch(long offset) {
+    for (LogBatch batch : log) {
+      if (batch.last() >= offset) {
+        return batch.first() <= offset ? batch.last() : offset;
+      }
+    }
+    return offset;
+  }
+
+  /** Archives records that consumers can't see. It isn't stored: the next leader sees it, too. */
+  private void hide(long first, long last) {
+    for (Run run : runs.exactly(Math.max(first, runs.start()), Math.min(last, runs.end() - 1))) {
+      if (run.isAvailable()) {
+        run.state = DeliveryState.ARCHIVED;
+        run.changed = false;
+      }
+    }
+  }
+
+  private void acquireAvailable() {
+    long wanted = demand.recordsMax();
+    for (Run run : List.copyOf(runs.touching(logStart, logEnd - 1))) {
+      if (!run.isAvailable()) {
+        continue;
+      }
+      boolean suspect = run.deliveries >= patience();
+      if (wanted <= 0 || suspect && !acquired.isEmpty()) {
+        return;
+      }
+      long last = Math.min(run.last, logEnd - 1);
+      if (last - run.first >= wanted) {
+        long cut = run.first + wanted - 1;
+        last = demand.wholeBatches() ? Math.min(last, endOfBatch(cut)) : cut;
+      }
+      if (suspect) {
+        acquire(run.first, Math.min(last, run.first + partOf(run) - 1));
+        return;
+      }
+      wanted -= last - run.first + 1;
+      acquire(run.first, last);
+    }
+  }
+
+  /** How often a batch is delivered whole. */
+  private int patience() {
+    return Math.max(2, (settings.deliveriesMax() + 1) / 2);
+  }
+
+  /** How many records of a suspect batch are delivered together: half, then a quarter ... */
+  private long partOf(Run run) {
+    boolean isLastAttempt = run.deliveries >= settings.deliveriesMax() - 1;
+    int halvings = Math.min(Long.SIZE - 1, run.deliveries - patience() + 1);
+    return isLastAttempt ? 1 : Math.max(1, run.batchSize >> halvings);
+  }
+
+  /** Acquires a range, in pieces of about the preferred size that end where batches do. */
+  private void acquire(long first, long last) {
+    long from = first;
+    if (demand.wholeBatches() && last - first >= demand.batchSize()) {
+      for (LogBatch batch : log) {
+        if (batch.first() <= last && batch.first() - from >= demand.batchSize()) {
+          lock(from, batch.first() - 1);
+          from = batch.first();
+        }
+      }
+    }
+    lock(from, last);
+  }
+
+  private void lock(long first, long last) {
+    for (Run run : runs.exactly(first, last)) {
+      run.state = DeliveryState.ACQUIRED;
+      run.member = demand.member();
+      run.lockEndMs = nowMs + settings.lockMs();
+      run.batchSize = run.deliveries == 0 ? run.size() : run.batchSize;
+      run.deliveries++;
+      acquired.add(new Acquired(run.first, run.last, run.deliveries));
+    }
+  }
+}

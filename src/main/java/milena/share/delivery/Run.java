@@ -1,0 +1,79 @@
+package milena.share.delivery;
+
+import milena.share.state.DeliveryState;
+
+/** Neighbouring offsets with the same state. */
+final class Run {
+  final long first;
+  long last;
+  DeliveryState state = DeliveryState.AVAILABLE;
+  int deliveries;
+
+  /** How many offsets were handed out together; a bad batch is split by it. */
+  long batchSize;
+
+  /** The consumer that has acquired the records, and when its lock ends. */
+  String member;
+
+  long lockEndMs;
+
+  /** The state that acquired records get once it is stored; null without an acknowledgement. */
+  DeliveryState next;
+
+  /** Whether the lock has ended while the acknowledgement was being stored. */
+  boolean unlocked;
+
+  /** Whether the state must be stored. */
+  boolean changed;
+
+  /** Whether an unfinished write has the state from before {@link #changed}. */
+  boolean writing;
+
+  Run(long first, long last) {
+    this.first = first;
+    this.last = last;
+  }
+
+  /** Cuts the run before this offset, which is within it, and returns the second part. */
+  Run cut(long offset) {
+    Run rest = new Run(offset, last);
+    rest.state = state;
+    rest.deliveries = deliveries;
+    rest.batchSize = batchSize;
+    rest.member = member;
+    rest.lockEndMs = lockEndMs;
+    rest.next = next;
+    rest.unlocked = unlocked;
+    rest.changed = changed;
+    rest.writing = writing;
+    last = offset - 1;
+    return rest;
+  }
+
+  /** Whether this run and the following one can be one. */
+  boolean continuesIn(Run following) {
+    boolean alike = deliveries == following.deliveries && batchSize == following.batchSize;
+    return (alike || isDone())
+        && state != DeliveryState.ACQUIRED
+        && state == following.state
+        && changed == following.changed
+        && writing == following.writing;
+  }
+
+  long size() {
+    return last - first + 1;
+  }
+
+  boolean isAvailable() {
+    return state == DeliveryState.AVAILABLE;
+  }
+
+  boolean isAcquired() {
+    return state == DeliveryState.ACQUIRED;
+  }
+
+  /** Whether the start offset may move past the run. */
+  boolean isDone() {
+    return state.isFinal() && !changed && !writing;
+  }
+}

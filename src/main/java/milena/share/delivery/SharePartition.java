@@ -1,0 +1,310 @@
+package milena.share.delivery;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import milena.share.delivery.Acknowledgement.Type;
+import milena.share.state.DeliveryState;
+import milena.share.state.ShareStateRequest;
+import milena.share.state.ShareStateResponse;
+import milena.share.state.StateBatch;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * One share group's use of one partition, at the partition's leader: the state of each record from
+ * the start offset to the last that was delivered.
+ *
+ * <pre>
+ *   available --> acquired --> acknowledged
+ *       ^            |  |
+ *       +------------+  +----> archived
+ *   (released, or its lock has ended, and not delivered too often)
+ * </pre>
+ *
+ * An acknowledgement counts when it is stored; until then its records stay acquired. The end of a
+ * lock counts at once. Changes gather until the caller takes them with {@link #write}, and reports
+ * the outcome with {@link #written}. There is one write at a time.
+ */
+public final class SharePartition {
+  private final int stateEpoch;
+  private final int leaderEpoch;
+  private final Runs runs;
+  private ShareSettings settings;
+  private boolean writing;
+
+  /** Where the next leader begins; {@link ShareStateRequest#NO_START_OFFSET} at first. */
+  private long storedStart;
+
+  /** The same once the unfinished write has succeeded. */
+  private long writtenStart;
+
+  /**
+   * Begins with what earlier leaders have stored. What they had delivered without an answer is
+   * available again.
+   *
+   * @param firstOffset where to start if the group has never used the partition
+   */
+  public SharePartition(
+      ShareStateResponse.State stored, int leaderEpoch, long firstOffset, ShareSettings settings) {
+    this.stateEpoch = stored.stateEpoch();
+    this.leaderEpoch = leaderEpoch;
+    this.settings = settings;
+    this.storedStart = stored.startOffset();
+    this.runs =
+        new Runs(storedStart == ShareStateRequest.NO_START_OFFSET ? firstOffset : storedStart);
+    for (StateBatch batch : stored.batches()) {
+      restore(batch);
+    }
+    runs.tidy();
+  }
+
+  private void restore(StateBatch batch) {
+    if (batch.lastOffset() < runs.end()) {
+      return; // before the start
+    }
+    if (batch.firstOffset() > runs.end()) {
+      runs.add(batch.firstOffset() - 1);
+    }
+    Run run = runs.add(batch.lastOffset());
+    run.state = batch.state();
+    run.deliveries = batch.deliveryCount();
+    run.batchSize = run.size();
+  }
+
+  /** Follows the group's settings from now on. */
+  public void follow(ShareSettings now) {
+    settings = now;
+  }
+
+  /** All records before it have reached a final state, or are no longer in the log. */
+  public long startOffset() {
+    return runs.start();
+  }
+
+  /** The offset after the last that was delivered. */
+  public long endOffset() {
+    return runs.end();
+  }
+
+  /** The first offset that can be acquired, if the log has it. */
+  public long nextOffset() {
+    for (Run run : runs.all()) {
+      if (run.isAvailable()) {
+        return run.first;
+      }
+    }
+    return runs.end();
+  }
+
+  /**
+   * Whether nothing can be acquired now: too much waits for acknowledgements, or the start offset
+   * isn't stored yet. The next leader might choose a later one, and skip what was delivered.
+   */
+  public boolean isFull() {
+    return storedStart == ShareStateRequest.NO_START_OFFSET
+        || nextOffset() == runs.end() && runs.size() >= settings.locksMax();
+  }
+
+  /** The number of offsets from the start offset to the last that was delivered. */
+  public long records() {
+    return runs.size();
+  }
+
+  /** The number of runs of records with one state. */
+  public int batches() {
+    return runs.all().size();
+  }
+
+  /** The log begins here now: earlier records are gone. */
+  public void logStartsAt(long offset) {
+    runs.startAt(offset);
+    runs.tidy();
+  }
+
+  /**
+   * Locks records for a consumer.
+   *
+   * @param from the result of {@link #nextOffset}
+   * @param log the batches that the log has from there on
+   */
+  public List<Acquired> acquire(Demand demand, long from, List<LogBatch> log, long nowMs) {
+    if (log.isEmpty() || demand.recordsMax() <= 0) {
+      return List.of();
+    }
+    List<Acquired> acquired = new Acquisition(runs, settings, demand, log, nowMs).acquire(from);
+    runs.tidy();
+    return acquired;
+  }
+
+  // Acknowledging ---------------------------------------------------------------------------
+
+  /**
+   * Takes a consumer's acknowledgements, all of them or none.
+   *
+   * @return the error, or NONE: then it counts when the next write has succeeded
+   */
+  public Errors acknowledge(String member, List<Acknowledgement> all, long nowMs) {
+    for (Acknowledgement each : all) {
+      Errors error = check(member, each);
+      if (error != Errors.NONE) {
+        return error;
+      }
+    }
+    for (Acknowledgement each : all) {
+      long first = Math.max(each.first(), runs.start());
+      while (first <= each.last()) {
+        long last = each.sameTypeUntil(first);
+        for (Run run : runs.exactly(first, last)) {
+          apply(each.type(first), run, nowMs);
+        }
+        first = last + 1;
+      }
+    }
+    return Errors.NONE;
+  }
+
+  private Errors check(String member, Acknowledgement each) {
+    if (each.last() < runs.start()) {
+      return Errors.NONE;
+    }
+    if (each.last() >= runs.end()) {
+      return Errors.INVALID_REQUEST;
+    }
+    for (Run run : runs.touching(Math.max(each.first(), runs.start()), each.last())) {
+      if (!run.isAcquired() || run.next != null || !run.member.equals(member)) {
+        return Errors.INVALID_RECORD_STATE;
+      }
+    }
+    boolean renews = each.types().contains(Type.RENEW);
+    return renews && !settings.mayRenew() ? Errors.INVALID_RECORD_STATE : Errors.NONE;
+  }
+
+  private void apply(byte type, Run run, long nowMs) {
+    switch (type) {
+      case Type.RENEW -> run.lockEndMs = nowMs + settings.lockMs();
+      case Type.ACCEPT -> answer(run, DeliveryState.ACKNOWLEDGED);
+      case Type.RELEASE -> answer(run, afterFailure(run));
+      default -> answer(run, DeliveryState.ARCHIVED);
+    }
+  }
+
+  private static void answer(Run run, DeliveryState next) {
+    run.next = next;
+    run.changed = true;
+  }
+
+  private DeliveryState afterFailure(Run run) {
+    return run.deliveries >= settings.deliveriesMax()
+        ? DeliveryState.ARCHIVED
+        : DeliveryState.AVAILABLE;
+  }
+
+  // Locks -----------------------------------------------------------------------------------
+
+  /** When the next lock ends. */
+  public OptionalLong nextLockEndMs() {
+    return runs.all().stream()
+        .filter(run -> run.isAcquired() && !run.unlocked)
+        .mapToLong(run -> run.lockEndMs)
+        .min();
+  }
+
+  /**
+   * Ends the locks that are over.
+   *
+   * @return the number of records
+   */
+  public long endLocks(long nowMs) {
+    return unlock(run -> run.lockEndMs <= nowMs);
+  }
+
+  /** Ends all locks of a consumer that has gone. */
+  public void release(String member) {
+    unlock(run -> run.member.equals(member));
+  }
+
+  private long unlock(Predicate<Run> which) {
+    long records = 0;
+    for (Run run : runs.all()) {
+      if (run.isAcquired() && !run.unlocked && which.test(run)) {
+        records += run.size();
+        if (run.next == null) {
+          free(run);
+        } else {
+          run.unlocked = true;
+        }
+      }
+    }
+    runs.tidy();
+    return records;
+  }
+
+  private void free(Run run) {
+    run.state = afterFailure(run);
+    run.changed = true;
+    run.unlocked = false;
+  }
+
+  // Storing ---------------------------------------------------------------------------------
+
+  /** What must be stored now; null for nothing, or while another write is unfinished. */
+  public ShareStateRequest.Write write() {
+    if (writing) {
+      return null;
+    }
+    long start = runs.start();
+    List<StateBatch> batches = new ArrayList<>();
+    for (Run run : runs.all()) {
+      writing |= run.changed;
+      run.writing = run.changed;
+      StateBatch stored = stored(run);
+      if (run.first == start && stored.state().isFinal()) {
+        start = run.last + 1; // the start offset says it all
+      } else if (run.changed) {
+        batches.add(stored);
+      }
+      run.changed = false;
+    }
+    // The first start, or one behind hidden records, after which no acknowledgement may come.
+    writing |= runs.size() == 0 && start > storedStart;
+    writtenStart = start;
+    return writing ? new ShareStateRequest.Write(stateEpoch, leaderEpoch, start, batches) : null;
+  }
+
+  private static StateBatch stored(Run run) {
+    boolean isDelivered = run.isAcquired() && run.next == null;
+    DeliveryState state =
+        isDelivered ? DeliveryState.AVAILABLE : run.next != null ? run.next : run.state;
+    int deliveries = isDelivered ? run.deliveries - 1 : run.deliveries;
+    return new StateBatch(run.first, run.last, state, (short) deliveries);
+  }
+
+  /** The last write has ended. After a failure, its records stay acquired, or become available. */
+  public void written(boolean succeeded) {
+    writing = false;
+    storedStart = succeeded ? writtenStart : storedStart;
+    for (Run run : runs.all()) {
+      if (run.writing) {
+        run.writing = false;
+        if (!run.changed) {
+          written(run, succeeded);
+        }
+      }
+    }
+    runs.tidy();
+  }
+
+  private void written(Run run, boolean succeeded) {
+    DeliveryState next = run.next;
+    run.next = null;
+    if (next == null) {
+      run.changed = !succeeded;
+    } else if (succeeded) {
+      run.state = next;
+      run.unlocked = false;
+    } else if (run.unlocked) {
+      free(run);
+    }
+  }
+}
