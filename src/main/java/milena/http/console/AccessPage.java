@@ -46,8 +46,8 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
     List<Rule> rules = null;
     try {
       rules = rules(Asking.one(cluster.ask(self, allRules(), (short) 3)));
-    } catch (Refusal refusal) {
-      isSecured = refusal.status() != Refusal.NOT_SERVED;
+    } catch (HttpFailure failure) {
+      isSecured = failure.status() != HttpFailure.NOT_SERVED;
     }
     return new AccessPage(
         isSecured,
@@ -59,7 +59,7 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
   private static <T> T orNull(Supplier<T> part) {
     try {
       return part.get();
-    } catch (Refusal refusal) {
+    } catch (HttpFailure failure) {
       return null;
     }
   }
@@ -77,7 +77,7 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
   }
 
   private static List<Rule> rules(DescribeAclsResponseData answer) {
-    Refusal.check(answer.errorCode(), answer.errorMessage());
+    HttpFailure.check(answer.errorCode(), answer.errorMessage());
     List<Rule> rules = new ArrayList<>();
     for (var resource : answer.resources()) {
       for (var rule : resource.acls()) {
@@ -109,7 +109,7 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
         Asking.one(
             cluster.ask(
                 self, new DescribeUserScramCredentialsRequestData().setUsers(null), (short) 0));
-    Refusal.check(answer.errorCode(), answer.errorMessage());
+    HttpFailure.check(answer.errorCode(), answer.errorMessage());
     return answer.results().stream()
         .map(
             user ->
@@ -126,7 +126,7 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
   private static List<Quota> quotas(ClusterAccess cluster, int self) {
     DescribeClientQuotasResponseData answer =
         Asking.one(cluster.ask(self, new DescribeClientQuotasRequestData(), (short) 1));
-    Refusal.check(answer.errorCode(), answer.errorMessage());
+    HttpFailure.check(answer.errorCode(), answer.errorMessage());
     return answer.entries().stream()
         .map(
             entry ->

@@ -73,11 +73,11 @@ final class Asking {
     try {
       return (R) answer.toCompletableFuture().copy().orTimeout(10, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
-      if (e.getCause() instanceof Refusal refusal) {
-        throw refusal;
+      if (e.getCause() instanceof HttpFailure failure) {
+        throw failure;
       }
       Errors error = Errors.forException(e.getCause());
-      throw Refusal.of(
+      throw HttpFailure.of(
           error, error == Errors.UNKNOWN_SERVER_ERROR ? null : e.getCause().getMessage());
     }
   }

@@ -91,7 +91,7 @@ public final class Console implements HttpHandler {
           : CompletableFuture.supplyAsync(
               () -> path.startsWith(API) ? answerApi(request) : ConsoleFiles.answer(request),
               threads);
-    } catch (Refusal | RejectedExecutionException e) {
+    } catch (HttpFailure | RejectedExecutionException e) {
       return CompletableFuture.completedFuture(failed(path, e));
     }
   }
@@ -109,7 +109,7 @@ public final class Console implements HttpHandler {
       if (isPost) {
         requireOwnPage(request);
       } else if (!request.method().equals("GET")) {
-        throw new Refusal(405, "The console answers only GET and POST.");
+        throw new HttpFailure(405, "The console answers only GET and POST.");
       }
       return switch (question) {
         case "session" -> json(session(request));
@@ -130,13 +130,13 @@ public final class Console implements HttpHandler {
 
   private static HttpAnswer failed(String path, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof Refusal refusal) {
-      return refused(refusal);
+    if (cause instanceof HttpFailure known) {
+      return refused(known);
     } else if (cause instanceof RejectedExecutionException) {
-      return refused(new Refusal(503, "The console has too much to do. Try again soon."));
+      return refused(new HttpFailure(503, "The console has too much to do. Try again soon."));
     }
     LOG.warn("The console can't answer {}", path, cause);
-    return refused(new Refusal(500, "The console has failed. The node's log says why."));
+    return refused(new HttpFailure(500, "The console has failed. The node's log says why."));
   }
 
   /**
@@ -148,7 +148,7 @@ public final class Console implements HttpHandler {
     String forwarded = request.headers().get("X-Forwarded-Host");
     String host = forwarded == null ? request.headers().get(HttpHeaderNames.HOST, "") : forwarded;
     if (host.isEmpty() || !host.equalsIgnoreCase(authority(origin))) {
-      throw new Refusal(
+      throw new HttpFailure(
           403,
           "Changes come only from the console's own page. A proxy must name its host and port in"
               + " X-Forwarded-Host.");
@@ -178,11 +178,11 @@ public final class Console implements HttpHandler {
   /** Runs on the event loop, and refuses there whatever needs no hashing. */
   private CompletionStage<HttpAnswer> login(HttpRequest request) {
     if (login.isEmpty() || !request.method().equals("POST")) {
-      throw Refusal.notFound("This login");
+      throw HttpFailure.notFound("This login");
     }
     requireOwnPage(request);
     if (request.body().length > LOGIN_BYTES_MAX) {
-      throw new Refusal(403, "The user or the password is too long: the console takes 2 KiB.");
+      throw new HttpFailure(403, "The user or the password is too long: the console takes 2 KiB.");
     }
     var from = request.client();
     var asked = ConsoleApi.json(request.body());
@@ -193,7 +193,7 @@ public final class Console implements HttpHandler {
         .thenApply(
             token ->
                 token == null
-                    ? refused(new Refusal(403, "The user or the password is wrong."))
+                    ? refused(new HttpFailure(403, "The user or the password is wrong."))
                     : json(Map.of("user", user)).with("Set-Cookie", cookie(token, "")));
   }
 
@@ -226,7 +226,7 @@ public final class Console implements HttpHandler {
     }
     Requester user = sessions.find(token(request));
     if (user == null) {
-      throw new Refusal(401, "Log in first.");
+      throw new HttpFailure(401, "Log in first.");
     }
     // Rules may name hosts, and a browser takes its cookie along to other networks.
     return new Requester(user.principal(), request.client(), user.protocol());
@@ -261,8 +261,8 @@ public final class Console implements HttpHandler {
     return HttpAnswer.json(200, ConsoleApi.json(answer)).with("Cache-Control", "no-store");
   }
 
-  private static HttpAnswer refused(Refusal refusal) {
+  private static HttpAnswer refused(HttpFailure failure) {
     return HttpAnswer.json(
-        refusal.status(), ConsoleApi.json(Map.of("error", refusal.getMessage())));
+        failure.status(), ConsoleApi.json(Map.of("error", failure.getMessage())));
   }
 }

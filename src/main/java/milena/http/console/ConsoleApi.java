@@ -71,13 +71,13 @@ final class ConsoleApi {
       case "broker/settings" ->
           SettingsPage.of(cluster, broker(cluster, query), ConfigResource.Type.BROKER, name);
       case "access" -> AccessPage.of(cluster, self);
-      default -> throw new Refusal(404, "The console has no " + question + ".");
+      default -> throw new HttpFailure(404, "The console has no " + question + ".");
     };
   }
 
   Object write(ClusterAccess cluster, String question, Query query, byte[] body) {
     if (!mayWrite) {
-      throw new Refusal(
+      throw new HttpFailure(
           403, "This console only reads. Set milena.http.write=true to change something here.");
     }
     String name = query.text("name", "");
@@ -92,14 +92,14 @@ final class ConsoleApi {
               cluster, broker(cluster, query), ConfigResource.Type.BROKER, name, asked);
       case "group/plan" -> GroupReset.plan(cluster, name, asked);
       case "group/reset" -> GroupReset.execute(cluster, name, asked);
-      default -> throw new Refusal(404, "The console can't change " + question + ".");
+      default -> throw new HttpFailure(404, "The console can't change " + question + ".");
     };
   }
 
   private static int broker(ClusterAccess cluster, Query query) {
     int id = (int) query.number("name", PartitionImage.NO_LEADER, 0, Integer.MAX_VALUE);
     if (!Asking.live(cluster.image()).contains(id)) {
-      throw new Refusal(503, "Broker " + id + " is down.");
+      throw new HttpFailure(503, "Broker " + id + " is down.");
     }
     return id;
   }
@@ -113,7 +113,7 @@ final class ConsoleApi {
     } catch (IOException e) {
       // answered below
     }
-    throw Refusal.invalid("The body must be a JSON object.");
+    throw HttpFailure.invalid("The body must be a JSON object.");
   }
 
   static String json(Object answer) {

@@ -105,10 +105,10 @@ record GroupDescription(
     Map<Integer, List<String>> asked = Map.of(coordinator, List.of(name));
     GroupDescription classic = of(cluster, CLASSIC, asked).get(name);
     if (classic == null) {
-      throw new Refusal(
+      throw new HttpFailure(
           503, "Broker " + coordinator + ", which coordinates the group, doesn't answer.");
     }
-    Refusal.check(classic.error().code(), null);
+    HttpFailure.check(classic.error().code(), null);
     return classic.exists()
         ? classic
         : BY_TYPE.keySet().stream()

@@ -95,7 +95,7 @@ final class GroupList {
     }
     boolean needsAll = Set.of("lag", "members").contains(query.text("sort", "name"));
     if (needsAll || !topic.isEmpty()) {
-      throw Refusal.invalid(
+      throw HttpFailure.invalid(
           "These are %,d groups. Filter them by name first: only up to %,d can be compared."
               .formatted(all.size(), LAG_MAX));
     }

@@ -92,7 +92,7 @@ record GroupPage(
         Asking.one(offsets.positions(Map.of(coordinator, List.of(name)), any -> group.isShared()));
     Map<TopicPartition, Long> positions = known.getOrDefault(name, Map.of());
     if (!group.exists() && positions.isEmpty()) {
-      throw Refusal.notFound("The group " + name);
+      throw HttpFailure.notFound("The group " + name);
     }
     Map<TopicPartition, String> readers = new HashMap<>();
     for (Member member : group.members()) {
@@ -141,12 +141,12 @@ record GroupPage(
   static int coordinator(ClusterImage image, String group) {
     TopicImage offsets = image.topic(Topic.GROUP_METADATA_TOPIC_NAME);
     if (offsets == null) {
-      throw Refusal.notFound("The group " + group);
+      throw HttpFailure.notFound("The group " + group);
     }
     int index = Coordinators.partitionFor(group, offsets.partitions().size());
     int leader = offsets.partition(index).leader();
     if (leader == PartitionImage.NO_LEADER) {
-      throw new Refusal(
+      throw new HttpFailure(
           503,
           "The group has no coordinator: partition %d of %s has no leader."
               .formatted(index, offsets.name()));

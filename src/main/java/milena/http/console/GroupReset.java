@@ -53,14 +53,15 @@ record GroupReset(boolean executed, List<Move> moves) {
           case "earliest" -> starts;
           case "latest" -> ends;
           case "time" -> Asking.one(offsets.since(time(body), ends));
-          default -> throw Refusal.invalid("Say where to go: earliest, latest or time.");
+          default -> throw HttpFailure.invalid("Say where to go: earliest, latest or time.");
         };
     List<Move> moves = new ArrayList<>();
     for (TopicPartition each : partitions) {
       Long start = starts.get(each);
       Long end = ends.get(each);
       if (start == null || end == null) {
-        throw new Refusal(503, "The leader of " + each + " doesn't answer. Nothing was changed.");
+        throw new HttpFailure(
+            503, "The leader of " + each + " doesn't answer. Nothing was changed.");
       }
       long place = Math.max(start, Math.min(end, wanted.get(each)));
       moves.add(new Move(each.topic(), each.partition(), positions.get(each), place));
@@ -77,7 +78,7 @@ record GroupReset(boolean executed, List<Move> moves) {
 
   private static long time(JsonNode body) {
     if (!body.path("time").isIntegralNumber()) {
-      throw Refusal.invalid("Choose a time.");
+      throw HttpFailure.invalid("Choose a time.");
     }
     return body.path("time").asLong();
   }
@@ -124,10 +125,10 @@ record GroupReset(boolean executed, List<Move> moves) {
 
   private static void check(short error) {
     if (error == Errors.UNKNOWN_MEMBER_ID.code()) {
-      throw new Refusal(
+      throw new HttpFailure(
           409,
           "The group has members. Stop them first: they would go on from their own positions.");
     }
-    Refusal.check(error, null);
+    HttpFailure.check(error, null);
   }
 }

@@ -111,9 +111,9 @@ final class LiveAnswers {
     Map<String, Object> event = new LinkedHashMap<>();
     try {
       event.put(name, part.get());
-    } catch (Refusal refusal) {
-      event.put("status", refusal.status());
-      event.put("error", refusal.getMessage());
+    } catch (HttpFailure failure) {
+      event.put("status", failure.status());
+      event.put("error", failure.getMessage());
     } catch (RuntimeException e) {
       LOG.warn("The console can't answer", e);
       event.put("status", 500);

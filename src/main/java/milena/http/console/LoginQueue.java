@@ -21,14 +21,14 @@ final class LoginQueue {
   private final Executor thread = ConsoleThreads.create("milena-console-login", 1);
 
   /**
-   * Returns the check's result, or fails with a {@link Refusal} when too many wait.
+   * Returns the check's result, or fails with a {@link HttpFailure} when too many wait.
    *
    * @param check returns null if the password is wrong
    */
   <T> CompletableFuture<T> submit(InetAddress from, Supplier<T> check) {
     if (!places.tryAcquire()) {
       return CompletableFuture.failedFuture(
-          new Refusal(503, "Too many are logging in. Try again soon."));
+          new HttpFailure(503, "Too many are logging in. Try again soon."));
     }
     long delayMs = failures.delayMs(from, nowMs());
     return CompletableFuture.supplyAsync(

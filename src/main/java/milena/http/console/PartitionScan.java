@@ -137,7 +137,7 @@ final class PartitionScan {
     if (chunk.error() == Errors.OFFSET_OUT_OF_RANGE) {
       return to; // deleted meanwhile
     } else if (chunk.error() != Errors.NONE) {
-      throw Refusal.of(
+      throw HttpFailure.of(
           chunk.error(),
           "Partition %d can't be read: %s".formatted(id.partition(), chunk.error().message()));
     }
@@ -156,7 +156,7 @@ final class PartitionScan {
         }
       }
     } catch (InvalidRecordException e) {
-      throw new Refusal(
+      throw new HttpFailure(
           500,
           "Partition %d has damaged records from offset %d on: %s"
               .formatted(id.partition(), from, e.getMessage()));

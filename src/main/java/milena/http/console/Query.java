@@ -25,7 +25,7 @@ record Query(Map<String, String> values) {
     } catch (NumberFormatException e) {
       // answered below
     }
-    throw Refusal.invalid("%s must be a number from %d to %d.".formatted(name, least, most));
+    throw HttpFailure.invalid("%s must be a number from %d to %d.".formatted(name, least, most));
   }
 
   boolean flag(String name) {

@@ -46,9 +46,9 @@ final class RecordChanges {
                 : Utils.toPositive(Utils.murmur2(key)) % count;
     PartitionImage partition = topic.partition(index);
     if (partition == null) {
-      throw Refusal.notFound("Partition " + index);
+      throw HttpFailure.notFound("Partition " + index);
     } else if (!partition.hasLeader()) {
-      throw new Refusal(503, "Partition " + index + " has no leader. Choose another.");
+      throw new HttpFailure(503, "Partition " + index + " has no leader. Choose another.");
     }
     List<Header> headers = new ArrayList<>();
     body.path("headers")
@@ -87,7 +87,7 @@ final class RecordChanges {
                                 .iterator())),
                 VERSION));
     var produced = answer.responses().iterator().next().partitionResponses().get(0);
-    Refusal.check(produced.errorCode(), produced.errorMessage());
+    HttpFailure.check(produced.errorCode(), produced.errorMessage());
     return Map.of("partition", index, "offset", produced.baseOffset());
   }
 

@@ -52,7 +52,7 @@ final class RecordSearch {
   Found search(ClusterAccess cluster, String name, Query query) {
     TopicImage topic = TopicList.find(cluster, name);
     if (cluster.allowed(AclOperation.READ, ResourceType.TOPIC, List.of(name)).isEmpty()) {
-      throw new Refusal(
+      throw new HttpFailure(
           403, "No rule lets you read the records of " + name + ". Ask for the operation READ.");
     }
     turns.acquireUninterruptibly();
@@ -159,7 +159,7 @@ final class RecordSearch {
     int count = topic.partitions().size();
     int only = (int) query.number("partition", -1, 0, count - 1L);
     if (only < 0 && count > PARTITIONS_MAX) {
-      throw Refusal.invalid(
+      throw HttpFailure.invalid(
           "This topic has %d partitions. Choose one: at most %d are read together."
               .formatted(count, PARTITIONS_MAX));
     }
@@ -229,7 +229,7 @@ final class RecordSearch {
     } catch (NumberFormatException e) {
       // answered below
     }
-    throw Refusal.invalid("from must be newest, offset:NUMBER or time:MILLISECONDS.");
+    throw HttpFailure.invalid("from must be newest, offset:NUMBER or time:MILLISECONDS.");
   }
 
   private static Map<Integer, Long> positions(String next) {
@@ -246,7 +246,7 @@ final class RecordSearch {
                   (one, other) -> other,
                   LinkedHashMap::new));
     } catch (RuntimeException e) {
-      throw Refusal.invalid("next must be what the last answer said.");
+      throw HttpFailure.invalid("next must be what the last answer said.");
     }
   }
 }

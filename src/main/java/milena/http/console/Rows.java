@@ -23,7 +23,7 @@ record Rows<T>(int total, int page, int pageSize, List<T> rows) {
       List<T> all, Query query, Map<String, Comparator<T>> columns, String first) {
     Comparator<T> order = columns.get(query.text("sort", first));
     if (order == null) {
-      throw Refusal.invalid("sort must be one of " + columns.keySet() + ".");
+      throw HttpFailure.invalid("sort must be one of " + columns.keySet() + ".");
     }
     List<T> sorted = new ArrayList<>(all);
     sorted.sort((query.flag("desc") ? order.reversed() : order).thenComparing(columns.get(first)));

@@ -47,7 +47,7 @@ record SettingsPage(List<Row> settings) {
                     .setIncludeDocumentation(true),
                 VERSION));
     DescribeConfigsResult result = answer.results().get(0);
-    Refusal.check(result.errorCode(), result.errorMessage());
+    HttpFailure.check(result.errorCode(), result.errorMessage());
     return new SettingsPage(
         result.configs().stream()
             .map(SettingsPage::row)

@@ -44,7 +44,7 @@ final class TopicChanges {
     if (!like.isEmpty()) {
       TopicImage model = TopicList.find(cluster, like);
       if (!TopicList.seesSettings(cluster, like)) {
-        throw new Refusal(
+        throw new HttpFailure(
             403,
             "No rule lets you see the settings of "
                 + like
@@ -67,7 +67,7 @@ final class TopicChanges {
                     .setTopics(new CreatableTopicCollection(List.of(topic).iterator())),
                 CREATE_VERSION));
     CreatableTopicResult created = answer.topics().iterator().next();
-    Refusal.check(created.errorCode(), created.errorMessage());
+    HttpFailure.check(created.errorCode(), created.errorMessage());
     return Map.of("name", created.name());
   }
 
@@ -100,7 +100,7 @@ final class TopicChanges {
                     .setResources(new AlterConfigsResourceCollection(List.of(resource).iterator())),
                 ALTER_VERSION));
     var altered = answer.responses().get(0);
-    Refusal.check(altered.errorCode(), altered.errorMessage());
+    HttpFailure.check(altered.errorCode(), altered.errorMessage());
     return Map.of("name", name);
   }
 }

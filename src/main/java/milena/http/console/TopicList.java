@@ -134,7 +134,7 @@ final class TopicList {
   static TopicImage find(ClusterAccess cluster, String name) {
     TopicImage topic = cluster.image().topic(name);
     if (topic == null || !cluster.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
-      throw Refusal.notFound("The topic " + name);
+      throw HttpFailure.notFound("The topic " + name);
     }
     return topic;
   }

@@ -122,9 +122,9 @@ public class RecordSearchTest extends JUnitSuite {
   @Test(timeout = 20_000)
   public void nobodyReadsWithoutPermission() {
     cluster.forbidden.add("READ orders");
-    assertEquals(403, Assert.assertThrows(Refusal.class, this::search).status());
+    assertEquals(403, Assert.assertThrows(HttpFailure.class, this::search).status());
     cluster.forbidden.add("DESCRIBE orders");
-    assertEquals(404, Assert.assertThrows(Refusal.class, this::search).status());
+    assertEquals(404, Assert.assertThrows(HttpFailure.class, this::search).status());
   }
 
   @Test(timeout = 20_000)
@@ -138,7 +138,7 @@ public class RecordSearchTest extends JUnitSuite {
           {"next", "?"},
           {"next", "0.1-1"}
         }) {
-      assertEquals(400, Assert.assertThrows(Refusal.class, () -> search(wrong)).status());
+      assertEquals(400, Assert.assertThrows(HttpFailure.class, () -> search(wrong)).status());
     }
   }
 }

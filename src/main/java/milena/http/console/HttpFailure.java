@@ -3,7 +3,7 @@ package milena.http.console;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A request of the console that can't be answered, with the line that its user reads. */
-final class Refusal extends RuntimeException {
+final class HttpFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** The cluster has no such thing. */
@@ -11,17 +11,17 @@ final class Refusal extends RuntimeException {
 
   private final int status;
 
-  Refusal(int status, String message) {
+  HttpFailure(int status, String message) {
     super(message, null, false, false);
     this.status = status;
   }
 
-  static Refusal notFound(String what) {
-    return new Refusal(404, what + " doesn't exist, or you may not see it.");
+  static HttpFailure notFound(String what) {
+    return new HttpFailure(404, what + " doesn't exist, or you may not see it.");
   }
 
-  static Refusal invalid(String message) {
-    return new Refusal(400, message);
+  static HttpFailure invalid(String message) {
+    return new HttpFailure(400, message);
   }
 
   /** Fails if Kafka's answer is an error. */
@@ -32,9 +32,9 @@ final class Refusal extends RuntimeException {
     }
   }
 
-  static Refusal of(Errors error, String message) {
+  static HttpFailure of(Errors error, String message) {
     String said = message == null || message.isEmpty() ? error.message() : message;
-    return new Refusal(
+    return new HttpFailure(
         switch (error) {
           case CLUSTER_AUTHORIZATION_FAILED,
               GROUP_AUTHORIZATION_FAILED,
