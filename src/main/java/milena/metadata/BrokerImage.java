@@ -41,7 +41,8 @@ public record BrokerImage(
         id, epoch, incarnation, listeners, rack, directories, fencedNow, stoppingNow);
   }
 
-  BrokerImage withListeners(Map<String, Endpoint> advertised) {
+  /** The same incarnation with other advertised endpoints. */
+  public BrokerImage withListeners(Map<String, Endpoint> advertised) {
     return new BrokerImage(id, epoch, incarnation, advertised, rack, directories, fenced, stopping);
   }
 

@@ -1,5 +1,6 @@
 package milena.metadata;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,52 +48,8 @@ public record ClusterImage(
           HashTreePMap.empty(),
           0,
           MembershipImage.EMPTY,
-          SecurityImage.EMPTY);
-
-  /** Counts the totals. */
-  public ClusterImage(
-      long lastSequence,
-      Optional<String> clusterId,
-      PMap<Integer, BrokerImage> brokers,
-      PMap<Uuid, TopicImage> topics,
-      PMap<String, Uuid> topicIds,
-      PMap<ConfigResource, PMap<String, String>> configs,
-      long nextProducerId,
-      MembershipImage membership,
-      SecurityImage security) {
-    this(
-        lastSequence,
-        clusterId,
-        brokers,
-        topics,
-        topicIds,
-        configs,
-        nextProducerId,
-        membership,
-        security,
-        TopicTotals.of(topics.values()));
-  }
-
-  /** An image without an actor cluster, rules, users and quotas. */
-  public ClusterImage(
-      long lastSequence,
-      Optional<String> clusterId,
-      PMap<Integer, BrokerImage> brokers,
-      PMap<Uuid, TopicImage> topics,
-      PMap<String, Uuid> topicIds,
-      PMap<ConfigResource, PMap<String, String>> configs,
-      long nextProducerId) {
-    this(
-        lastSequence,
-        clusterId,
-        brokers,
-        topics,
-        topicIds,
-        configs,
-        nextProducerId,
-        MembershipImage.EMPTY,
-        SecurityImage.EMPTY);
-  }
+          SecurityImage.EMPTY,
+          TopicTotals.EMPTY);
 
   /** The topic of this name, or null. */
   public TopicImage topic(String name) {
@@ -124,6 +81,15 @@ public record ClusterImage(
 
   public ClusterImage apply(MetadataEvent event) {
     return event.applyTo(this).withLastSequence(lastSequence + 1);
+  }
+
+  /** The image after these events, in their order. */
+  public ClusterImage applyAll(List<? extends MetadataEvent> events) {
+    ClusterImage image = this;
+    for (MetadataEvent event : events) {
+      image = image.apply(event);
+    }
+    return image;
   }
 
   /** The same image with another event number, for snapshots. */

@@ -15,29 +15,32 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param settings the new settings, if the change is valid
  */
-record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
+public record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
 
-  static ConfigVerdict of(ConfigRules rules, ClusterImage image, ConfigChange change) {
+  /** Checks the change against the image and the rules. */
+  public static ConfigVerdict of(ConfigRules rules, ClusterImage image, ConfigChange change) {
     ConfigResource resource = change.resource();
-    try {
-      requireExists(image, resource);
-      Map<String, String> settings =
-          change.replace() ? new HashMap<>() : new HashMap<>(image.config(resource));
-      for (ConfigChange.Op op : change.ops()) {
-        apply(rules, settings, resource.type(), op);
-      }
-      Outcome outcome = rules.validate(resource, settings, image::config);
-      settings.values().removeIf(value -> value == null);
-      return new ConfigVerdict(outcome, settings);
-    } catch (Refusal refusal) {
-      return new ConfigVerdict(refusal.outcome(), Map.of());
+    Outcome exists = exists(image, resource);
+    if (!exists.ok()) {
+      return new ConfigVerdict(exists, Map.of());
     }
+    Map<String, String> settings =
+        change.replace() ? new HashMap<>() : new HashMap<>(image.config(resource));
+    for (ConfigChange.Op op : change.ops()) {
+      Outcome applied = apply(rules, settings, resource.type(), op);
+      if (!applied.ok()) {
+        return new ConfigVerdict(applied, Map.of());
+      }
+    }
+    Outcome outcome = rules.validate(resource, settings, image::config);
+    settings.values().removeIf(value -> value == null);
+    return new ConfigVerdict(outcome, settings);
   }
 
-  private static void requireExists(ClusterImage image, ConfigResource resource) {
+  private static Outcome exists(ClusterImage image, ConfigResource resource) {
     String name = resource.name();
     if (resource.type() == ConfigResource.Type.TOPIC && image.topic(name) == null) {
-      throw new Refusal(
+      return Outcome.of(
           Errors.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + name + "' does not exist.");
     }
     if (resource.type() == ConfigResource.Type.BROKER && !name.isEmpty()) {
@@ -45,15 +48,16 @@ record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
       try {
         id = Integer.parseInt(name);
       } catch (NumberFormatException e) {
-        throw new Refusal(Errors.INVALID_REQUEST, "Invalid broker name " + name);
+        return Outcome.of(Errors.INVALID_REQUEST, "Invalid broker name " + name);
       }
       if (!image.brokers().containsKey(id)) {
-        throw new Refusal(Errors.BROKER_ID_NOT_REGISTERED, "No broker with id " + id + " found.");
+        return Outcome.of(Errors.BROKER_ID_NOT_REGISTERED, "No broker with id " + id + " found.");
       }
     }
+    return Outcome.SUCCESS;
   }
 
-  private static void apply(
+  private static Outcome apply(
       ConfigRules rules,
       Map<String, String> settings,
       ConfigResource.Type type,
@@ -63,7 +67,7 @@ record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
       case DELETE -> settings.remove(op.name());
       case APPEND, SUBTRACT -> {
         if (!rules.isList(type, op.name())) {
-          throw new Refusal(
+          return Outcome.of(
               Errors.INVALID_CONFIG,
               "Can't %s to key %s because its type is not LIST.".formatted(op.kind(), op.name()));
         }
@@ -79,6 +83,7 @@ record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
         settings.put(op.name(), String.join(",", values));
       }
     }
+    return Outcome.SUCCESS;
   }
 
   /** The distinct entries of a list. */

@@ -33,7 +33,8 @@ public record DelegationToken(
     return owner.equals(principal) || renewers.contains(principal);
   }
 
-  DelegationToken until(long newExpiryMs) {
+  /** The same token with another end. */
+  public DelegationToken until(long newExpiryMs) {
     return new DelegationToken(id, owner, requester, renewers, issuedMs, newExpiryMs, maxMs);
   }
 }

@@ -10,7 +10,7 @@ package milena.metadata;
 public record MemberNode(int id, String host, int port, long uid, boolean joined) {
 
   /** Whether both processes use the same address, which only one can hold at a time. */
-  boolean hasAddressOf(MemberNode other) {
+  public boolean hasAddressOf(MemberNode other) {
     return host.equals(other.host) && port == other.port;
   }
 

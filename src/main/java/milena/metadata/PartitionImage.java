@@ -126,7 +126,7 @@ public record PartitionImage(
   }
 
   /** The same partition without a last known leader. */
-  PartitionImage withoutLastLeader() {
+  public PartitionImage withoutLastLeader() {
     return new PartitionImage(
         replicas,
         directories,
@@ -140,7 +140,7 @@ public record PartitionImage(
   }
 
   /** The same partition with a broker's replica in another directory. */
-  PartitionImage withDirectory(int brokerId, Uuid directory) {
+  public PartitionImage withDirectory(int brokerId, Uuid directory) {
     List<Uuid> moved = new ArrayList<>(directories);
     moved.set(replicas.indexOf(brokerId), directory);
     return new PartitionImage(

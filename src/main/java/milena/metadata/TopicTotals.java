@@ -1,6 +1,5 @@
 package milena.metadata;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +20,8 @@ public record TopicTotals(
     PMap<Integer, Integer> leaders,
     PMap<String, Integer> unifiedNames) {
 
-  static TopicTotals of(Collection<TopicImage> topics) {
-    TopicTotals totals =
-        new TopicTotals(HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
-    for (TopicImage topic : topics) {
-      totals = totals.plus(topic, 1);
-    }
-    return totals;
-  }
+  static final TopicTotals EMPTY =
+      new TopicTotals(HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
 
   /** Adds a topic with the sign 1, and takes it out with -1. */
   TopicTotals plus(TopicImage topic, int sign) {

@@ -14,8 +14,8 @@ import milena.common.OffsetAndEpoch;
 import milena.common.config.QuorumConfig.Voter;
 import milena.kafka.api.ServedFeatures;
 import milena.metadata.ClusterImage;
-import milena.metadata.FeatureLevels;
 import milena.metadata.MetadataEvent;
+import milena.metadata.decision.FeatureLevels;
 import milena.metadata.kafka.KafkaCluster;
 import org.apache.kafka.common.internals.Topic;
 
@@ -75,10 +75,7 @@ final class FormattedDirectory {
 
   /** A line about the chosen levels that a new cluster can't have; empty if it has all. */
   Optional<String> otherLevels() {
-    ClusterImage image = ClusterImage.EMPTY;
-    for (MetadataEvent event : FeatureLevels.founding(cluster.features())) {
-      image = image.apply(event);
-    }
+    ClusterImage image = ClusterImage.EMPTY.applyAll(FeatureLevels.founding(cluster.features()));
     Map<String, Short> served = new TreeMap<>();
     cluster.features().keySet().forEach(name -> served.put(name, (short) 0));
     ServedFeatures.of(image)

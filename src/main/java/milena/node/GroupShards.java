@@ -8,7 +8,7 @@ import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.metadata.ImageSource;
-import milena.metadata.ReadableMetadata;
+import milena.metadata.decision.ReadableMetadata;
 
 /**
  * Lets brokers of the first release work in the same cluster. They run the coordinators of their

@@ -40,12 +40,12 @@ import milena.common.config.LogConfig;
 import milena.common.config.SettingsRules;
 import milena.common.config.ThrottleConfig;
 import milena.metadata.EffectiveSettings;
-import milena.metadata.ElectionRules;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
-import milena.metadata.Policies;
-import milena.metadata.TopicDecisions.TopicDefaults;
+import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.Policies;
+import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import milena.metrics.Metrics;
 
 /**

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import milena.common.config.BrokerConfig;
 import milena.kafka.authentication.SecurityValues;
-import milena.metadata.Policies;
+import milena.metadata.decision.Policies;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.internals.Plugin;

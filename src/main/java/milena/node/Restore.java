@@ -17,10 +17,10 @@ import milena.log.DurableFiles;
 import milena.log.LogDirectory;
 import milena.log.LogDirectory.Checkpoint;
 import milena.metadata.ClusterImage;
-import milena.metadata.ImageCodec;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.TopicCreated;
+import milena.metadata.format.ImageCodec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 

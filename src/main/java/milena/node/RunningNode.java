@@ -25,7 +25,7 @@ import milena.kafka.api.ControllerClient;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
-import milena.metadata.Policies;
+import milena.metadata.decision.Policies;
 import milena.metrics.Family;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;

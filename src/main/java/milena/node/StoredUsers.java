@@ -9,10 +9,10 @@ import milena.broker.raft.StoredMetadata;
 import milena.common.FileErrors;
 import milena.common.config.BrokerConfig;
 import milena.metadata.ClusterImage;
-import milena.metadata.ImageCodec;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.SecurityEvent.TokenSet;
+import milena.metadata.format.ImageCodec;
 
 /**
  * The users and delegation tokens of a cluster, from the files of a controller on this machine. No

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import milena.common.TopicIdPartition;
+import milena.metadata.format.EventCodec;
+import milena.metadata.format.ImageCodec;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.Uuid;
 import org.junit.Assert;
@@ -65,7 +67,7 @@ public class ClusterImageTest extends JUnitSuite {
   /** Checks that both topic indexes and the totals agree. */
   private static void assertWhole(ClusterImage image) {
     assertEquals(image.topics().size(), image.topicIds().size());
-    assertEquals(TopicTotals.of(image.topics().values()), image.totals());
+    assertEquals(ClusterImages.totalsOf(image.topics().values()), image.totals());
     image.topics().values().forEach(topic -> assertEquals(topic, image.topic(topic.name())));
   }
 

@@ -3,15 +3,16 @@ package milena.metadata;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.metadata.decision.Proposal;
 import org.apache.kafka.common.Uuid;
 
 /** Cluster images for tests. */
-final class Images {
+public final class Images {
 
   private Images() {}
 
   /** A cluster of the active brokers 1 to {@code count}, with one directory each. */
-  static ClusterImage brokers(int count) {
+  public static ClusterImage brokers(int count) {
     ClusterImage image = ClusterImage.EMPTY.apply(new ClusterEvent.ClusterNamed("cluster"));
     for (int id = 1; id <= count; id++) {
       image = image.apply(new BrokerEvent.BrokerRegistered(broker(id, Optional.empty())));
@@ -19,7 +20,7 @@ final class Images {
     return image;
   }
 
-  static BrokerImage broker(int id, Optional<String> rack) {
+  public static BrokerImage broker(int id, Optional<String> rack) {
     return new BrokerImage(
         id,
         100 + id,
@@ -31,20 +32,16 @@ final class Images {
         false);
   }
 
-  static Uuid directory(int broker) {
+  public static Uuid directory(int broker) {
     return new Uuid(5, broker);
   }
 
-  static ClusterImage after(ClusterImage image, Decision<?> decision) {
-    ClusterImage next = image;
-    for (MetadataEvent event : decision.events()) {
-      next = next.apply(event);
-    }
-    return next;
+  public static ClusterImage after(ClusterImage image, Proposal<?> decision) {
+    return image.applyAll(decision.events());
   }
 
   /** A partition on these brokers, led by the first, all in sync. */
-  static PartitionImage partition(Integer... brokers) {
+  public static PartitionImage partition(Integer... brokers) {
     List<Integer> replicas = List.of(brokers);
     return new PartitionImage(
         replicas,
@@ -56,11 +53,12 @@ final class Images {
         0);
   }
 
-  static ClusterImage withTopic(ClusterImage image, String name, PartitionImage... partitions) {
+  public static ClusterImage withTopic(
+      ClusterImage image, String name, PartitionImage... partitions) {
     return image.apply(new TopicEvent.TopicCreated(topicId(name), name, List.of(partitions)));
   }
 
-  static Uuid topicId(String name) {
+  public static Uuid topicId(String name) {
     return new Uuid(9, name.hashCode());
   }
 }

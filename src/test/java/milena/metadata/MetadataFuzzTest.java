@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
+import milena.metadata.format.EventCodec;
+import milena.metadata.format.ImageCodec;
 import milena.metadata.kafka.KafkaCluster;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatches;

@@ -24,7 +24,7 @@ import milena.broker.raft.TestVoters;
 import milena.broker.raft.TestVoters.Leading;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
-import milena.metadata.ImageCodec;
+import milena.metadata.format.ImageCodec;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.Rule;
 import org.junit.Test;

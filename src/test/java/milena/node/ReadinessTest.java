@@ -5,6 +5,7 @@ import static org.junit.Assert.assertEquals;
 import java.util.List;
 import java.util.Optional;
 import milena.metadata.ClusterImage;
+import milena.metadata.ClusterImages;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
@@ -54,7 +55,7 @@ public class ReadinessTest extends JUnitSuite {
     PartitionImage partition =
         new PartitionImage(List.of(1, 2), List.of(DISK, DISK), isr, List.of(), leader, 1, 1);
     TopicImage topic = new TopicImage(new Uuid(2, 2), "orders", TreePVector.singleton(partition));
-    return new ClusterImage(
+    return ClusterImages.of(
         1,
         Optional.empty(),
         HashTreePMap.empty(),

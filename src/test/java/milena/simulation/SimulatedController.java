@@ -9,23 +9,23 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import milena.common.Outcome;
-import milena.metadata.BrokerDecisions;
-import milena.metadata.BrokerDecisions.Candidate;
-import milena.metadata.BrokerDecisions.Heartbeat;
-import milena.metadata.BrokerDecisions.Registration;
 import milena.metadata.BrokerImage;
-import milena.metadata.BrokerSessions;
 import milena.metadata.ClusterImage;
-import milena.metadata.Decision;
-import milena.metadata.ElectionRules;
 import milena.metadata.InSyncChange;
-import milena.metadata.InSyncDecisions;
 import milena.metadata.MetadataEvent;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
-import milena.metadata.Reassignments;
 import milena.metadata.TopicEvent;
+import milena.metadata.decision.BrokerDecisions;
+import milena.metadata.decision.BrokerDecisions.Candidate;
+import milena.metadata.decision.BrokerDecisions.Heartbeat;
+import milena.metadata.decision.BrokerDecisions.Registration;
+import milena.metadata.decision.BrokerSessions;
+import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.InSyncDecisions;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.Reassignments;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -88,12 +88,12 @@ final class SimulatedController {
   private void fenceTheSilent() {
     List<BrokerImage> silent = sessions.expired(image, clock.nowMs());
     if (!silent.isEmpty() && !writing) {
-      carryOut(() -> new Decision<>(brokers.fence(image, silent).events(), true), 0, done -> {});
+      carryOut(() -> new Proposal<>(brokers.fence(image, silent).events(), true), 0, done -> {});
     }
   }
 
   void createTopic(List<Integer> replicas) {
-    carryOut(() -> new Decision<>(creation(replicas), true), 0, done -> {});
+    carryOut(() -> new Proposal<>(creation(replicas), true), 0, done -> {});
   }
 
   private List<MetadataEvent> creation(List<Integer> replicas) {
@@ -154,21 +154,21 @@ final class SimulatedController {
     }
     carryOut(
         () ->
-            new Decision<>(
+            new Proposal<>(
                 reassignments.alter(image, List.of(wanted), true, world.random()).events(), true),
         0,
         done -> {});
   }
 
-  private <R> void carryOut(Supplier<Decision<R>> decide, int to, Consumer<R> reply) {
+  private <R> void carryOut(Supplier<Proposal<R>> decide, int to, Consumer<R> reply) {
     if (writing) {
       waiting.add(() -> carryOut(decide, to, reply));
       return;
     }
-    Decision<R> decided = decide.get();
-    Decision<R> decision =
+    Proposal<R> decided = decide.get();
+    Proposal<R> decision =
         world.bug == Bug.ELECT_OUTSIDE_THE_ISR
-            ? new Decision<>(
+            ? new Proposal<>(
                 decided.events().stream().map(this::electingAnybody).toList(), decided.reply())
             : decided;
     Runnable answer =

@@ -8,7 +8,7 @@ import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
-import milena.metadata.RiskyElection;
+import milena.metadata.decision.RiskyElection;
 
 /**
  * What Raft promises, without Raft: one log, whose leader changes, and who was leader may not know

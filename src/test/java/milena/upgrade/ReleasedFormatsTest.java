@@ -22,8 +22,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import milena.common.CborSerializable;
-import milena.metadata.EventCodec;
 import milena.metadata.MetadataEvent;
+import milena.metadata.format.EventCodec;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 

@@ -4,8 +4,8 @@ import akka.actor.typed.ActorRef;
 import java.util.Map;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
-import milena.metadata.FeatureLevels;
-import milena.metadata.ReadableMetadata;
+import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.ReadableMetadata;
 
 /**
  * The controller's commands about the cluster as a whole: its group protocols and its voters. Nodes

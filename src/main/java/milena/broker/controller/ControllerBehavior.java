@@ -46,13 +46,13 @@ import milena.broker.raft.RaftJournal;
 import milena.common.Outcome;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
-import milena.metadata.Decision;
-import milena.metadata.FeatureLevels;
 import milena.metadata.MetadataEvent;
-import milena.metadata.RandomIds;
-import milena.metadata.ReadableMetadata;
-import milena.metadata.RiskyElection;
-import milena.metadata.SecurityDecisions;
+import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.RandomIds;
+import milena.metadata.decision.ReadableMetadata;
+import milena.metadata.decision.RiskyElection;
+import milena.metadata.decision.SecurityDecisions;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -239,7 +239,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
 
   /** Elects preferred leaders, a limited number at a time. */
   private Effect<MetadataEvent, ClusterImage> onBalance(ClusterImage image) {
-    Decision<Integer> decision = metadata.balance(image, ELECTIONS_PER_COMMIT);
+    Proposal<Integer> decision = metadata.balance(image, ELECTIONS_PER_COMMIT);
     return persist(
         image,
         decision,
@@ -267,7 +267,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
 
   /** Persists the decision of an internal command. */
   private <C> BiFunction<ClusterImage, C, Effect<MetadataEvent, ClusterImage>> decideInternal(
-      BiFunction<ClusterImage, C, Decision<Outcome>> rule) {
+      BiFunction<ClusterImage, C, Proposal<Outcome>> rule) {
     return (image, command) -> persist(image, rule.apply(image, command), outcome -> {});
   }
 
@@ -301,7 +301,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   }
 
   private <R> Effect<MetadataEvent, ClusterImage> persist(
-      ClusterImage image, Decision<R> decision, Consumer<R> answer) {
+      ClusterImage image, Proposal<R> decision, Consumer<R> answer) {
     return persist(image, CommitParts.of(decision.events()), () -> answer.accept(decision.reply()));
   }
 

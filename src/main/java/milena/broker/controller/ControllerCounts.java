@@ -1,7 +1,7 @@
 package milena.broker.controller;
 
 import java.util.concurrent.atomic.AtomicLong;
-import milena.metadata.RiskyElection;
+import milena.metadata.decision.RiskyElection;
 import milena.metrics.Distribution;
 
 /** Counts what this node's controllers do, in all terms. Thread-safe. */

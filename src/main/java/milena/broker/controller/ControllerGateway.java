@@ -22,7 +22,7 @@ import milena.broker.raft.MetadataLog;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
-import milena.metadata.ReadableMetadata;
+import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.config.ThrottleConfig.Windows;
-import milena.metadata.ElectionRules;
 import milena.metadata.MetadataEvent;
-import milena.metadata.Policies;
-import milena.metadata.TopicDecisions.TopicDefaults;
+import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.Policies;
+import milena.metadata.decision.TopicDecisions.TopicDefaults;
 
 /**
  * The controller's settings.

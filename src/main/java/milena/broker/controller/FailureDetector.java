@@ -10,12 +10,12 @@ import milena.common.Outcome;
 import milena.common.Seconds;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
-import milena.metadata.Decision;
 import milena.metadata.MemberNode;
+import milena.metadata.decision.Proposal;
 
 /** Probes silent nodes, fences their brokers and removes dead nodes from the cluster. */
 final class FailureDetector {
-  private static final Decision<Outcome> NOTHING = Decision.reply(Outcome.SUCCESS);
+  private static final Proposal<Outcome> NOTHING = Proposal.reply(Outcome.SUCCESS);
 
   /** The result of probing a node, which the controller sends to itself. */
   record Probed(MemberNode node, NodeProbe.Finding finding) implements Command {
@@ -43,7 +43,7 @@ final class FailureDetector {
   }
 
   /** Removes one dead node, or fences the silent brokers. */
-  Decision<Outcome> check(ClusterImage image) {
+  Proposal<Outcome> check(ClusterImage image) {
     probe(image);
     List<MemberNode> dead = liveness.dead(image);
     if (!dead.isEmpty()) {
@@ -53,7 +53,7 @@ final class FailureDetector {
   }
 
   /** Another node reports this one as dead. */
-  Decision<Outcome> suspect(ClusterImage image, SuspectNode command) {
+  Proposal<Outcome> suspect(ClusterImage image, SuspectNode command) {
     liveness.suspect(command.uid());
     probe(image);
     return NOTHING;
@@ -76,7 +76,7 @@ final class FailureDetector {
   }
 
   /** A slow process gets a whole session, since its machine still answers. */
-  Decision<Outcome> probed(ClusterImage image, Probed probed) {
+  Proposal<Outcome> probed(ClusterImage image, Probed probed) {
     MemberNode node = probed.node();
     liveness.probed(node.uid());
     return switch (probed.finding()) {
@@ -87,7 +87,7 @@ final class FailureDetector {
     };
   }
 
-  private Decision<Outcome> fence(ClusterImage image, List<BrokerImage> brokers, String why) {
+  private Proposal<Outcome> fence(ClusterImage image, List<BrokerImage> brokers, String why) {
     counts.addSilent(brokers.size());
     for (BrokerImage broker : brokers) {
       context.getLog().warn("Fencing broker {} (epoch {}): {}", broker.id(), broker.epoch(), why);
@@ -95,8 +95,8 @@ final class FailureDetector {
     return brokers.isEmpty() ? NOTHING : liveness.fence(image, brokers);
   }
 
-  private Decision<Outcome> removeNode(ClusterImage image, MemberNode node, String why) {
-    Decision<Outcome> decision = liveness.removeNode(image, node);
+  private Proposal<Outcome> removeNode(ClusterImage image, MemberNode node, String why) {
+    Proposal<Outcome> decision = liveness.removeNode(image, node);
     if (!decision.events().isEmpty()) {
       context.getLog().warn("Node {} is dead (run {}): {}", node.id(), node.uid(), why);
     }

@@ -11,15 +11,15 @@ import milena.broker.controller.Controller.NodeEnds;
 import milena.broker.controller.Controller.RegisterBroker;
 import milena.broker.controller.Controller.Registered;
 import milena.common.Outcome;
-import milena.metadata.BrokerDecisions;
 import milena.metadata.BrokerImage;
-import milena.metadata.BrokerSessions;
 import milena.metadata.ClusterImage;
-import milena.metadata.Decision;
 import milena.metadata.MemberNode;
-import milena.metadata.MembershipDecisions;
 import milena.metadata.MembershipImage;
-import milena.metadata.NodeSessions;
+import milena.metadata.decision.BrokerDecisions;
+import milena.metadata.decision.BrokerSessions;
+import milena.metadata.decision.MembershipDecisions;
+import milena.metadata.decision.NodeSessions;
+import milena.metadata.decision.Proposal;
 
 /**
  * Decides the commands that depend on when brokers and nodes were last heard from. It keeps those
@@ -145,11 +145,11 @@ final class LivenessDecisions {
     return sessions.unreachable(image, node.id(), clockMs.getAsLong());
   }
 
-  Decision<Outcome> fence(ClusterImage image, List<BrokerImage> silent) {
+  Proposal<Outcome> fence(ClusterImage image, List<BrokerImage> silent) {
     return brokers.fence(image, silent);
   }
 
-  Decision<Outcome> removeNode(ClusterImage image, MemberNode node) {
+  Proposal<Outcome> removeNode(ClusterImage image, MemberNode node) {
     return brokers.fenceDead(image, node);
   }
 }

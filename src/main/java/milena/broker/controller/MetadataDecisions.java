@@ -34,17 +34,17 @@ import milena.broker.controller.Controller.TransactionVersionChanged;
 import milena.broker.controller.Controller.UnregisterBroker;
 import milena.common.Outcome;
 import milena.common.config.ConfigRules;
-import milena.metadata.BrokerDecisions;
 import milena.metadata.ClusterImage;
-import milena.metadata.ConfigDecisions;
-import milena.metadata.Decision;
-import milena.metadata.DirectoryDecisions;
-import milena.metadata.ElectionDecisions;
-import milena.metadata.FeatureLevels;
-import milena.metadata.InSyncDecisions;
-import milena.metadata.ProducerIds;
-import milena.metadata.Reassignments;
-import milena.metadata.TopicDecisions;
+import milena.metadata.decision.BrokerDecisions;
+import milena.metadata.decision.ConfigDecisions;
+import milena.metadata.decision.DirectoryDecisions;
+import milena.metadata.decision.ElectionDecisions;
+import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.InSyncDecisions;
+import milena.metadata.decision.ProducerIds;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.Reassignments;
+import milena.metadata.decision.TopicDecisions;
 import milena.quota.MutationQuotas;
 
 /**
@@ -107,12 +107,12 @@ final class MetadataDecisions {
   }
 
   /** Elects preferred leaders; returns how many. */
-  Decision<Integer> balance(ClusterImage image, int limit) {
+  Proposal<Integer> balance(ClusterImage image, int limit) {
     return elections.balance(image, limit);
   }
 
   /** Elects the leaders that an earlier controller left out. */
-  Decision<Outcome> electMissing(ClusterImage image) {
+  Proposal<Outcome> electMissing(ClusterImage image) {
     return elections.electMissing(image);
   }
 
@@ -159,7 +159,7 @@ final class MetadataDecisions {
     MutationQuotas.Admitted admitted =
         quotas.take(command.limit(), command.partitions(), command.all(), clockMs.getAsLong());
     return new CommandDecision<>(
-        Decision.reply(
+        Proposal.reply(
             new MutationsAdmitted(Outcome.SUCCESS, admitted.count(), admitted.pauseMs())),
         command.replyTo()::tell);
   }
@@ -169,7 +169,7 @@ final class MetadataDecisions {
     different.keySet().retainAll(command.settings().keySet());
     different.entrySet().removeAll(command.settings().entrySet());
     return new CommandDecision<>(
-        Decision.reply(new SettingsCompared(different)), command.replyTo()::tell);
+        Proposal.reply(new SettingsCompared(different)), command.replyTo()::tell);
   }
 
   static CommandDecision<?> changeTransactionVersion(
@@ -193,7 +193,7 @@ final class MetadataDecisions {
     return new CommandDecision<>(command.decide(image), command.replyTo()::tell);
   }
 
-  private static <R> Decision<R> onlyIf(boolean wanted, Decision<R> decision) {
+  private static <R> Proposal<R> onlyIf(boolean wanted, Proposal<R> decision) {
     return wanted ? decision : decision.withoutEvents();
   }
 }

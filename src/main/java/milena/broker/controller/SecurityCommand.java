@@ -2,8 +2,8 @@ package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
 import milena.metadata.ClusterImage;
-import milena.metadata.Decision;
-import milena.metadata.ReadableMetadata;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.ReadableMetadata;
 
 /**
  * A command about access rules, users and quotas; {@link SecurityCommands} has them all.
@@ -11,7 +11,7 @@ import milena.metadata.ReadableMetadata;
  * @param <R> the reply
  */
 public interface SecurityCommand<R> extends Controller.Command {
-  Decision<R> decide(ClusterImage image);
+  Proposal<R> decide(ClusterImage image);
 
   ActorRef<R> replyTo();
 

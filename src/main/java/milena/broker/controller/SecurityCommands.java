@@ -5,11 +5,11 @@ import java.util.List;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
-import milena.metadata.Decision;
 import milena.metadata.DelegationToken;
-import milena.metadata.SecurityDecisions;
-import milena.metadata.SecurityDecisions.QuotaChange;
-import milena.metadata.SecurityDecisions.UserChange;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.SecurityDecisions;
+import milena.metadata.decision.SecurityDecisions.QuotaChange;
+import milena.metadata.decision.SecurityDecisions.UserChange;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,7 +41,7 @@ public final class SecurityCommands {
     }
 
     @Override
-    public Decision<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image) {
       return SecurityDecisions.createAcls(image, rules).map(Altered::all);
     }
   }
@@ -54,10 +54,10 @@ public final class SecurityCommands {
     }
 
     @Override
-    public Decision<AclsDeleted> decide(ClusterImage image) {
-      Decision<List<List<AclBinding>>> decision = SecurityDecisions.deleteAcls(image, filters);
+    public Proposal<AclsDeleted> decide(ClusterImage image) {
+      Proposal<List<List<AclBinding>>> decision = SecurityDecisions.deleteAcls(image, filters);
       return decision.events().size() > MAX_DELETED
-          ? Decision.reply(new AclsDeleted(TOO_MANY, List.of()))
+          ? Proposal.reply(new AclsDeleted(TOO_MANY, List.of()))
           : decision.map(rules -> new AclsDeleted(Outcome.SUCCESS, rules));
     }
 
@@ -78,7 +78,7 @@ public final class SecurityCommands {
     }
 
     @Override
-    public Decision<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image) {
       return SecurityDecisions.alterUsers(image, users).map(Altered::new);
     }
   }
@@ -90,7 +90,7 @@ public final class SecurityCommands {
     }
 
     @Override
-    public Decision<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image) {
       return SecurityDecisions.alterQuotas(image, quotas).map(Altered::all);
     }
   }
@@ -98,7 +98,7 @@ public final class SecurityCommands {
   /** Adds a delegation token. */
   public record CreateToken(DelegationToken token, ActorRef<Altered> replyTo) implements Change {
     @Override
-    public Decision<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image) {
       return SecurityDecisions.createToken(image, token).map(Altered::all);
     }
   }
@@ -110,7 +110,7 @@ public final class SecurityCommands {
    */
   public record EndToken(String id, long expiryMs, ActorRef<Altered> replyTo) implements Change {
     @Override
-    public Decision<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image) {
       return SecurityDecisions.endToken(image, id, expiryMs).map(Altered::all);
     }
   }

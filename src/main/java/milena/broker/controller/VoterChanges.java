@@ -7,7 +7,7 @@ import milena.broker.controller.ClusterCommands.VoterChanged;
 import milena.broker.raft.MetadataLog;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
-import milena.metadata.ReadableMetadata;
+import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Changes the voters at a client's request, unless that would leave a node without metadata. */

@@ -22,7 +22,7 @@ import milena.common.Outcome;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
-import milena.metadata.ReadableMetadata;
+import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

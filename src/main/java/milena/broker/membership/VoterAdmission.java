@@ -21,7 +21,7 @@ import milena.broker.raft.RatisMetadataLog;
 import milena.common.CborSerializable;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
-import milena.metadata.ReadableMetadata;
+import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

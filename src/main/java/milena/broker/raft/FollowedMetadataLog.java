@@ -102,11 +102,7 @@ public final class FollowedMetadataLog implements MetadataLog {
         return false;
       }
       if (first == image.lastSequence() + 1) {
-        ClusterImage next = image;
-        for (MetadataEvent event : events) {
-          next = next.apply(event);
-        }
-        ClusterImage applied = next;
+        ClusterImage applied = image.applyAll(events);
         image = applied;
         observers.forEach(observer -> observer.onEvents(events, applied));
       }

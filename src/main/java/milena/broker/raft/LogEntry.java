@@ -2,9 +2,9 @@ package milena.broker.raft;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import milena.metadata.EventCodec;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
+import milena.metadata.format.EventCodec;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 

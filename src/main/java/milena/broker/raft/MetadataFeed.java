@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import milena.common.CborSerializable;
 import milena.metadata.ClusterImage;
-import milena.metadata.EventCodec;
-import milena.metadata.ImageCodec;
 import milena.metadata.MetadataEvent;
+import milena.metadata.format.EventCodec;
+import milena.metadata.format.ImageCodec;
 
 /**
  * Serves the metadata log to nodes that are no voters; each voter has one. A follower asks for the

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import milena.metadata.ClusterImage;
-import milena.metadata.EventCodec;
-import milena.metadata.ImageCodec;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
+import milena.metadata.format.EventCodec;
+import milena.metadata.format.ImageCodec;
 
 /**
  * Updates the {@link FollowedMetadataLog} from one voter. It turns to the next voter when that one

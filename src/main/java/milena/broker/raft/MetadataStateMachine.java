@@ -13,9 +13,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import milena.metadata.ClusterImage;
-import milena.metadata.ImageCodec;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
+import milena.metadata.format.ImageCodec;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -192,10 +192,7 @@ final class MetadataStateMachine extends BaseStateMachine {
           entry.term() == raftEntry.getTerm() && entry.firstSequence() == image.lastSequence() + 1;
       if (counts) {
         forceNames();
-        ClusterImage next = image;
-        for (MetadataEvent event : entry.events()) {
-          next = next.apply(event);
-        }
+        ClusterImage next = image.applyAll(entry.events());
         publish(entry.events(), next);
         applied.add(next.lastSequence(), raftEntry.getIndex());
       }

@@ -10,8 +10,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import milena.metadata.ClusterImage;
-import milena.metadata.ImageCodec;
-import milena.metadata.MetadataEvent;
+import milena.metadata.format.ImageCodec;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
@@ -81,9 +80,7 @@ public final class StoredMetadata {
       LogEntry entry = LogEntry.decode(raftEntry.getStateMachineLogEntry().getLogData());
       if (entry.term() == raftEntry.getTerm()
           && entry.firstSequence() == image.lastSequence() + 1) {
-        for (MetadataEvent event : entry.events()) {
-          image = image.apply(event);
-        }
+        image = image.applyAll(entry.events());
       }
     }
   }

@@ -13,7 +13,7 @@ import milena.log.DurableFiles;
 import milena.log.LogDirectory;
 import milena.log.PrivateDirectory;
 import milena.metadata.ClusterImage;
-import milena.metadata.ImageCodec;
+import milena.metadata.format.ImageCodec;
 import milena.node.Restore;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;

@@ -16,12 +16,12 @@ import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
-import milena.metadata.FeatureLevels;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.SecurityEvent.AclCreated;
 import milena.metadata.SecurityEvent.QuotaReplaced;
 import milena.metadata.TopicEvent.TopicCreated;
+import milena.metadata.decision.FeatureLevels;
 import milena.node.StoredUsers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -84,11 +84,7 @@ record BackupMetadata(
         .entities()
         .get()
         .forEach((entity, limits) -> events.add(new QuotaReplaced(entity, limits)));
-    ClusterImage image = ClusterImage.EMPTY;
-    for (MetadataEvent event : events) {
-      image = image.apply(event);
-    }
-    return new BackupMetadata(image, extents, compacted(settings));
+    return new BackupMetadata(ClusterImage.EMPTY.applyAll(events), extents, compacted(settings));
   }
 
   private static Map<TopicPartition, Extent> extents(

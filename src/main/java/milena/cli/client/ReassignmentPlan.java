@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import milena.metadata.Balance;
-import milena.metadata.Balance.Part;
+import milena.metadata.decision.Balance;
+import milena.metadata.decision.Balance.Part;
 import org.apache.kafka.common.TopicPartition;
 
 /**

@@ -3,7 +3,7 @@ package milena.kafka.api;
 import java.util.ArrayList;
 import java.util.List;
 import milena.metadata.ClusterImage;
-import milena.metadata.FeatureLevels;
+import milena.metadata.decision.FeatureLevels;
 
 /**
  * The cluster-wide features in ApiVersions responses (KIP-584).

@@ -104,9 +104,7 @@ public final class KafkaNode implements Closeable {
       end = cluster.end();
       controllers = cluster.voters();
       events = cluster.founding(clusterId);
-      for (MetadataEvent event : events) {
-        image = image.apply(event);
-      }
+      image = image.applyAll(events);
     } catch (RuntimeException e) {
       throw new IOException(reading + " can't be taken over: " + e.getMessage(), e);
     }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.metadata.ClusterImage;
-import milena.metadata.ElectionRules;
 import milena.metadata.MemberEvent.NodePresent;
 import milena.metadata.MemberNode;
-import milena.metadata.Policies;
-import milena.metadata.TopicDecisions.TopicDefaults;
+import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.Policies;
+import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 

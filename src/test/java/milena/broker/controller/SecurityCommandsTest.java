@@ -7,9 +7,9 @@ import java.util.stream.IntStream;
 import milena.broker.controller.SecurityCommands.AclsDeleted;
 import milena.broker.controller.SecurityCommands.DeleteAcls;
 import milena.metadata.ClusterImage;
-import milena.metadata.Decision;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent.AclCreated;
+import milena.metadata.decision.Proposal;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -25,7 +25,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** Commands about access rules. */
 public class SecurityCommandsTest extends JUnitSuite {
 
-  private static Decision<AclsDeleted> deleteAllOf(int rules) {
+  private static Proposal<AclsDeleted> deleteAllOf(int rules) {
     ClusterImage image = ClusterImage.EMPTY;
     for (MetadataEvent event :
         IntStream.range(0, rules).mapToObj(SecurityCommandsTest::created).toList()) {
@@ -44,7 +44,7 @@ public class SecurityCommandsTest extends JUnitSuite {
   @Test
   public void oneCommandDeletesNoMoreRulesThanItsReplyCanList() {
     assertEquals(10_000, deleteAllOf(10_000).events().size());
-    Decision<AclsDeleted> tooMany = deleteAllOf(10_001);
+    Proposal<AclsDeleted> tooMany = deleteAllOf(10_001);
     assertEquals(List.of(), tooMany.events());
     assertEquals(Errors.INVALID_REQUEST, tooMany.reply().outcome().toError());
   }

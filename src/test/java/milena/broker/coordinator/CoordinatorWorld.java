@@ -39,6 +39,7 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupResponse.Synced;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.ClusterImages;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.MetadataEvent;
@@ -172,7 +173,7 @@ public final class CoordinatorWorld implements AutoCloseable {
     TopicImage topic = new TopicImage(topicId, Topic.GROUP_METADATA_TOPIC_NAME, all);
     ClusterImage old = images.current;
     images.become(
-        new ClusterImage(
+        ClusterImages.of(
             old.lastSequence() + 1,
             Optional.of("cluster"),
             old.brokers()
@@ -203,7 +204,7 @@ public final class CoordinatorWorld implements AutoCloseable {
     ClusterImage old = images.current;
     TopicImage topic = new TopicImage(id, name, TreePVector.singleton(ledBy(NODE, 1)));
     images.become(
-        new ClusterImage(
+        ClusterImages.of(
             old.lastSequence() + 1,
             old.clusterId(),
             old.brokers(),
@@ -222,7 +223,7 @@ public final class CoordinatorWorld implements AutoCloseable {
   public void deleteTopic(String name) {
     ClusterImage old = images.current;
     images.become(
-        new ClusterImage(
+        ClusterImages.of(
             old.lastSequence() + 1,
             old.clusterId(),
             old.brokers(),

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertEquals;
 import java.util.List;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
+import milena.metadata.ClusterImages;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
@@ -38,7 +39,7 @@ public class ReplicaChangesTest extends JUnitSuite {
 
   private static ClusterImage of(PMap<Uuid, TopicImage> topics) {
     ClusterImage none = ClusterImage.EMPTY;
-    return new ClusterImage(
+    return ClusterImages.of(
         0, none.clusterId(), none.brokers(), topics, none.topicIds(), none.configs(), 0);
   }
 

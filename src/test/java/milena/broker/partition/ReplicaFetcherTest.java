@@ -33,6 +33,7 @@ import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
+import milena.metadata.ClusterImages;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
@@ -181,7 +182,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   private void throttle(long bytesPerSecond) {
     ClusterImage image = cluster();
     throttles.change(
-        new ClusterImage(
+        ClusterImages.of(
             2,
             image.clusterId(),
             image.brokers(),

@@ -33,6 +33,7 @@ import milena.common.config.ThrottleConfig;
 import milena.log.LogDirectory;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.ClusterImages;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
@@ -189,7 +190,7 @@ public class ReplicaReconcilerTest extends JUnitSuite {
     assertEquals(Errors.NONE, node.append(actors.get(id), 1, node.batch("a")).await().error());
     images.change(
         image ->
-            new ClusterImage(
+            ClusterImages.of(
                 image.lastSequence() + 1,
                 image.clusterId(),
                 image.brokers(),
@@ -422,7 +423,7 @@ public class ReplicaReconcilerTest extends JUnitSuite {
             List.of(),
             false,
             false);
-    return new ClusterImage(
+    return ClusterImages.of(
         image.lastSequence() + 1,
         image.clusterId(),
         image.brokers().plus(Replicas.SELF, broker),
@@ -440,7 +441,7 @@ public class ReplicaReconcilerTest extends JUnitSuite {
     while (all.size() < partitions) {
       all.add(Replicas.image(0, 0, broker, List.of(broker), broker));
     }
-    return new ClusterImage(
+    return ClusterImages.of(
         image.lastSequence() + 1,
         image.clusterId(),
         image.brokers(),
@@ -452,7 +453,7 @@ public class ReplicaReconcilerTest extends JUnitSuite {
 
   private static ClusterImage without(ClusterImage image, int id) {
     Uuid topicId = new Uuid(id, id);
-    return new ClusterImage(
+    return ClusterImages.of(
         image.lastSequence() + 1,
         image.clusterId(),
         image.brokers(),

@@ -2,8 +2,8 @@ package milena.kafka.api.group;
 
 import java.util.Collection;
 import java.util.Set;
-import milena.metadata.FeatureLevels;
 import milena.metadata.ImageSource;
+import milena.metadata.decision.FeatureLevels;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

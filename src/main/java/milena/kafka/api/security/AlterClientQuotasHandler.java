@@ -16,7 +16,7 @@ import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.RequestContext;
-import milena.metadata.SecurityDecisions.QuotaChange;
+import milena.metadata.decision.SecurityDecisions.QuotaChange;
 import milena.quota.QuotaType;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;

@@ -33,21 +33,21 @@ import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageBox;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.data.TestLogView;
-import milena.metadata.BrokerDecisions;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterEvent;
-import milena.metadata.ConfigDecisions;
-import milena.metadata.Decision;
 import milena.metadata.EffectiveSettings;
-import milena.metadata.ElectionDecisions;
-import milena.metadata.ElectionRules;
-import milena.metadata.FeatureLevels;
-import milena.metadata.Reassignments;
-import milena.metadata.TopicDecisions;
-import milena.metadata.TopicDecisions.TopicDefaults;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.BrokerDecisions;
+import milena.metadata.decision.ConfigDecisions;
+import milena.metadata.decision.ElectionDecisions;
+import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.Reassignments;
+import milena.metadata.decision.TopicDecisions;
+import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import milena.quota.MutationQuotas;
 import milena.quota.RequestQuota;
 import milena.testing.CombinedNode;
@@ -304,7 +304,7 @@ final class AdminFixture {
         .build();
   }
 
-  private <R> R commit(Decision<R> decision, boolean validateOnly) {
+  private <R> R commit(Proposal<R> decision, boolean validateOnly) {
     if (!validateOnly && !decision.events().isEmpty()) {
       images.apply(decision.events());
     }

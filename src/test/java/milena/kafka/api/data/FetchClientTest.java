@@ -12,6 +12,7 @@ import milena.common.config.ConfigLayers;
 import milena.common.config.ThrottleConfig;
 import milena.common.config.ThrottledReplicas;
 import milena.metadata.ClusterImage;
+import milena.metadata.ClusterImages;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.After;
 import org.junit.Test;
@@ -43,7 +44,7 @@ public class FetchClientTest extends JUnitSuite {
   private void throttle(long bytesPerSecond, String replicas) {
     ClusterImage image = topics.partitions().image();
     throttles.change(
-        new ClusterImage(
+        ClusterImages.of(
             2,
             image.clusterId(),
             image.brokers(),

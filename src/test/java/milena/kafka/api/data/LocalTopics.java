@@ -13,11 +13,12 @@ import milena.kafka.api.RequestContexts;
 import milena.kafka.api.group.GroupProtocols;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
-import milena.metadata.FeatureLevels;
+import milena.metadata.ClusterImages;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.SecurityEvent;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.FeatureLevels;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -56,7 +57,7 @@ public final class LocalTopics implements AutoCloseable {
             false,
             false);
     image =
-        new ClusterImage(
+        ClusterImages.of(
             1,
             Optional.of("cluster"),
             image.brokers().plus(BROKER, broker),
@@ -95,7 +96,7 @@ public final class LocalTopics implements AutoCloseable {
       all = all.plus(partition);
     }
     image =
-        new ClusterImage(
+        ClusterImages.of(
             image.lastSequence() + 1,
             image.clusterId(),
             image.brokers(),

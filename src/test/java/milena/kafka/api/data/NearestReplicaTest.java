@@ -9,6 +9,7 @@ import java.util.OptionalInt;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.ClusterImages;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
@@ -83,7 +84,7 @@ public class NearestReplicaTest extends JUnitSuite {
             fenced,
             false);
     image =
-        new ClusterImage(
+        ClusterImages.of(
             1,
             Optional.of("cluster"),
             image.brokers().plus(id, broker),
@@ -105,7 +106,7 @@ public class NearestReplicaTest extends JUnitSuite {
             0,
             0);
     image =
-        new ClusterImage(
+        ClusterImages.of(
             1,
             Optional.of("cluster"),
             image.brokers(),

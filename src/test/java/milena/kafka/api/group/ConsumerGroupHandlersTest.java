@@ -13,7 +13,7 @@ import milena.broker.coordinator.CoordinatorWorld;
 import milena.group.GroupConfig;
 import milena.group.message.ConsumerRequest;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
-import milena.metadata.FeatureLevels;
+import milena.metadata.decision.FeatureLevels;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;

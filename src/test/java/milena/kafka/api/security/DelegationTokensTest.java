@@ -37,9 +37,9 @@ import milena.kafka.authentication.SaslOutcome.Accepted;
 import milena.kafka.authentication.SaslOutcome.Challenge;
 import milena.kafka.authentication.SaslOutcome.Refused;
 import milena.kafka.authentication.SecureListener;
-import milena.metadata.Decision;
 import milena.metadata.DelegationToken;
 import milena.metadata.SecurityEvent;
+import milena.metadata.decision.Proposal;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData.CreatableRenewers;
@@ -93,7 +93,7 @@ public class DelegationTokensTest extends JUnitSuite {
   }
 
   private <R> void decide(SecurityCommand<R> command) {
-    Decision<R> decision = command.decide(images.current());
+    Proposal<R> decision = command.decide(images.current());
     images.apply(decision.events());
     command.replyTo().tell(decision.reply());
   }

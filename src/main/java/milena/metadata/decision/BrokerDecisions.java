@@ -1,0 +1,273 @@
+package milena.metadata.decision;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import milena.common.Outcome;
+import milena.common.config.Cordon;
+import milena.metadata.BrokerEvent.BrokerDirectoriesChanged;
+import milena.metadata.BrokerEvent.BrokerRegistered;
+import milena.metadata.BrokerEvent.BrokerStateChanged;
+import milena.metadata.BrokerEvent.BrokerUnregistered;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterEvent;
+import milena.metadata.ClusterImage;
+import milena.metadata.MemberNode;
+import milena.metadata.PartitionImage;
+import milena.metadata.PreviousStop;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Decides on brokers' registration, heartbeats, fencing and controlled shutdown.
+ *
+ * <pre>
+ *                register                 heartbeat, caught up
+ *   (unknown) ------------> FENCED ------------------------------> ACTIVE
+ *                             ^  ^     silent, or asks to be fenced   |
+ *        register, a new      |  +------------------------------------+
+ *        incarnation          |                                       | asks to shut down
+ *   (any) --------------------+  <------------- STOPPING <------------+
+ *                                  others know its new leaders
+ * </pre>
+ */
+public final class BrokerDecisions {
+  private final PartitionSweep sweep;
+
+  public BrokerDecisions(ElectionRules rules) {
+    this.sweep = new PartitionSweep(rules);
+  }
+
+  /** A broker's registration request. */
+  public record Candidate(
+      int id,
+      Uuid incarnation,
+      Optional<String> clusterId,
+      Map<String, BrokerImage.Endpoint> listeners,
+      Optional<String> rack,
+      List<Uuid> directories,
+      PreviousStop previousStop) {
+    public Candidate {
+      directories = List.copyOf(directories);
+    }
+  }
+
+  public record Registration(Outcome outcome, long epoch) {}
+
+  /**
+   * Registers a broker. A new incarnation starts fenced and loses the leaderships of the previous
+   * one, so no leader epoch spans a restart.
+   *
+   * @param earlierIsAlive whether the registered incarnation has sent a heartbeat lately
+   */
+  public Proposal<Registration> register(
+      ClusterImage image, Candidate candidate, boolean earlierIsAlive) {
+    BrokerImage earlier = image.brokers().get(candidate.id());
+    if (earlier != null && earlier.incarnation().equals(candidate.incarnation())) {
+      return registerAgain(image, earlier, candidate);
+    }
+    Outcome objection = objection(image, candidate, earlier, earlierIsAlive);
+    if (!objection.ok()) {
+      return Proposal.reply(new Registration(objection, -1));
+    }
+    MetadataDelta delta = new MetadataDelta(image);
+    if (earlier != null && !earlier.fenced()) {
+      fence(delta, earlier);
+    }
+    // Even an unregistered broker may have replicas that are still eligible.
+    Set<Uuid> present = new HashSet<>(candidate.directories());
+    boolean lossy = candidate.previousStop() == PreviousStop.LOSSY;
+    delta.addAll(
+        sweep.forget(
+            delta.image(),
+            candidate.id(),
+            partition -> lossy || isLost(partition.directoryOf(candidate.id()), present)));
+    long epoch = delta.nextSequence();
+    delta.add(
+        new BrokerRegistered(
+            new BrokerImage(
+                candidate.id(),
+                epoch,
+                candidate.incarnation(),
+                candidate.listeners(),
+                candidate.rack(),
+                candidate.directories(),
+                true,
+                false)));
+    return delta.propose(new Registration(Outcome.SUCCESS, epoch));
+  }
+
+  /** The same incarnation keeps its state, but its listeners may have changed. */
+  private static Proposal<Registration> registerAgain(
+      ClusterImage image, BrokerImage broker, Candidate candidate) {
+    MetadataDelta delta = new MetadataDelta(image);
+    if (!broker.listeners().equals(candidate.listeners())) {
+      delta.add(new BrokerRegistered(broker.withListeners(candidate.listeners())));
+    }
+    return delta.propose(new Registration(Outcome.SUCCESS, broker.epoch()));
+  }
+
+  private static Outcome objection(
+      ClusterImage image, Candidate candidate, BrokerImage earlier, boolean earlierIsAlive) {
+    if (candidate.clusterId().isPresent() && !candidate.clusterId().equals(image.clusterId())) {
+      return Outcome.of(
+          Errors.INCONSISTENT_CLUSTER_ID,
+          "Expected cluster ID %s, but got cluster ID %s"
+              .formatted(image.clusterId().orElse("none"), candidate.clusterId().get()));
+    }
+    if (new HashSet<>(candidate.directories()).size() < candidate.directories().size()) {
+      return Outcome.of(Errors.INVALID_REGISTRATION, "Duplicate directory ID in request");
+    }
+    for (BrokerImage other : image.brokers().values()) {
+      if (other.id() != candidate.id() && shareADirectory(other, candidate)) {
+        return Outcome.of(
+            Errors.INVALID_REGISTRATION,
+            "Broker %d is already registered with one of these directories".formatted(other.id()));
+      }
+    }
+    // The new process holds the lock of a directory that the earlier one used, so the earlier one
+    // is dead.
+    if (earlier != null && earlierIsAlive && !shareADirectory(earlier, candidate)) {
+      return Outcome.of(
+          Errors.DUPLICATE_BROKER_REGISTRATION,
+          "Another broker is registered with that broker id.");
+    }
+    return Outcome.SUCCESS;
+  }
+
+  private static boolean shareADirectory(BrokerImage broker, Candidate candidate) {
+    return broker.directories().stream().anyMatch(candidate.directories()::contains);
+  }
+
+  private static boolean isLost(Uuid directory, Collection<Uuid> present) {
+    return !Uuid.ZERO_UUID.equals(directory)
+        && !PartitionImage.NOWHERE.equals(directory)
+        && !present.contains(directory);
+  }
+
+  /** A heartbeat, with the state that the broker wants. */
+  public record Heartbeat(
+      int id,
+      long epoch,
+      long appliedSequence,
+      boolean wantFence,
+      boolean wantShutDown,
+      List<Uuid> offlineDirectories) {}
+
+  /** The controller's answer to a heartbeat. */
+  public record Standing(Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown) {}
+
+  /**
+   * Answers a heartbeat.
+   *
+   * @param appliedByOthers the last event that all other brokers have applied. A stopping broker
+   *     waits until they know its partitions' new leaders.
+   */
+  public Proposal<Standing> heartbeat(ClusterImage image, Heartbeat beat, long appliedByOthers) {
+    BrokerImage broker = image.brokers().get(beat.id());
+    if (broker == null || broker.epoch() != beat.epoch()) {
+      Errors error = broker == null ? Errors.BROKER_ID_NOT_REGISTERED : Errors.STALE_BROKER_EPOCH;
+      return Proposal.reply(new Standing(Outcome.of(error), false, true, false));
+    }
+    boolean caughtUp = beat.appliedSequence() >= broker.epoch();
+    MetadataDelta delta = new MetadataDelta(image);
+    loseDirectories(delta, broker, beat.offlineDirectories());
+    if (beat.wantShutDown()) {
+      boolean mayStop = stop(delta, broker, appliedByOthers);
+      return delta.propose(new Standing(Outcome.SUCCESS, caughtUp, mayStop, mayStop));
+    }
+    boolean shallBeFenced = beat.wantFence() || (broker.fenced() && !caughtUp);
+    if (shallBeFenced && !broker.fenced()) {
+      fence(delta, delta.image().brokers().get(beat.id()));
+    } else if (!shallBeFenced && broker.fenced()) {
+      delta.add(new BrokerStateChanged(beat.id(), beat.epoch(), false, false));
+      delta.addAll(sweep.returned(delta.image(), beat.id()));
+    }
+    return delta.propose(new Standing(Outcome.SUCCESS, caughtUp, shallBeFenced, false));
+  }
+
+  /** Moves leaderships away from a stopping broker; true once it may shut down. */
+  private boolean stop(MetadataDelta delta, BrokerImage broker, long appliedByOthers) {
+    if (broker.fenced()) {
+      return true;
+    }
+    if (!broker.stopping()) {
+      delta.addAll(sweep.leave(delta.image(), broker.id()));
+      delta.add(new BrokerStateChanged(broker.id(), broker.epoch(), false, true));
+    }
+    boolean othersKnow = appliedByOthers >= delta.image().lastSequence();
+    if (othersKnow) {
+      delta.add(new BrokerStateChanged(broker.id(), broker.epoch(), true, false));
+    }
+    return othersKnow;
+  }
+
+  private void loseDirectories(MetadataDelta delta, BrokerImage broker, List<Uuid> offline) {
+    List<Uuid> online =
+        broker.directories().stream().filter(directory -> !offline.contains(directory)).toList();
+    if (online.size() < broker.directories().size()) {
+      delta.addAll(
+          sweep.forget(
+              delta.image(),
+              broker.id(),
+              partition -> isLost(partition.directoryOf(broker.id()), online)));
+      delta.add(new BrokerDirectoriesChanged(broker.id(), broker.epoch(), online));
+    }
+  }
+
+  /** Fences brokers whose session has expired, unless they have restarted. */
+  public Proposal<Outcome> fence(ClusterImage image, List<BrokerImage> silent) {
+    MetadataDelta delta = new MetadataDelta(image);
+    for (BrokerImage broker : silent) {
+      BrokerImage now = image.brokers().get(broker.id());
+      if (now != null && now.epoch() == broker.epoch() && !now.fenced()) {
+        fence(delta, now);
+      }
+    }
+    return delta.propose(Outcome.SUCCESS);
+  }
+
+  /** Fences the broker of a dead process. */
+  public Proposal<Outcome> fenceDead(ClusterImage image, MemberNode node) {
+    MetadataDelta delta = new MetadataDelta(image);
+    BrokerImage broker = image.brokers().get(node.id());
+    if (image.membership().isPresent(node.id(), node.uid())) {
+      if (broker != null && !broker.fenced()) {
+        fence(delta, broker);
+      }
+      delta.addAll(MembershipDecisions.gone(image, node.id(), node.uid()).events());
+    }
+    return delta.propose(Outcome.SUCCESS);
+  }
+
+  /** Unregisters a broker. If it still runs, it registers again. */
+  public Proposal<Outcome> unregister(ClusterImage image, int id) {
+    BrokerImage broker = image.brokers().get(id);
+    if (broker == null) {
+      return Proposal.reply(
+          Outcome.of(
+              Errors.BROKER_ID_NOT_REGISTERED, "Broker ID " + id + " is not currently registered"));
+    }
+    MetadataDelta delta = new MetadataDelta(image);
+    delta.addAll(sweep.leave(image, id));
+    delta.add(new BrokerUnregistered(id, broker.epoch()));
+    ReadableMetadata.forget(delta, id);
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, "" + id);
+    Map<String, String> settings = new HashMap<>(delta.image().config(resource));
+    // A later broker with this id is to get partitions.
+    if (settings.remove(Cordon.SETTING) != null) {
+      delta.add(new ClusterEvent.ConfigsReplaced(resource, settings));
+    }
+    return delta.propose(Outcome.SUCCESS);
+  }
+
+  private void fence(MetadataDelta delta, BrokerImage broker) {
+    delta.addAll(sweep.leave(delta.image(), broker.id()));
+    delta.add(new BrokerStateChanged(broker.id(), broker.epoch(), true, false));
+  }
+}

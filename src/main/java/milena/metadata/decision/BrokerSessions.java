@@ -1,0 +1,103 @@
+package milena.metadata.decision;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
+
+/**
+ * The brokers' sessions, kept in memory only. A new controller gives each broker a full session.
+ * The previous controller's node gets half a session: it has just been active if it resigned, and
+ * has been silent for a while if it failed. All times are monotonic.
+ */
+public final class BrokerSessions {
+  private final long sessionMs;
+  private final long startedMs;
+  private final int formerLeader;
+  private final Map<Integer, Session> sessions = new HashMap<>();
+
+  /** The event after which each stopping broker leads nothing. */
+  private final Map<Integer, Long> handedOver = new HashMap<>();
+
+  private record Session(long epoch, long lastHeardMs, long appliedSequence) {}
+
+  /**
+   * @param formerLeader the previous controller's node; -1 when unknown
+   */
+  public BrokerSessions(long sessionMs, long nowMs, int formerLeader) {
+    this.sessionMs = sessionMs;
+    this.startedMs = nowMs;
+    this.formerLeader = formerLeader;
+  }
+
+  /** Records a heartbeat. */
+  public void heard(int broker, long epoch, long appliedSequence, long nowMs) {
+    sessions.put(broker, new Session(epoch, nowMs, appliedSequence));
+  }
+
+  /** Ends a broker's session because its node has restarted, so that it can register at once. */
+  public void forget(int broker) {
+    sessions.remove(broker);
+  }
+
+  /** Whether the registered incarnation has a live session. */
+  public boolean alive(BrokerImage broker, long nowMs) {
+    Session session = sessions.get(broker.id());
+    return session != null
+        && session.epoch == broker.epoch()
+        && nowMs - session.lastHeardMs < sessionMs;
+  }
+
+  /** Unfenced brokers whose session has expired. */
+  public List<BrokerImage> expired(ClusterImage image, long nowMs) {
+    return silent(image, sessionMs, nowMs).toList();
+  }
+
+  /** An unreachable node's broker, if it has been silent for a third of its session. */
+  public List<BrokerImage> unreachable(ClusterImage image, int broker, long nowMs) {
+    return silent(image, sessionMs / 3, nowMs).filter(each -> each.id() == broker).toList();
+  }
+
+  private Stream<BrokerImage> silent(ClusterImage image, long forMs, long nowMs) {
+    return image.brokers().values().stream()
+        .filter(broker -> !broker.fenced() && nowMs - lastHeardMs(broker) >= forMs);
+  }
+
+  private long lastHeardMs(BrokerImage broker) {
+    Session session = sessions.get(broker.id());
+    if (session != null && session.epoch == broker.epoch()) {
+      return session.lastHeardMs;
+    }
+    return broker.id() == formerLeader ? startedMs - sessionMs / 2 : startedMs;
+  }
+
+  /**
+   * The last event that all other unfenced brokers have applied. For a stopping broker it is enough
+   * that they know its last leadership change; otherwise a busy cluster would delay its shutdown
+   * forever.
+   */
+  public long appliedByOthers(ClusterImage image, int broker) {
+    long applied = appliedByAllBut(image, broker);
+    BrokerImage asking = image.brokers().get(broker);
+    if (asking == null || !asking.stopping()) {
+      handedOver.remove(broker);
+      return applied;
+    }
+    long known = handedOver.computeIfAbsent(broker, id -> image.lastSequence());
+    return applied >= known ? Long.MAX_VALUE : applied;
+  }
+
+  private long appliedByAllBut(ClusterImage image, int broker) {
+    return image.brokers().values().stream()
+        .filter(other -> other.id() != broker && !other.fenced())
+        .mapToLong(
+            other -> {
+              Session session = sessions.get(other.id());
+              return session == null ? -1 : session.appliedSequence;
+            })
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+}

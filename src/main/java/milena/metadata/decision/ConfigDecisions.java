@@ -1,0 +1,57 @@
+package milena.metadata.decision;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import milena.common.Outcome;
+import milena.common.config.ConfigRules;
+import milena.metadata.AlteredConfig;
+import milena.metadata.ClusterEvent;
+import milena.metadata.ClusterImage;
+import milena.metadata.ConfigChange;
+import milena.metadata.ConfigVerdict;
+
+/** Decides changes of dynamic settings. Each resource gets all of its changes or none. */
+public final class ConfigDecisions {
+  private final ConfigRules rules;
+  private final PartitionSweep partitions;
+  private final Policies policies;
+
+  public ConfigDecisions(ConfigRules rules, ElectionRules elections) {
+    this(rules, elections, Policies.NONE);
+  }
+
+  public ConfigDecisions(ConfigRules rules, ElectionRules elections, Policies policies) {
+    this.rules = rules;
+    this.policies = policies;
+    this.partitions = new PartitionSweep(elections);
+  }
+
+  /** One answer for each change, in order. */
+  public Proposal<List<AlteredConfig>> alter(ClusterImage image, List<ConfigChange> changes) {
+    MetadataDelta delta = new MetadataDelta(image);
+    List<AlteredConfig> answers = new ArrayList<>(changes.size());
+    for (ConfigChange change : changes) {
+      ClusterImage before = delta.image();
+      ConfigVerdict verdict = ConfigVerdict.of(rules, before, change);
+      Outcome outcome = verdict.outcome();
+      if (outcome.ok()) {
+        outcome = policies.onAlteration(change.resource(), altered(change, verdict));
+      }
+      if (outcome.ok() && !verdict.settings().equals(before.config(change.resource()))) {
+        delta.add(new ClusterEvent.ConfigsReplaced(change.resource(), verdict.settings()));
+        delta.addAll(partitions.settingsChanged(before, delta.image()));
+      }
+      answers.add(new AlteredConfig(change.resource(), outcome));
+    }
+    return delta.propose(List.copyOf(answers));
+  }
+
+  /** The settings that the change names, with their new values. */
+  private static Map<String, String> altered(ConfigChange change, ConfigVerdict verdict) {
+    Map<String, String> altered = new HashMap<>();
+    change.ops().forEach(op -> altered.put(op.name(), verdict.settings().get(op.name())));
+    return altered;
+  }
+}

@@ -1,0 +1,87 @@
+package milena.metadata.decision;
+
+import java.util.ArrayList;
+import java.util.List;
+import milena.common.Outcome;
+import milena.metadata.AssignedReplica;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Decides which log directory holds each replica (KIP-858). The controller assigns a directory to
+ * every new replica. A broker that keeps a replica elsewhere reports that before it serves the
+ * replica, so that the controller knows which replicas a failed directory takes down.
+ */
+public final class DirectoryDecisions {
+  private final PartitionSweep sweep;
+
+  public DirectoryDecisions(ElectionRules rules) {
+    this.sweep = new PartitionSweep(rules);
+  }
+
+  /**
+   * Decides each assignment separately, in order. A replica in a failed or unknown directory leaves
+   * the ISR and its leadership. So does a replica that has failed by itself, but it may lead again
+   * after it returns. A replica that moved because its directory was lost is empty, and leads only
+   * if it is the only one.
+   */
+  public Proposal<List<Outcome>> assign(
+      ClusterImage image, int brokerId, long brokerEpoch, List<AssignedReplica> replicas) {
+    BrokerImage broker = image.brokers().get(brokerId);
+    if (broker == null || broker.epoch() != brokerEpoch) {
+      Outcome stale = Outcome.of(Errors.STALE_BROKER_EPOCH);
+      return Proposal.reply(replicas.stream().map(replica -> stale).toList());
+    }
+    MetadataDelta delta = new MetadataDelta(image);
+    List<Outcome> outcomes = new ArrayList<>(replicas.size());
+    for (AssignedReplica replica : replicas) {
+      Outcome objection = objection(delta.image(), brokerId, replica);
+      outcomes.add(objection);
+      if (objection.ok()) {
+        assign(delta, broker, replica);
+      }
+    }
+    return delta.propose(List.copyOf(outcomes));
+  }
+
+  private static Outcome objection(ClusterImage image, int brokerId, AssignedReplica replica) {
+    if (image.topic(replica.id().topicId()) == null) {
+      return Outcome.of(Errors.UNKNOWN_TOPIC_ID);
+    }
+    PartitionImage partition = image.partition(replica.id());
+    if (partition == null) {
+      return Outcome.of(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+    return partition.replicas().contains(brokerId)
+        ? Outcome.SUCCESS
+        : Outcome.of(Errors.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  private void assign(MetadataDelta delta, BrokerImage broker, AssignedReplica replica) {
+    PartitionImage partition = delta.image().partition(replica.id());
+    Uuid before = partition.directoryOf(broker.id());
+    boolean hadFailed = PartitionImage.NOWHERE.equals(before);
+    boolean isEmpty = !hadFailed && !ElectionRules.isOnline(broker, before);
+    if (!replica.directory().equals(partition.directoryOf(broker.id()))) {
+      delta.add(
+          new TopicEvent.PartitionChanged(
+              replica.id(), partition.withDirectory(broker.id(), replica.directory())));
+    }
+    if (PartitionImage.NOWHERE.equals(replica.directory())) {
+      delta.addAll(sweep.leave(delta.image(), broker.id(), replica.id()));
+    } else if (!ElectionRules.isOnline(broker, replica.directory())) {
+      delta.addAll(sweep.forget(delta.image(), broker.id(), replica.id()));
+    } else if (hadFailed || isEmpty && partition.replicas().size() == 1) {
+      delta.addAll(sweep.returned(delta.image(), replica.id()));
+    } else if (isEmpty && partition.lastKnownLeader() == broker.id() && !partition.hasLeader()) {
+      // The new replica is empty; as leader it would truncate the others.
+      delta.add(
+          new TopicEvent.PartitionChanged(
+              replica.id(), delta.image().partition(replica.id()).withoutLastLeader()));
+    }
+  }
+}

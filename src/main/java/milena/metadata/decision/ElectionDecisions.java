@@ -1,0 +1,133 @@
+package milena.metadata.decision;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import milena.common.Outcome;
+import milena.common.TopicIdPartition;
+import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent;
+import milena.metadata.TopicImage;
+import milena.metadata.decision.ElectionRules.Terms;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides requested elections, and returns leadership to preferred replicas. */
+public final class ElectionDecisions {
+  private final ElectionRules rules;
+
+  public ElectionDecisions(ElectionRules rules) {
+    this.rules = rules;
+  }
+
+  /** A partition by its topic's name. */
+  public record Named(String topic, int partition) {}
+
+  public record Elected(Named partition, Outcome outcome) {}
+
+  /**
+   * Elects leaders at an operator's request.
+   *
+   * @param type the preferred replica, if that loses no records; or any replica, if there is no
+   *     leader (KIP-460)
+   * @param wanted empty for all partitions; the answer then omits those that need no election
+   */
+  public Proposal<List<Elected>> elect(
+      ClusterImage image, ElectionType type, Optional<List<Named>> wanted) {
+    MetadataDelta delta = new MetadataDelta(image);
+    List<Elected> answers = new ArrayList<>();
+    for (Named partition : wanted.orElseGet(() -> all(image))) {
+      Outcome outcome = elect(delta, type, partition);
+      if (wanted.isPresent() || outcome.toError() != Errors.ELECTION_NOT_NEEDED) {
+        answers.add(new Elected(partition, outcome));
+      }
+    }
+    return delta.propose(List.copyOf(answers));
+  }
+
+  private static List<Named> all(ClusterImage image) {
+    List<Named> all = new ArrayList<>();
+    for (TopicImage topic : image.topics().values()) {
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        all.add(new Named(topic.name(), i));
+      }
+    }
+    return all;
+  }
+
+  private Outcome elect(MetadataDelta delta, ElectionType type, Named named) {
+    TopicImage topic = delta.image().topic(named.topic());
+    if (topic == null) {
+      return Outcome.of(Errors.UNKNOWN_TOPIC_OR_PARTITION, "No such topic as " + named.topic());
+    }
+    PartitionImage partition = topic.partition(named.partition());
+    if (partition == null) {
+      return Outcome.of(
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          "No such partition as " + named.topic() + "-" + named.partition());
+    }
+    boolean preferred = type == ElectionType.PREFERRED;
+    if (preferred ? isBalanced(partition) : partition.hasLeader()) {
+      return Outcome.of(Errors.ELECTION_NOT_NEEDED);
+    }
+    Terms terms = rules.terms(delta.image(), named.topic(), partition);
+    Optional<PartitionImage> changed =
+        preferred
+            ? Election.preferred(partition, terms)
+            : Election.elect(partition, terms.withUnclean(true));
+    if (changed.isEmpty() || !changed.get().hasLeader()) {
+      return Outcome.of(
+          preferred
+              ? Errors.PREFERRED_LEADER_NOT_AVAILABLE
+              : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    }
+    TopicIdPartition id = new TopicIdPartition(topic.id(), named.partition());
+    delta.add(new TopicEvent.PartitionChanged(id, changed.get()));
+    return Outcome.SUCCESS;
+  }
+
+  /**
+   * Returns leadership to preferred replicas that can take it without losing records.
+   *
+   * @param most maximum number of leader changes, so that not all clients reconnect at once
+   * @return the number of changed leaders
+   */
+  public Proposal<Integer> balance(ClusterImage image, int most) {
+    MetadataDelta delta = new MetadataDelta(image);
+    for (TopicImage topic : image.topics().values()) {
+      for (int i = 0; i < topic.partitions().size() && delta.size() < most; i++) {
+        PartitionImage partition = topic.partition(i);
+        if (!isBalanced(partition)) {
+          TopicIdPartition id = new TopicIdPartition(topic.id(), i);
+          Election.preferred(partition, rules.terms(image, topic.name(), partition))
+              .ifPresent(changed -> delta.add(new TopicEvent.PartitionChanged(id, changed)));
+        }
+      }
+    }
+    return delta.propose(delta.size());
+  }
+
+  /**
+   * Elects leaders where there is none, though a replica could lead. That is so when a controller
+   * has ended between the commits of a large decision.
+   */
+  public Proposal<Outcome> electMissing(ClusterImage image) {
+    MetadataDelta delta = new MetadataDelta(image);
+    for (TopicImage topic : image.topics().values()) {
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        PartitionImage partition = topic.partition(i);
+        if (!partition.hasLeader()) {
+          TopicIdPartition id = new TopicIdPartition(topic.id(), i);
+          Election.elect(partition, rules.terms(image, topic.name(), partition))
+              .ifPresent(changed -> delta.add(new TopicEvent.PartitionChanged(id, changed)));
+        }
+      }
+    }
+    return delta.propose(Outcome.SUCCESS);
+  }
+
+  private static boolean isBalanced(PartitionImage partition) {
+    return partition.leader() == partition.replicas().get(0);
+  }
+}

@@ -1,0 +1,28 @@
+package milena.metadata.decision;
+
+import java.util.List;
+import java.util.function.Function;
+import milena.metadata.MetadataEvent;
+
+/** What the controller has decided: events to commit, and the reply to send afterwards. */
+public record Proposal<R>(List<MetadataEvent> events, R reply) {
+
+  public Proposal {
+    events = List.copyOf(events);
+  }
+
+  /** A reply without events. */
+  public static <R> Proposal<R> reply(R reply) {
+    return new Proposal<>(List.of(), reply);
+  }
+
+  /** The same events with another form of the reply. */
+  public <T> Proposal<T> map(Function<? super R, ? extends T> form) {
+    return new Proposal<>(events, form.apply(reply));
+  }
+
+  /** The same reply without events, for requests that only validate. */
+  public Proposal<R> withoutEvents() {
+    return reply(reply);
+  }
+}

@@ -1,0 +1,109 @@
+package milena.metadata.decision;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import milena.common.Outcome;
+import milena.metadata.ClusterEvent;
+import milena.metadata.ClusterImage;
+import milena.metadata.MemberNode;
+import milena.metadata.MetadataEvent;
+import milena.metadata.format.EventCodec;
+import milena.metadata.format.ImageCodec;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Keeps the metadata readable for nodes of earlier releases. Each node announces the latest version
+ * of {@link EventCodec} that it reads. Events of a later version are refused until all nodes read
+ * it, so a cluster can return to an earlier release until somebody uses what that one doesn't know.
+ *
+ * <p>The versions are stored as settings of resources that no API reaches, so that earlier releases
+ * can read them, as with {@link FeatureLevels}.
+ */
+public final class ReadableMetadata {
+  /** The version that nodes read which announce none. */
+  public static final int OLDEST = 2;
+
+  /**
+   * Releases that read this version also know transactions, and the controller's commands about
+   * security and quotas.
+   */
+  public static final int WITH_SECURITY = EventCodec.SECURITY_VERSION;
+
+  /** The first version that nodes announce, for commands that came with it. */
+  public static final int FIRST_ANNOUNCED = 4;
+
+  /** Releases that read this version also serve the newer group protocols. */
+  public static final int WITH_GROUP_PROTOCOLS = 5;
+
+  /** The latest version that this release reads. */
+  public static final int LATEST = EventCodec.LATEST_VERSION;
+
+  private static final String VERSION = "metadata.version";
+  private static final String RUN = "run";
+
+  private ReadableMetadata() {}
+
+  /** A run of a node has announced what it reads. */
+  static void announced(MetadataDelta delta, MemberNode node, int version) {
+    ConfigResource stored = resource(node.id());
+    Map<String, String> settings =
+        version <= OLDEST
+            ? Map.of()
+            : Map.of(VERSION, Integer.toString(version), RUN, Long.toString(node.uid()));
+    if (!delta.image().config(stored).equals(settings)) {
+      delta.add(new ClusterEvent.ConfigsReplaced(stored, settings));
+    }
+  }
+
+  /** The node has left the cluster for good. */
+  static void forget(MetadataDelta delta, int nodeId) {
+    if (!delta.image().config(resource(nodeId)).isEmpty()) {
+      delta.add(new ClusterEvent.ConfigsReplaced(resource(nodeId), Map.of()));
+    }
+  }
+
+  /** Refuses events that a node can't read. */
+  public static Outcome check(ClusterImage image, List<MetadataEvent> events) {
+    return check(image, EventCodec.versionOf(events));
+  }
+
+  /** Refuses what a running or registered node doesn't support, unless it is in use already. */
+  public static Outcome check(ClusterImage image, int version) {
+    if (version <= OLDEST) {
+      return Outcome.SUCCESS;
+    }
+    Collection<Integer> nodes = new TreeSet<>(image.brokers().keySet());
+    nodes.addAll(image.membership().nodes().keySet());
+    return check(image, nodes, version);
+  }
+
+  /** Refuses what one of these nodes doesn't support, unless it is in use already. */
+  public static Outcome check(ClusterImage image, Collection<Integer> nodes, int version) {
+    String behind =
+        nodes.stream()
+            .filter(node -> readBy(image, node) < version)
+            .map(node -> Integer.toString(node))
+            .collect(Collectors.joining(", "));
+    return behind.isEmpty() || EventCodec.versionOf(ImageCodec.events(image)) >= version
+        ? Outcome.SUCCESS
+        : Outcome.of(
+            Errors.UNSUPPORTED_VERSION,
+            "Not all nodes support this yet. Upgrade or unregister these first: " + behind + ".");
+  }
+
+  private static int readBy(ClusterImage image, int nodeId) {
+    Map<String, String> settings = image.config(resource(nodeId));
+    MemberNode now = image.membership().nodes().get(nodeId);
+    // Controllers of earlier releases commit new runs without their versions.
+    boolean isOutdated = now != null && !Long.toString(now.uid()).equals(settings.get(RUN));
+    return settings.isEmpty() || isOutdated ? OLDEST : Integer.parseInt(settings.get(VERSION));
+  }
+
+  private static ConfigResource resource(int nodeId) {
+    return new ConfigResource(ConfigResource.Type.UNKNOWN, "node-" + nodeId);
+  }
+}

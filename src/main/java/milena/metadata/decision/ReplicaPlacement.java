@@ -1,0 +1,230 @@
+package milena.metadata.decision;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import milena.common.config.Cordon;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicTotals;
+import milena.metadata.decision.Balance.Part;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.ConfigResource.Type;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Places new partitions. Each broker gets its share of a topic's leaders and replicas, and the rest
+ * goes to the brokers that have the fewest of all topics. Each partition's replicas are spread over
+ * the racks, and each broker's over its log directories. The same input always gives the same
+ * placement.
+ */
+final class ReplicaPlacement {
+  private final int start;
+  private final List<Integer> active = new ArrayList<>();
+  private final List<Integer> fenced = new ArrayList<>();
+  private final Map<Integer, String> racks = new HashMap<>();
+  private final Map<Integer, Integer> placedOn = new HashMap<>();
+
+  /** What all topics have, with those placed here. */
+  private final Load cluster = new Load();
+
+  private boolean hasCordoned;
+
+  /**
+   * @param start a random number that decides between equal brokers and directories
+   */
+  ReplicaPlacement(ClusterImage image, int start) {
+    cluster.addAll(image.totals());
+    for (BrokerImage broker : image.brokers().values()) {
+      if (Cordon.isIn(image.config(new ConfigResource(Type.BROKER, "" + broker.id())))) {
+        hasCordoned = true;
+      } else if (broker.active()) {
+        active.add(broker.id());
+        racks.put(broker.id(), broker.rack().orElse(""));
+      } else if (!broker.stopping()) {
+        fenced.add(broker.id());
+      }
+    }
+    Collections.sort(fenced);
+    Collections.sort(active);
+    this.start = Math.floorMod(start, Math.max(1, active.size()));
+    Collections.rotate(active, this.start);
+  }
+
+  /**
+   * The brokers of new partitions of one topic, each with the preferred leader first.
+   *
+   * @param present the partitions that the topic has
+   */
+  List<List<Integer>> place(List<PartitionImage> present, int count, int replicationFactor) {
+    int known = active.size() + fenced.size();
+    if (replicationFactor > known) {
+      throw unreachable(
+          replicationFactor,
+          "The target replication factor of %d cannot be reached because only %d broker(s) are registered%s."
+              .formatted(replicationFactor, known, hasCordoned ? " and not cordoned" : ""));
+    }
+    if (active.isEmpty()) {
+      throw unreachable(
+          replicationFactor,
+          "All brokers are currently fenced" + (hasCordoned ? " or cordoned." : "."));
+    }
+    List<List<Integer>> placed =
+        new TopicPlacement(present).place(count, Math.min(replicationFactor, active.size()));
+    for (int i = 0; i < count; i++) {
+      List<Integer> brokers = new ArrayList<>(placed.get(i));
+      cluster.add(brokers);
+      for (int more = 0; brokers.size() < replicationFactor; more++) {
+        brokers.add(fenced.get((present.size() + i + more) % fenced.size()));
+      }
+      placed.set(i, brokers);
+    }
+    return placed;
+  }
+
+  /** The log directory for a broker's next replica; they take turns. */
+  Uuid directoryOn(BrokerImage broker) {
+    int earlier = placedOn.merge(broker.id(), 1, Integer::sum) - 1;
+    List<Uuid> directories = broker.directories();
+    return directories.isEmpty()
+        ? Uuid.ZERO_UUID
+        : directories.get(Math.floorMod(start + earlier, directories.size()));
+  }
+
+  private static Refusal unreachable(int replicationFactor, String why) {
+    return new Refusal(
+        Errors.INVALID_REPLICATION_FACTOR,
+        "Unable to replicate the partition %d time(s): %s".formatted(replicationFactor, why));
+  }
+
+  /** Counts replicas and preferred leaders by broker. */
+  private static final class Load {
+    private final Map<Integer, int[]> counts = new HashMap<>();
+
+    void addAll(TopicTotals totals) {
+      totals.replicas().forEach((broker, count) -> of(broker)[0] += count);
+      totals.leaders().forEach((broker, count) -> of(broker)[1] += count);
+    }
+
+    void addAll(List<PartitionImage> partitions) {
+      partitions.forEach(partition -> add(partition.replicasWanted()));
+    }
+
+    void add(List<Integer> brokers) {
+      brokers.forEach(broker -> of(broker)[0]++);
+      of(brokers.get(0))[1]++;
+    }
+
+    int replicas(int broker) {
+      return of(broker)[0];
+    }
+
+    int leaders(int broker) {
+      return of(broker)[1];
+    }
+
+    private int[] of(int broker) {
+      return counts.computeIfAbsent(broker, any -> new int[2]);
+    }
+  }
+
+  /** Places the new partitions of one topic on the active brokers. */
+  private final class TopicPlacement {
+    private final Load before = new Load();
+    private final Load added = new Load();
+
+    /** How often a broker follows a leader, by both ids. */
+    private final Map<List<Integer>, Integer> pairs = new HashMap<>();
+
+    /** The replicas of all topics for each broker of a rack. */
+    private final Map<String, Double> rackLoads = new HashMap<>();
+
+    private final Comparator<Integer> byReplicas =
+        Comparator.<Integer>comparingInt(b -> before.replicas(b) + added.replicas(b))
+            .thenComparingInt(b -> cluster.replicas(b) + added.replicas(b))
+            .thenComparingDouble(b -> rackLoads.get(racks.get(b)));
+    private final Comparator<Integer> byLeaders =
+        Comparator.<Integer>comparingInt(b -> before.leaders(b) + added.leaders(b))
+            .thenComparingInt(b -> cluster.leaders(b) + added.leaders(b));
+
+    TopicPlacement(List<PartitionImage> present) {
+      before.addAll(present);
+    }
+
+    List<List<Integer>> place(int count, int factor) {
+      List<List<Integer>> placed = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        placed.add(next(factor));
+        added.add(placed.get(i));
+      }
+      return count == 1 || isEven() ? placed : evened(placed);
+    }
+
+    /**
+     * Begins with a broker that is due to lead. Among equal followers it takes those that lead
+     * most, which leaves the others free to lead the next partitions.
+     */
+    private List<Integer> next(int factor) {
+      rackLoads.putAll(
+          active.stream()
+              .collect(
+                  Collectors.groupingBy(
+                      racks::get,
+                      Collectors.averagingInt(b -> cluster.replicas(b) + added.replicas(b)))));
+      List<Integer> chosen = new ArrayList<>();
+      chosen.add(Collections.min(active, byLeaders.thenComparing(byReplicas)));
+      Comparator<Integer> asFollower =
+          Comparator.<Integer>comparingInt(b -> chosen.contains(b) ? factor : inRackOf(b, chosen))
+              .thenComparing(byReplicas)
+              .thenComparing(byLeaders.reversed())
+              .thenComparingInt(b -> pairs.getOrDefault(List.of(chosen.get(0), b), 0));
+      while (chosen.size() < factor) {
+        chosen.add(Collections.min(active, asFollower));
+      }
+      Integer leader = Collections.min(chosen, byLeaders.thenComparing(byReplicas.reversed()));
+      chosen.remove(leader);
+      // The first follower takes over when the leader fails, so it shouldn't always be the same.
+      chosen.sort(Comparator.comparingInt(b -> pairs.getOrDefault(List.of(leader, b), 0)));
+      chosen.stream().limit(1).forEach(b -> pairs.merge(List.of(leader, b), 1, Integer::sum));
+      chosen.add(0, leader);
+      return chosen;
+    }
+
+    /** 1 if the broker's rack has one of the chosen, else 0. */
+    private int inRackOf(int broker, List<Integer> chosen) {
+      return chosen.stream().anyMatch(b -> racks.get(b).equals(racks.get(broker))) ? 1 : 0;
+    }
+
+    private boolean isEven() {
+      var levels =
+          active.stream().mapToDouble(b -> added.replicas(b) + others(b)).summaryStatistics();
+      return levels.getMax() - levels.getMin() <= 1;
+    }
+
+    /** Choosing one partition at a time can end in a corner: then some followers change places. */
+    private List<List<Integer>> evened(List<List<Integer>> placed) {
+      List<Part> parts =
+          placed.stream()
+              .map(its -> new Part("", 0, its, its.subList(0, 1), racks.keySet()))
+              .toList();
+      Balance balance = new Balance(racks, parts).evenCounts(this::others);
+      return new ArrayList<>(
+          IntStream.range(0, parts.size()).mapToObj(balance::brokersOf).toList());
+    }
+
+    /** The topic's earlier replicas on a broker, and as a fraction its rank in the cluster. */
+    private double others(int broker) {
+      int own = cluster.replicas(broker) - before.replicas(broker);
+      long emptier =
+          active.stream().filter(b -> cluster.replicas(b) - before.replicas(b) < own).count();
+      return before.replicas(broker) + (double) emptier / active.size();
+    }
+  }
+}

@@ -1,0 +1,287 @@
+package milena.metadata.decision;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import milena.common.Outcome;
+import milena.common.config.ConfigRules;
+import milena.metadata.ClusterEvent;
+import milena.metadata.ClusterImage;
+import milena.metadata.CreatedTopic;
+import milena.metadata.NewPartitions;
+import milena.metadata.NewTopic;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent;
+import milena.metadata.TopicImage;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Decides creation and deletion of topics, and new partitions. Each topic of a request succeeds or
+ * fails separately; all successful ones are committed together.
+ */
+public final class TopicDecisions {
+  /** Kafka's limit of partitions per request, which also limits the size of a commit. */
+  static final int MAX_PARTITIONS_PER_REQUEST = 10_000;
+
+  private final TopicDefaults defaults;
+  private final ConfigRules rules;
+  private final Policies policies;
+
+  /** Defaults for values that the client leaves open. */
+  public record TopicDefaults(int partitions, short replicationFactor) {}
+
+  public TopicDecisions(TopicDefaults defaults, ConfigRules rules) {
+    this(defaults, rules, Policies.NONE);
+  }
+
+  public TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies policies) {
+    this.defaults = defaults;
+    this.rules = rules;
+    this.policies = policies;
+  }
+
+  /**
+   * Creates topics.
+   *
+   * @param random for topic ids and placement
+   */
+  public Proposal<List<CreatedTopic>> create(
+      ClusterImage image, List<NewTopic> wanted, RandomGenerator random) {
+    MetadataDelta delta = new MetadataDelta(image);
+    PartitionPlans plans = new PartitionPlans(image, random.nextInt());
+    List<CreatedTopic> answers = new ArrayList<>(wanted.size());
+    int made = 0;
+    for (NewTopic topic : wanted) {
+      try {
+        CreatedTopic created = create(delta, plans, image, topic, random, made);
+        made += created.partitions();
+        answers.add(created);
+      } catch (Refusal refusal) {
+        answers.add(CreatedTopic.failed(topic.name(), refusal.outcome()));
+      }
+    }
+    return delta.propose(List.copyOf(answers));
+  }
+
+  private CreatedTopic create(
+      MetadataDelta delta,
+      PartitionPlans plans,
+      ClusterImage before,
+      NewTopic topic,
+      RandomGenerator random,
+      int madeBefore) {
+    requireFreeName(delta.image(), before, topic.name());
+    Map<String, String> settings = settings(delta.image(), topic);
+    int asked = topic.assignments().isEmpty() ? topic.partitions() : topic.assignments().size();
+    requireRoom(madeBefore + Math.max(asked, 1));
+    List<PartitionImage> partitions =
+        topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic);
+    require(policies.onCreation(topic, partitions));
+    Uuid id = newId(delta.image(), random);
+    delta.add(new TopicEvent.TopicCreated(id, topic.name(), partitions));
+    if (!settings.isEmpty()) {
+      delta.add(new ClusterEvent.ConfigsReplaced(resource(topic.name()), settings));
+    }
+    return new CreatedTopic(
+        topic.name(),
+        id,
+        Outcome.SUCCESS,
+        partitions.size(),
+        (short) partitions.get(0).replicas().size(),
+        settings);
+  }
+
+  /** As in Kafka, names of one request don't collide: only those of the image before it count. */
+  private static void requireFreeName(ClusterImage image, ClusterImage before, String name) {
+    try {
+      Topic.validate(name);
+    } catch (InvalidTopicException e) {
+      throw new Refusal(Errors.INVALID_TOPIC_EXCEPTION, e.getMessage());
+    }
+    if (image.topic(name) != null) {
+      throw new Refusal(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
+    }
+    // Metrics can't tell dots from underscores.
+    String unified = Topic.unifyCollisionChars(name);
+    if (before.totals().unifiedNames().containsKey(unified)) {
+      String other =
+          before.topicIds().keySet().stream()
+              .filter(each -> Topic.unifyCollisionChars(each).equals(unified))
+              .findAny()
+              .orElseThrow();
+      throw new Refusal(
+          Errors.INVALID_TOPIC_EXCEPTION,
+          "Topic '" + name + "' collides with existing topic: " + other);
+    }
+  }
+
+  private Map<String, String> settings(ClusterImage image, NewTopic topic) {
+    if (topic.configs().isEmpty()) {
+      return Map.of();
+    }
+    ConfigResource resource = resource(topic.name());
+    require(rules.validate(resource, topic.configs(), image::config));
+    require(policies.onAlteration(resource, topic.configs()));
+    Map<String, String> settings = new HashMap<>(topic.configs());
+    settings.values().removeIf(value -> value == null);
+    return settings;
+  }
+
+  private static void require(Outcome outcome) {
+    if (!outcome.ok()) {
+      throw new Refusal(outcome.toError(), outcome.message());
+    }
+  }
+
+  private List<PartitionImage> placed(PartitionPlans plans, NewTopic topic) {
+    if (topic.replicationFactor() < -1 || topic.replicationFactor() == 0) {
+      throw new Refusal(
+          Errors.INVALID_REPLICATION_FACTOR,
+          "Replication factor must be larger than 0, or -1 to use the default value.");
+    }
+    if (topic.partitions() < -1 || topic.partitions() == 0) {
+      throw new Refusal(
+          Errors.INVALID_PARTITIONS,
+          "Number of partitions was set to an invalid non-positive value.");
+    }
+    return plans.placed(
+        List.of(),
+        topic.partitions() == -1 ? defaults.partitions() : topic.partitions(),
+        topic.replicationFactor() == -1 ? defaults.replicationFactor() : topic.replicationFactor());
+  }
+
+  private static List<PartitionImage> byHand(PartitionPlans plans, NewTopic topic) {
+    if (topic.replicationFactor() != -1) {
+      throw new Refusal(
+          Errors.INVALID_REQUEST,
+          "A manual partition assignment was specified, but replication factor was not set to -1.");
+    }
+    if (topic.partitions() != -1) {
+      throw new Refusal(
+          Errors.INVALID_REQUEST,
+          "A manual partition assignment was specified, but numPartitions was not set to -1.");
+    }
+    int replicationFactor = topic.assignments().get(0).brokers().size();
+    Map<Integer, PartitionImage> byIndex = new TreeMap<>();
+    for (NewTopic.Assignment assignment : topic.assignments()) {
+      int index = assignment.partition();
+      PartitionImage partition = plans.byHand(index, assignment.brokers(), replicationFactor);
+      if (byIndex.put(index, partition) != null) {
+        throw new Refusal(
+            Errors.INVALID_REPLICA_ASSIGNMENT,
+            "Found multiple manual partition assignments for partition " + index);
+      }
+    }
+    for (int i = 0; i < byIndex.size(); i++) {
+      if (!byIndex.containsKey(i)) {
+        throw new Refusal(
+            Errors.INVALID_REPLICA_ASSIGNMENT,
+            "partitions should be a consecutive 0-based integer sequence");
+      }
+    }
+    return List.copyOf(byIndex.values());
+  }
+
+  public Proposal<List<Outcome>> delete(ClusterImage image, List<Uuid> ids) {
+    MetadataDelta delta = new MetadataDelta(image);
+    List<Outcome> answers = new ArrayList<>(ids.size());
+    for (Uuid id : ids) {
+      if (delta.image().topic(id) == null) {
+        answers.add(Outcome.of(Errors.UNKNOWN_TOPIC_ID));
+      } else {
+        delta.add(new TopicEvent.TopicDeleted(id));
+        answers.add(Outcome.SUCCESS);
+      }
+    }
+    return delta.propose(List.copyOf(answers));
+  }
+
+  public Proposal<List<Outcome>> grow(
+      ClusterImage image, List<NewPartitions> wanted, RandomGenerator random) {
+    MetadataDelta delta = new MetadataDelta(image);
+    List<Outcome> answers = new ArrayList<>(wanted.size());
+    PartitionPlans plans = new PartitionPlans(image, random.nextInt());
+    int added = 0;
+    for (NewPartitions more : wanted) {
+      try {
+        added += grow(delta, plans, more, added);
+        answers.add(Outcome.SUCCESS);
+      } catch (Refusal refusal) {
+        answers.add(refusal.outcome());
+      }
+    }
+    return delta.propose(List.copyOf(answers));
+  }
+
+  private static int grow(
+      MetadataDelta delta, PartitionPlans plans, NewPartitions wanted, int addedBefore) {
+    TopicImage topic = delta.image().topic(wanted.topic());
+    if (topic == null) {
+      throw new Refusal(
+          Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
+    }
+    int present = topic.partitions().size();
+    if (wanted.count() == present) {
+      throw new Refusal(
+          Errors.INVALID_PARTITIONS, "Topic already has " + present + " partition(s).");
+    }
+    if (wanted.count() < present) {
+      throw new Refusal(
+          Errors.INVALID_PARTITIONS,
+          "The topic %s currently has %d partition(s); %d would not be an increase."
+              .formatted(wanted.topic(), present, wanted.count()));
+    }
+    int added = wanted.count() - present;
+    requireRoom(addedBefore + added);
+    int replicationFactor = topic.partitions().get(0).replicasWanted().size();
+    List<PartitionImage> partitions =
+        wanted
+            .assignments()
+            .map(lists -> grownByHand(plans, lists, present, added, replicationFactor))
+            .orElseGet(() -> plans.placed(topic.partitions(), added, replicationFactor));
+    delta.add(new TopicEvent.PartitionsAdded(topic.id(), partitions));
+    return added;
+  }
+
+  private static List<PartitionImage> grownByHand(
+      PartitionPlans plans, List<List<Integer>> lists, int first, int added, int factor) {
+    if (lists.size() != added) {
+      throw new Refusal(
+          Errors.INVALID_REPLICA_ASSIGNMENT,
+          "Attempted to add %d additional partition(s), but only %d assignment(s) were specified."
+              .formatted(added, lists.size()));
+    }
+    List<PartitionImage> partitions = new ArrayList<>(added);
+    for (List<Integer> brokers : lists) {
+      partitions.add(plans.byHand(first + partitions.size(), brokers, factor));
+    }
+    return partitions;
+  }
+
+  private static void requireRoom(int partitions) {
+    if (partitions > MAX_PARTITIONS_PER_REQUEST) {
+      throw new Refusal(
+          Errors.POLICY_VIOLATION, "Excessively large number of partitions per request.");
+    }
+  }
+
+  private static ConfigResource resource(String topic) {
+    return new ConfigResource(ConfigResource.Type.TOPIC, topic);
+  }
+
+  private static Uuid newId(ClusterImage image, RandomGenerator random) {
+    while (true) {
+      Uuid id = RandomIds.next(random);
+      if (image.topic(id) == null) {
+        return id;
+      }
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package milena.metadata;
+
+import java.util.Collection;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.pcollections.PMap;
+
+/** Makes images from their parts, without the checks that events make. */
+public final class ClusterImages {
+  private ClusterImages() {}
+
+  /** An image without an actor cluster, rules, users and quotas. */
+  public static ClusterImage of(
+      long lastSequence,
+      Optional<String> clusterId,
+      PMap<Integer, BrokerImage> brokers,
+      PMap<Uuid, TopicImage> topics,
+      PMap<String, Uuid> topicIds,
+      PMap<ConfigResource, PMap<String, String>> configs,
+      long nextProducerId) {
+    return new ClusterImage(
+        lastSequence,
+        clusterId,
+        brokers,
+        topics,
+        topicIds,
+        configs,
+        nextProducerId,
+        MembershipImage.EMPTY,
+        SecurityImage.EMPTY,
+        totalsOf(topics.values()));
+  }
+
+  /** Counts what an image keeps up to date. */
+  static TopicTotals totalsOf(Collection<TopicImage> topics) {
+    TopicTotals totals = TopicTotals.EMPTY;
+    for (TopicImage topic : topics) {
+      totals = totals.plus(topic, 1);
+    }
+    return totals;
+  }
+}

@@ -1,0 +1,60 @@
+package milena.metadata.decision;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import milena.common.Outcome;
+import milena.metadata.BrokerEvent.BrokerRegistered;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataEvent;
+import milena.metadata.format.EventCodec;
+import milena.metadata.format.ImageCodec;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+public class FeatureLevelsTest extends JUnitSuite {
+  @Test
+  public void aChangedLevelIsStored() {
+    ClusterImage fresh = ClusterImage.EMPTY;
+    assertEquals(2, FeatureLevels.transactionVersion(fresh));
+    ClusterImage changed = fresh;
+    for (short level : new short[] {1, 0}) {
+      List<MetadataEvent> events = FeatureLevels.changeTransactionVersion(changed, level).events();
+      events = EventCodec.decode(ByteBuffer.wrap(EventCodec.encode(events)));
+      for (MetadataEvent event : events) {
+        changed = changed.apply(event);
+      }
+      assertEquals(level, FeatureLevels.transactionVersion(changed));
+    }
+    assertEquals(
+        0, FeatureLevels.transactionVersion(ImageCodec.decode(ImageCodec.encode(changed))));
+    assertTrue(FeatureLevels.changeTransactionVersion(changed, (short) 0).events().isEmpty());
+  }
+
+  /** A node of an earlier release might coordinate a group whose members it can't serve. */
+  @Test
+  public void groupProtocolsAreTurnedOnWhenAllNodesKnowThem() {
+    BrokerImage broker =
+        new BrokerImage(1, 1, new Uuid(1, 2), Map.of(), Optional.empty(), List.of(), false, false);
+    ClusterImage old = ClusterImage.EMPTY.apply(new BrokerRegistered(broker));
+    Map<String, Short> on = Map.of(FeatureLevels.GROUP_VERSION, (short) 1);
+    Proposal<Outcome> refused = FeatureLevels.changeGroupProtocols(old, on);
+    assertEquals(Errors.UNSUPPORTED_VERSION, refused.reply().toError());
+    assertTrue(refused.events().isEmpty());
+    ClusterImage fresh = ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols());
+    assertEquals(1, FeatureLevels.groupProtocol(fresh, FeatureLevels.GROUP_VERSION));
+    Map<String, Short> off = Map.of(FeatureLevels.GROUP_VERSION, (short) 0);
+    assertEquals(
+        1,
+        FeatureLevels.changeGroupProtocols(fresh.apply(new BrokerRegistered(broker)), off)
+            .events()
+            .size());
+  }
+}
