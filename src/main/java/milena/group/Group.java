@@ -27,8 +27,8 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsDeleted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
-import milena.group.message.Turn;
 import milena.group.offsets.CommittedOffsets;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -59,7 +59,7 @@ public final class Group<A> {
   private final Map<ByteBuffer, GroupEvent> journal = new LinkedHashMap<>();
 
   /** The turns whose events are being written, in order. */
-  private final Set<Turn<A>> unwritten = new LinkedHashSet<>();
+  private final Set<GroupTurn<A>> unwritten = new LinkedHashSet<>();
 
   /**
    * Members of another kind that take over with the events of this turn; null when there are none.
@@ -128,7 +128,7 @@ public final class Group<A> {
   }
 
   /** Decides a request. The turn may also get replies to earlier requests. */
-  public void decide(GroupRequest request, A from, Turn<A> turn) {
+  public void decide(GroupRequest request, A from, GroupTurn<A> turn) {
     begin(turn);
     if (request instanceof CommitOffsets commit) {
       Errors error = check(commit, false, turn);
@@ -164,7 +164,7 @@ public final class Group<A> {
   }
 
   /** Answers a request for a description from the events that are written by now. */
-  public void describeWritten(GroupRequest describe, A from, Turn<A> turn) {
+  public void describeWritten(GroupRequest describe, A from, GroupTurn<A> turn) {
     Group<A> written = new Group<>(groupId, config, offsets);
     journal.values().forEach(written::applyToMembers);
     written.recovered(turn);
@@ -173,13 +173,13 @@ public final class Group<A> {
 
   /** A new topic of the same name keeps its offsets. */
   private static boolean isGone(
-      String topic, CommittedOffset offset, TopicsDeleted deleted, Turn<?> turn) {
+      String topic, CommittedOffset offset, TopicsDeleted deleted, GroupTurn<?> turn) {
     return offset.topicId().equals(Uuid.ZERO_UUID)
         ? deleted.isDeleted().test(topic)
         : turn.topics().find(offset.topicId()) == null;
   }
 
-  private void begin(Turn<A> turn) {
+  private void begin(GroupTurn<A> turn) {
     lastTurnMs = turn.nowMs();
     if (isChanged) {
       recovered(turn);
@@ -198,7 +198,7 @@ public final class Group<A> {
   }
 
   /** Lets an empty group become one of another kind, with its offsets. */
-  private void change(GroupRequest join, A from, Turn<A> turn) {
+  private void change(GroupRequest join, A from, GroupTurn<A> turn) {
     GroupMembers<A> joined = config.newMembers(join.joins());
     joined.decide(join, from, turn);
     if (!turn.events().isEmpty() || !joined.isVacant()) {
@@ -208,7 +208,7 @@ public final class Group<A> {
   }
 
   /** Lets a consumer group take over the members of a classic one, and the first of its own. */
-  private void upgrade(ClassicGroup<A> classic, GroupRequest join, A from, Turn<A> turn) {
+  private void upgrade(ClassicGroup<A> classic, GroupRequest join, A from, GroupTurn<A> turn) {
     List<ConsumerEvent> inherited = Upgrade.of(classic.current(), config.consumer(), turn.topics());
     if (inherited.isEmpty()) {
       turn.reply(from, new Refused(Errors.GROUP_ID_NOT_FOUND, "The group can't be upgraded."));
@@ -226,7 +226,7 @@ public final class Group<A> {
     }
   }
 
-  private Errors check(CommitOffsets commit, boolean inTransaction, Turn<A> turn) {
+  private Errors check(CommitOffsets commit, boolean inTransaction, GroupTurn<A> turn) {
     if (commit.generation() >= 0 && !isKnown()) {
       return commit.understandsGroupNotFound()
           ? Errors.GROUP_ID_NOT_FOUND
@@ -239,7 +239,7 @@ public final class Group<A> {
     return new OffsetsCommitted(error, List.of());
   }
 
-  private OffsetsDeleted deleteOffsets(DeleteOffsets delete, Turn<A> turn) {
+  private OffsetsDeleted deleteOffsets(DeleteOffsets delete, GroupTurn<A> turn) {
     if (!isKnown()) {
       return new OffsetsDeleted(Errors.GROUP_ID_NOT_FOUND, List.of());
     }
@@ -249,7 +249,7 @@ public final class Group<A> {
     return decidedOffsets().delete(delete, members::isSubscribedTo, turn);
   }
 
-  private Deleted delete(Turn<A> turn) {
+  private Deleted delete(GroupTurn<A> turn) {
     if (!isKnown()) {
       return new Deleted(Errors.GROUP_ID_NOT_FOUND);
     }
@@ -262,7 +262,7 @@ public final class Group<A> {
   }
 
   /** Handles all deadlines that have passed. */
-  public void tick(Turn<A> turn) {
+  public void tick(GroupTurn<A> turn) {
     begin(turn);
     members.tick(turn);
     // Membership changes must be applied before offsets expire; the next tick checks again.
@@ -272,7 +272,7 @@ public final class Group<A> {
     }
   }
 
-  private void expire(Turn<A> turn) {
+  private void expire(GroupTurn<A> turn) {
     CommittedOffsets decided = decidedOffsets();
     boolean noneLeft =
         decided.isEmpty()
@@ -291,7 +291,7 @@ public final class Group<A> {
   }
 
   /** The turn's events are being written. */
-  public void writing(Turn<A> turn) {
+  public void writing(GroupTurn<A> turn) {
     applyToMembers(turn);
     unwritten.add(turn);
   }
@@ -301,7 +301,7 @@ public final class Group<A> {
    *
    * @param firstOffset the first event's place in the log
    */
-  public void written(Turn<A> turn, long firstOffset) {
+  public void written(GroupTurn<A> turn, long firstOffset) {
     unwritten.remove(turn);
     long recordOffset = firstOffset;
     for (GroupEvent event : turn.events()) {
@@ -310,7 +310,7 @@ public final class Group<A> {
   }
 
   /** The turn's events won't be stored. If any is about members, {@link #restored} must follow. */
-  public void notWritten(Turn<A> turn) {
+  public void notWritten(GroupTurn<A> turn) {
     unwritten.remove(turn);
   }
 
@@ -338,7 +338,7 @@ public final class Group<A> {
     }
   }
 
-  private void applyToMembers(Turn<A> turn) {
+  private void applyToMembers(GroupTurn<A> turn) {
     for (GroupEvent event : turn.events()) {
       if (event.type() != null) {
         applyToMembers(event);
@@ -365,7 +365,7 @@ public final class Group<A> {
   }
 
   /** Starts the members' sessions after all stored events have been applied. */
-  public void recovered(Turn<A> turn) {
+  public void recovered(GroupTurn<A> turn) {
     isChanged = false;
     members.recovered(turn);
     expiryCheckMs = turn.nowMs() + config.offsets().retentionCheckIntervalMs();
@@ -375,7 +375,7 @@ public final class Group<A> {
    * Builds the members anew from the events that are written or being written, after a turn has
    * failed or wasn't stored. Parked requests are forgotten, and the caller answers them.
    */
-  public void restored(Turn<A> turn) {
+  public void restored(GroupTurn<A> turn) {
     successors = null;
     members = config.newMembers(GroupType.CLASSIC);
     journal.values().forEach(this::applyToMembers);

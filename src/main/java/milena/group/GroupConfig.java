@@ -7,8 +7,8 @@ import milena.group.consumer.ConsumerGroup;
 import milena.group.message.GroupMembers;
 import milena.group.message.GroupType;
 import milena.group.offsets.OffsetsConfig;
-import milena.group.share.ShareConfig;
-import milena.group.share.ShareGroup;
+import milena.group.sharemembers.ShareConfig;
+import milena.group.sharemembers.ShareGroup;
 import milena.group.streams.StreamsConfig;
 import milena.group.streams.StreamsGroup;
 

@@ -7,7 +7,7 @@ import milena.group.classic.ClassicConfig;
 import milena.group.consumer.ConsumerConfig;
 import milena.group.consumer.ConsumerConfig.MigrationPolicy;
 import milena.group.offsets.OffsetsConfig;
-import milena.group.share.ShareConfig;
+import milena.group.sharemembers.ShareConfig;
 import milena.group.streams.StreamsConfig;
 
 /** Turns a broker's settings into those of its groups. */

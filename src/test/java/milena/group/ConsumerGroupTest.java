@@ -6,11 +6,11 @@ import static org.junit.Assert.assertNull;
 
 import java.util.List;
 import java.util.Set;
+import milena.group.consumer.ConsumerRequest.Heartbeat;
+import milena.group.consumer.ConsumerResponse;
 import milena.group.consumer.TopicPatterns;
 import milena.group.message.ConsumerEvent.MemberStored;
 import milena.group.message.ConsumerEvent.TargetEpochStored;
-import milena.group.message.ConsumerRequest.Heartbeat;
-import milena.group.message.ConsumerResponse;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupResponse.Left;

@@ -32,9 +32,9 @@ import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.Synced;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import milena.group.offsets.OffsetsConfig;
-import milena.group.share.ShareConfig;
+import milena.group.sharemembers.ShareConfig;
 import milena.group.streams.StreamsConfig;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -97,13 +97,13 @@ final class GroupDriver {
     for (int i = 0; i < journal.size(); i++) {
       group.apply(journal.get(i), i);
     }
-    Turn<Integer> turn = newTurn();
+    GroupTurn<Integer> turn = newTurn();
     group.recovered(turn);
     finish(turn);
   }
 
-  private Turn<Integer> newTurn() {
-    return new Turn<>(nowMs, nowMs + wallStepMs, topics, settings::get);
+  private GroupTurn<Integer> newTurn() {
+    return new GroupTurn<>(nowMs, nowMs + wallStepMs, topics, settings::get);
   }
 
   /** Restarts the coordinator with other settings. */
@@ -119,7 +119,7 @@ final class GroupDriver {
 
   int send(GroupRequest request) {
     int ticket = nextTicket++;
-    Turn<Integer> turn = newTurn();
+    GroupTurn<Integer> turn = newTurn();
     group.decide(request, ticket, turn);
     finish(turn);
     return ticket;
@@ -127,7 +127,7 @@ final class GroupDriver {
 
   /** Sends a request whose events can't be stored. */
   void sendRefused(GroupRequest request) {
-    Turn<Integer> turn = newTurn();
+    GroupTurn<Integer> turn = newTurn();
     group.decide(request, nextTicket++, turn);
     assertFalse("Nothing to store: " + request, turn.events().isEmpty());
     refuse(turn);
@@ -136,7 +136,7 @@ final class GroupDriver {
   /** The answer to a request; null if {@link #refuseNext} has kept its events from being stored. */
   GroupResponse ask(GroupRequest request) {
     int ticket = nextTicket++;
-    Turn<Integer> turn = newTurn();
+    GroupTurn<Integer> turn = newTurn();
     group.decide(request, ticket, turn);
     if (refuseNext && !turn.events().isEmpty()) {
       refuseNext = false;
@@ -162,7 +162,7 @@ final class GroupDriver {
     journal.addAll(kept);
   }
 
-  private void refuse(Turn<Integer> turn) {
+  private void refuse(GroupTurn<Integer> turn) {
     group.writing(turn);
     group.notWritten(turn);
     restore();
@@ -183,11 +183,11 @@ final class GroupDriver {
     journal.add(event);
   }
 
-  private void finish(Turn<Integer> turn) {
+  private void finish(GroupTurn<Integer> turn) {
     group.writing(turn);
     group.written(turn, journal.size());
     journal.addAll(turn.events());
-    for (Turn.Reply<Integer> reply : turn.replies()) {
+    for (GroupTurn.Reply<Integer> reply : turn.replies()) {
       if (answers.putIfAbsent(reply.to(), reply.response()) != null) {
         throw new AssertionError("Answered twice: " + reply);
       }
@@ -199,7 +199,7 @@ final class GroupDriver {
     long until = nowMs + ms;
     while (group.nextDeadlineMs() <= until) {
       nowMs = Math.max(nowMs, group.nextDeadlineMs());
-      Turn<Integer> turn = newTurn();
+      GroupTurn<Integer> turn = newTurn();
       group.tick(turn);
       finish(turn);
     }

@@ -6,8 +6,8 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.List;
 import java.util.Set;
-import milena.group.message.ConsumerRequest;
-import milena.group.message.ConsumerResponse;
+import milena.group.consumer.ConsumerRequest;
+import milena.group.consumer.ConsumerResponse;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupRequest.Describe;

@@ -1,7 +1,7 @@
 package milena.broker.group;
 
 import java.util.Map;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
@@ -16,9 +16,9 @@ public record GroupContext(
     GroupClock clock, ImageSource images, EffectiveSettings settings, GroupCounters counters) {
 
   /** Begins a turn of a group. */
-  <A> Turn<A> turn(String groupId) {
+  <A> GroupTurn<A> turn(String groupId) {
     ClusterImage image = images.current();
-    return new Turn<>(
+    return new GroupTurn<>(
         clock.nowMs(),
         clock.wallMs().getAsLong(),
         new ImageTopics(image),

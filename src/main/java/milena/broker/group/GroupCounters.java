@@ -9,7 +9,7 @@ import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupEvent.OffsetPending;
 import milena.group.message.GroupEvent.OffsetRemoved;
 import milena.group.message.GroupEvent.OffsetStored;
-import milena.group.share.ShareEvent;
+import milena.group.sharemembers.ShareEvent;
 import milena.group.streams.StreamsEvent;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;

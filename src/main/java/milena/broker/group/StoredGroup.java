@@ -14,7 +14,7 @@ import milena.group.Group;
 import milena.group.GroupConfig;
 import milena.group.GroupRecords;
 import milena.group.GroupView;
-import milena.group.message.ConsumerRequest;
+import milena.group.consumer.ConsumerRequest;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.TransactionEnded;
 import milena.group.message.GroupRequest;
@@ -24,8 +24,8 @@ import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.OffsetsFetched;
-import milena.group.message.Turn;
-import milena.group.share.ShareRequest;
+import milena.group.message.GroupTurn;
+import milena.group.sharemembers.ShareRequest;
 import milena.group.streams.StreamsRequest;
 
 /** A {@link Group} whose events are records of {@code __consumer_offsets}. */
@@ -59,7 +59,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
     deadlineMs = group.nextDeadlineMs();
   }
 
-  private Turn<PendingReply<GroupResponse>> turn() {
+  private GroupTurn<PendingReply<GroupResponse>> turn() {
     return context.turn(groupId);
   }
 
@@ -68,7 +68,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
     if (unwrittenChanges > 0 && isDescribe(request)) {
       return Decision.read(from, () -> describeWritten(request, from));
     }
-    Turn<PendingReply<GroupResponse>> turn = turn();
+    GroupTurn<PendingReply<GroupResponse>> turn = turn();
     boolean existed = group.exists();
     // These are the most frequent, and only move deadlines back.
     boolean isRoutine =
@@ -95,7 +95,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
   }
 
   private GroupResponse describeWritten(GroupRequest request, PendingReply<GroupResponse> from) {
-    Turn<PendingReply<GroupResponse>> turn = turn();
+    GroupTurn<PendingReply<GroupResponse>> turn = turn();
     group.describeWritten(request, from, turn);
     return turn.replies().get(0).response();
   }
@@ -109,9 +109,9 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
 
   /** Nothing builds on a change of offsets, unless it creates the group. */
   private Decision<GroupResponse> decision(
-      Turn<PendingReply<GroupResponse>> turn, Transaction transaction, boolean existed) {
+      GroupTurn<PendingReply<GroupResponse>> turn, Transaction transaction, boolean existed) {
     List<Reply<GroupResponse>> replies = new ArrayList<>(turn.replies().size());
-    for (Turn.Reply<PendingReply<GroupResponse>> reply : turn.replies()) {
+    for (GroupTurn.Reply<PendingReply<GroupResponse>> reply : turn.replies()) {
       replies.add(new Reply<>(reply.to(), reply.response()));
     }
     if (turn.events().isEmpty()) {
@@ -138,7 +138,8 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
   /**
    * @param after the group's view after the turn; null if its members didn't change
    */
-  private void committed(Turn<PendingReply<GroupResponse>> turn, long offset, GroupView after) {
+  private void committed(
+      GroupTurn<PendingReply<GroupResponse>> turn, long offset, GroupView after) {
     group.written(turn, offset);
     turn.events().forEach(context.counters()::add);
     if (after != null) {
@@ -147,7 +148,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
     }
   }
 
-  private void undo(Turn<PendingReply<GroupResponse>> turn, GroupView after) {
+  private void undo(GroupTurn<PendingReply<GroupResponse>> turn, GroupView after) {
     group.notWritten(turn);
     unwrittenChanges -= after == null ? 0 : 1;
   }
@@ -160,7 +161,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
   @Override
   public Decision<GroupResponse> tick(long pausedMs) {
     group.prolongSessions(pausedMs); // no heartbeats were received meanwhile
-    Turn<PendingReply<GroupResponse>> turn = turn();
+    GroupTurn<PendingReply<GroupResponse>> turn = turn();
     group.tick(turn);
     Decision<GroupResponse> decision = decision(turn, null, true);
     deadlineMs = group.nextDeadlineMs();

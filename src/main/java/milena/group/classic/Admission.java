@@ -6,7 +6,7 @@ import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Synced;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -30,7 +30,7 @@ final class Admission<A> {
     this.rebalance = rebalance;
   }
 
-  void join(Join join, A from, Turn<A> turn) {
+  void join(Join join, A from, GroupTurn<A> turn) {
     boolean isUnknown = join.memberId().isEmpty();
     if (!isUnknown && !generation.isStored() && rebalance.isVacant()) {
       turn.reply(from, Joined.failed(Errors.UNKNOWN_MEMBER_ID, join.memberId()));
@@ -47,7 +47,7 @@ final class Admission<A> {
     }
   }
 
-  private void joinUnknown(Join join, A from, Turn<A> turn) {
+  private void joinUnknown(Join join, A from, GroupTurn<A> turn) {
     String name = join.instanceId() == null ? join.clientId() : join.instanceId();
     String newId = name + "-" + join.freshId();
     if (join.instanceId() != null && members.idOf(join.instanceId()) != null) {
@@ -60,7 +60,7 @@ final class Admission<A> {
     }
   }
 
-  private void joinKnown(Join join, A from, Turn<A> turn) {
+  private void joinKnown(Join join, A from, GroupTurn<A> turn) {
     String id = join.memberId();
     if (join.instanceId() == null && rebalance.isPending(id)) {
       admit(id, join, from, turn);
@@ -92,7 +92,7 @@ final class Admission<A> {
     }
   }
 
-  private void admit(String id, Join join, A from, Turn<A> turn) {
+  private void admit(String id, Join join, A from, GroupTurn<A> turn) {
     Member<A> member = Member.joining(id, join);
     member.isNew = true;
     rebalance.admit(member, join.protocolType());
@@ -104,7 +104,7 @@ final class Admission<A> {
   }
 
   /** A static member has restarted and joins without its previous member id. */
-  private void replaceStatic(Join join, String oldId, String newId, A from, Turn<A> turn) {
+  private void replaceStatic(Join join, String oldId, String newId, A from, GroupTurn<A> turn) {
     String oldLeader = members.leader();
     Member<A> old = members.find(oldId);
     if (old.joining != null) {

@@ -24,8 +24,8 @@ import milena.group.message.GroupResponse.HeartbeatAnswered;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupResponse.Synced;
+import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
-import milena.group.message.Turn;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -136,7 +136,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
   // Requests --------------------------------------------------------------------------------
 
   @Override
-  public void decide(GroupRequest request, A from, Turn<A> turn) {
+  public void decide(GroupRequest request, A from, GroupTurn<A> turn) {
     if (request instanceof Heartbeat heartbeat) {
       turn.reply(from, new HeartbeatAnswered(heartbeat(heartbeat, turn.nowMs())));
     } else if (request instanceof Join join) {
@@ -152,7 +152,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
     }
   }
 
-  private void sync(Sync sync, A from, Turn<A> turn) {
+  private void sync(Sync sync, A from, GroupTurn<A> turn) {
     Errors error = check(sync.memberId(), sync.instanceId(), sync.generation());
     if (error != Errors.NONE) {
       turn.reply(from, Synced.failed(error));
@@ -183,7 +183,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
   }
 
   @Override
-  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, Turn<A> turn) {
+  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, GroupTurn<A> turn) {
     if (commit.generation() < 0 && state() == ClassicState.EMPTY) {
       return Errors.NONE;
     }
@@ -214,7 +214,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
   // Time ------------------------------------------------------------------------------------
 
   @Override
-  public void tick(Turn<A> turn) {
+  public void tick(GroupTurn<A> turn) {
     rebalance.expirePending(turn);
     boolean anyDied = false;
     for (Member<A> member : members.snapshot()) {
@@ -281,7 +281,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
    * one without a leader: its members come from a consumer group.
    */
   @Override
-  public void recovered(Turn<A> turn) {
+  public void recovered(GroupTurn<A> turn) {
     members.all().forEach(m -> m.extendSession(turn.nowMs()));
     generation.readSubscriptions();
     boolean hasNoLeader = !members.isEmpty() && members.leader() == null;
@@ -308,7 +308,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
   }
 
   /** Answers all parked requests, so that the members join the group that takes over. */
-  public void interrupt(Turn<A> turn) {
+  public void interrupt(GroupTurn<A> turn) {
     for (Member<A> member : members.all()) {
       if (member.joining != null) {
         turn.reply(member.joining, Joined.failed(Errors.REBALANCE_IN_PROGRESS, member.id()));

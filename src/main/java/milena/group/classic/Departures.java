@@ -6,7 +6,7 @@ import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupResponse.Left;
 import milena.group.message.GroupResponse.Left.LeftMember;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Lets members leave, or an administrator remove them. */
@@ -19,7 +19,7 @@ final class Departures<A> {
     this.rebalance = rebalance;
   }
 
-  void leave(Leave leave, A from, Turn<A> turn) {
+  void leave(Leave leave, A from, GroupTurn<A> turn) {
     boolean anyLeft = false;
     List<LeftMember> left = new ArrayList<>(leave.leavers().size());
     for (Leaver leaver : leave.leavers()) {
@@ -33,7 +33,7 @@ final class Departures<A> {
     turn.reply(from, new Left(left));
   }
 
-  private Errors leaveOne(Leaver leaver, Turn<A> turn) {
+  private Errors leaveOne(Leaver leaver, GroupTurn<A> turn) {
     if (rebalance.isPending(leaver.memberId())) {
       rebalance.forget(leaver.memberId());
       return Errors.NONE;

@@ -7,7 +7,7 @@ import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Synced;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -85,7 +85,7 @@ final class Rebalance<A> {
   }
 
   /** Removes a member, if present, and answers its parked requests. */
-  void remove(String id, Turn<A> turn) {
+  void remove(String id, GroupTurn<A> turn) {
     Member<A> removed = members.remove(id);
     forget(id);
     if (removed != null) {
@@ -116,7 +116,7 @@ final class Rebalance<A> {
   }
 
   /** Parks a join until the generation is complete, and answers the member's earlier join. */
-  void park(Member<A> member, A join, Turn<A> turn) {
+  void park(Member<A> member, A join, GroupTurn<A> turn) {
     if (member.joining != null) {
       turn.reply(member.joining, Joined.failed(Errors.REBALANCE_IN_PROGRESS, member.id()));
     }
@@ -130,7 +130,7 @@ final class Rebalance<A> {
   // The joins -------------------------------------------------------------------------------
 
   /** Starts a rebalance after a change, or continues the current one. */
-  void startOrComplete(Turn<A> turn) {
+  void startOrComplete(GroupTurn<A> turn) {
     if (state == ClassicState.PREPARING_REBALANCE) {
       completeIfAllJoined(turn);
     } else {
@@ -138,7 +138,7 @@ final class Rebalance<A> {
     }
   }
 
-  private void start(Turn<A> turn) {
+  private void start(GroupTurn<A> turn) {
     if (state == ClassicState.COMPLETING_REBALANCE) {
       for (Member<A> member : members.all()) {
         member.assign(Member.NOTHING);
@@ -167,7 +167,7 @@ final class Rebalance<A> {
   }
 
   /** Completes the join phase if all members have joined. */
-  void completeIfAllJoined(Turn<A> turn) {
+  void completeIfAllJoined(GroupTurn<A> turn) {
     if (state == ClassicState.PREPARING_REBALANCE
         && !isInitial
         && pending.isEmpty()
@@ -177,7 +177,7 @@ final class Rebalance<A> {
   }
 
   /** Continues with the members that have joined. Static members stay even if they are late. */
-  private void completeJoins(Turn<A> turn) {
+  private void completeJoins(GroupTurn<A> turn) {
     for (Member<A> member : members.snapshot()) {
       if (member.joining == null && !member.isStatic()) {
         members.remove(member.id());
@@ -216,7 +216,7 @@ final class Rebalance<A> {
   // The syncs -------------------------------------------------------------------------------
 
   /** Parks a sync. The leader's sync contains the assignment and completes all others. */
-  void sync(Member<A> member, Map<String, byte[]> assignments, A from, Turn<A> turn) {
+  void sync(Member<A> member, Map<String, byte[]> assignments, A from, GroupTurn<A> turn) {
     if (member.syncing != null) {
       turn.reply(member.syncing, Synced.failed(Errors.REBALANCE_IN_PROGRESS));
     }
@@ -246,13 +246,13 @@ final class Rebalance<A> {
   // Time ------------------------------------------------------------------------------------
 
   /** Drops pending members whose time to join is over. */
-  void expirePending(Turn<A> turn) {
+  void expirePending(GroupTurn<A> turn) {
     if (pending.expire(turn.nowMs())) {
       completeIfAllJoined(turn);
     }
   }
 
-  void tick(Turn<A> turn) {
+  void tick(GroupTurn<A> turn) {
     if (joinDeadlineMs <= turn.nowMs()) {
       if (isInitial && admittedSinceDeadlineSet && initialRemainingMs > 0) {
         long delayMs = Math.min(config.initialRebalanceDelayMs(), initialRemainingMs);
@@ -295,7 +295,7 @@ final class Rebalance<A> {
 
   // -----------------------------------------------------------------------------------------
 
-  private void enter(ClassicState next, Turn<A> turn) {
+  private void enter(ClassicState next, GroupTurn<A> turn) {
     state = next;
     stateSinceMs = turn.wallMs();
   }

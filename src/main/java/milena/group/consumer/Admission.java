@@ -1,7 +1,7 @@
 package milena.group.consumer;
 
+import milena.group.consumer.ConsumerRequest.Heartbeat;
 import milena.group.message.ConsumerEvent.ConsumerMember;
-import milena.group.message.ConsumerRequest.Heartbeat;
 import milena.group.message.GroupResponse.Refused;
 import org.apache.kafka.common.protocol.Errors;
 

@@ -22,7 +22,7 @@ import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Left;
 import milena.group.message.GroupResponse.Left.LeftMember;
 import milena.group.message.GroupResponse.Synced;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -43,7 +43,7 @@ final class ClassicMembers {
 
   // Joining ---------------------------------------------------------------------------------
 
-  Joined join(Join join, Draft draft, Turn<?> turn) {
+  Joined join(Join join, Draft draft, GroupTurn<?> turn) {
     boolean isNew = join.memberId().isEmpty();
     String name = join.instanceId() == null ? join.clientId() : join.instanceId();
     String id = isNew ? name + "-" + join.freshId() : join.memberId();
@@ -135,7 +135,7 @@ final class ClassicMembers {
 
   // Staying ---------------------------------------------------------------------------------
 
-  Synced sync(Sync sync, ConsumerState state, Turn<?> turn) {
+  Synced sync(Sync sync, ConsumerState state, GroupTurn<?> turn) {
     String id = sync.memberId();
     Errors error = check(id, sync.instanceId(), sync.generation(), state);
     if (error != Errors.NONE) {
@@ -162,7 +162,7 @@ final class ClassicMembers {
             assignment.assigned().keySet(), protocol.metadata(), turn.topics()));
   }
 
-  HeartbeatAnswered heartbeat(Heartbeat heartbeat, ConsumerState state, Turn<?> turn) {
+  HeartbeatAnswered heartbeat(Heartbeat heartbeat, ConsumerState state, GroupTurn<?> turn) {
     String id = heartbeat.memberId();
     Errors error = check(id, heartbeat.instanceId(), heartbeat.generation(), state);
     if (error != Errors.NONE) {
@@ -187,7 +187,7 @@ final class ClassicMembers {
         && state.target(id).stream().allMatch(partition -> state.isFree(partition, id));
   }
 
-  private void expectJoin(String id, ConsumerMember member, Turn<?> turn) {
+  private void expectJoin(String id, ConsumerMember member, GroupTurn<?> turn) {
     if (!timers.isStepExpected(id)) {
       timers.expectStep(id, turn.nowMs() + member.rebalanceTimeoutMs());
     }
@@ -214,7 +214,7 @@ final class ClassicMembers {
   // Leaving ---------------------------------------------------------------------------------
 
   /** An administrator may also remove members with the consumer protocol. */
-  Left leave(Leave leave, Draft draft, Turn<?> turn) {
+  Left leave(Leave leave, Draft draft, GroupTurn<?> turn) {
     Set<String> leaving = new TreeSet<>();
     List<LeftMember> answers = new ArrayList<>();
     for (Leaver leaver : leave.leavers()) {

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import milena.common.TopicIdPartition;
+import milena.group.consumer.ConsumerRequest.Describe;
+import milena.group.consumer.ConsumerRequest.Heartbeat;
+import milena.group.consumer.ConsumerRequest.PatternsMatched;
+import milena.group.consumer.ConsumerResponse.Described;
+import milena.group.consumer.ConsumerResponse.DescribedMember;
 import milena.group.message.Assignment;
 import milena.group.message.Assignment.State;
 import milena.group.message.CommittedOffset;
 import milena.group.message.ConsumerEvent;
 import milena.group.message.ConsumerEvent.ConsumerMember;
-import milena.group.message.ConsumerRequest.Describe;
-import milena.group.message.ConsumerRequest.Heartbeat;
-import milena.group.message.ConsumerRequest.PatternsMatched;
-import milena.group.message.ConsumerResponse.Described;
-import milena.group.message.ConsumerResponse.DescribedMember;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupMembers;
 import milena.group.message.GroupRequest;
@@ -26,8 +26,8 @@ import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse.Acknowledged;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics.GroupTopic;
+import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
-import milena.group.message.Turn;
 import milena.group.modern.OffsetAccess;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -112,7 +112,7 @@ public final class ConsumerGroup<A> implements GroupMembers<A> {
   // Requests --------------------------------------------------------------------------------
 
   @Override
-  public void decide(GroupRequest request, A from, Turn<A> turn) {
+  public void decide(GroupRequest request, A from, GroupTurn<A> turn) {
     if (request instanceof Heartbeat heartbeat) {
       heartbeats.decide(heartbeat, from, new Draft(state, turn), turn);
     } else if (request instanceof PatternsMatched result) {
@@ -149,7 +149,7 @@ public final class ConsumerGroup<A> implements GroupMembers<A> {
   }
 
   @Override
-  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, Turn<A> turn) {
+  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, GroupTurn<A> turn) {
     return offsets.checkCommit(
         commit,
         inTransaction,
@@ -172,7 +172,7 @@ public final class ConsumerGroup<A> implements GroupMembers<A> {
   }
 
   @Override
-  public void tick(Turn<A> turn) {
+  public void tick(GroupTurn<A> turn) {
     List<String> expired =
         timers.expire(turn.nowMs()).stream().filter(id -> state.member(id) != null).toList();
     if (!expired.isEmpty()) {
@@ -201,7 +201,7 @@ public final class ConsumerGroup<A> implements GroupMembers<A> {
 
   /** All members have a full session, and those that must let go of something the full time. */
   @Override
-  public void recovered(Turn<A> turn) {
+  public void recovered(GroupTurn<A> turn) {
     timers.clear();
     rebalance.reset();
     patterns.reset();

@@ -10,7 +10,7 @@ import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupMetadata.MemberMetadata;
 import milena.group.message.GroupRequest.Protocol;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 
 /**
  * Turns a consumer group into a classic group once no member uses the consumer protocol any more.
@@ -40,7 +40,7 @@ final class Downgrade {
     return common;
   }
 
-  static void write(ConsumerState state, Turn<?> turn) {
+  static void write(ConsumerState state, GroupTurn<?> turn) {
     String protocol = commonProtocols(state).iterator().next();
     List<MemberMetadata> members =
         state.members().entrySet().stream()
@@ -62,7 +62,10 @@ final class Downgrade {
   }
 
   private static MemberMetadata toMetadata(
-      Entry<String, ConsumerMember> entry, String protocol, ConsumerState state, Turn<?> turn) {
+      Entry<String, ConsumerMember> entry,
+      String protocol,
+      ConsumerState state,
+      GroupTurn<?> turn) {
     ConsumerMember member = entry.getValue();
     ClassicMember classic = member.classic();
     byte[] subscription =

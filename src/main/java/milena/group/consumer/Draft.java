@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import milena.common.TopicIdPartition;
+import milena.group.consumer.ConsumerRequest.Heartbeat;
 import milena.group.consumer.assignor.Assignor;
 import milena.group.consumer.assignor.Assignor.Subscriber;
 import milena.group.message.Assignment;
@@ -25,10 +26,9 @@ import milena.group.message.ConsumerEvent.PatternStored;
 import milena.group.message.ConsumerEvent.TargetEpoch;
 import milena.group.message.ConsumerEvent.TargetEpochStored;
 import milena.group.message.ConsumerEvent.TargetStored;
-import milena.group.message.ConsumerRequest.Heartbeat;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import milena.group.modern.Reconciliation;
 
 /**
@@ -36,10 +36,10 @@ import milena.group.modern.Reconciliation;
  * builds on it.
  */
 final class Draft {
-  private final Turn<?> turn;
+  private final GroupTurn<?> turn;
   private final ConsumerState state;
 
-  Draft(ConsumerState state, Turn<?> turn) {
+  Draft(ConsumerState state, GroupTurn<?> turn) {
     this.turn = turn;
     this.state = state;
   }

@@ -3,13 +3,12 @@ package milena.group.consumer;
 import java.util.List;
 import java.util.Set;
 import milena.common.TopicIdPartition;
+import milena.group.consumer.ConsumerRequest.Heartbeat;
 import milena.group.message.Assignment;
 import milena.group.message.Assignment.State;
 import milena.group.message.ConsumerEvent.ConsumerMember;
-import milena.group.message.ConsumerRequest.Heartbeat;
-import milena.group.message.ConsumerResponse;
 import milena.group.message.GroupResponse.Refused;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 
 /**
  * Answers the heartbeats of the consumer protocol, with which members join, rebalance and leave.
@@ -39,7 +38,7 @@ final class Heartbeats {
     this.timers = timers;
   }
 
-  <A> void decide(Heartbeat request, A from, Draft draft, Turn<A> turn) {
+  <A> void decide(Heartbeat request, A from, Draft draft, GroupTurn<A> turn) {
     Refused refused = admission.check(request, draft.state());
     if (refused != null) {
       turn.reply(from, refused);
@@ -64,7 +63,7 @@ final class Heartbeats {
     return new ConsumerResponse.Heartbeat(request.memberId(), request.epoch(), 0, null, Set.of());
   }
 
-  private ConsumerResponse.Heartbeat beat(Heartbeat request, Draft draft, Turn<?> turn) {
+  private ConsumerResponse.Heartbeat beat(Heartbeat request, Draft draft, GroupTurn<?> turn) {
     String id = request.memberId();
     if (draft.state().member(id) == null && request.instanceId() != null) {
       String former = draft.state().idOf(request.instanceId());
@@ -100,7 +99,7 @@ final class Heartbeats {
    * In a large group, some member nearly always asks just before its partitions are free, and would
    * hold up the rebalance for a whole interval. So members that wait come back early.
    */
-  private static int intervalMs(Assignment<?> its, ConsumerState state, Turn<?> turn) {
+  private static int intervalMs(Assignment<?> its, ConsumerState state, GroupTurn<?> turn) {
     int configuredMs = turn.setting("consumer.heartbeat.interval.ms");
     int size = state.members().size();
     boolean waits = its.state() == State.UNRELEASED || state.targetEpoch() < state.epoch();

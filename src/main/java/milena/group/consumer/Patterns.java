@@ -3,10 +3,10 @@ package milena.group.consumer;
 import java.util.Map.Entry;
 import java.util.Set;
 import java.util.TreeMap;
+import milena.group.consumer.ConsumerRequest.PatternsMatched;
 import milena.group.message.ConsumerEvent.MatchedTopics;
 import milena.group.message.ConsumerEvent.PatternStored;
-import milena.group.message.ConsumerRequest.PatternsMatched;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 
 /**
  * Keeps the topics that match the members' patterns. Matching is too slow for the group's own
@@ -31,7 +31,7 @@ final class Patterns {
   }
 
   /** The patterns that must be matched now: all or none, so that they cause one rebalance. */
-  Set<String> due(ConsumerState state, Turn<?> turn) {
+  Set<String> due(ConsumerState state, GroupTurn<?> turn) {
     Set<String> patterns = state.subscribedPatterns();
     if (patterns.isEmpty()) {
       return Set.of();
@@ -54,7 +54,7 @@ final class Patterns {
   }
 
   /** Stores new results. They change subscriptions, so the group epoch grows. */
-  void matched(PatternsMatched result, Draft draft, Turn<?> turn) {
+  void matched(PatternsMatched result, Draft draft, GroupTurn<?> turn) {
     isAnswered = true;
     boolean isChanged = false;
     for (Entry<String, Set<String>> match : new TreeMap<>(result.matches()).entrySet()) {

@@ -9,7 +9,7 @@ import milena.common.TopicIdPartition;
 import milena.group.consumer.assignor.Assignor;
 import milena.group.message.Assignment;
 import milena.group.message.ConsumerEvent.ConsumerMember;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 
 /**
  * One member's part in a rebalance. It happens within a single request, and nobody waits for it:
@@ -43,7 +43,7 @@ final class Rebalance {
    * @param owned what it says it has; null if it doesn't say
    */
   Assignment<TopicIdPartition> advance(
-      String id, ConsumerMember said, Set<TopicIdPartition> owned, Draft draft, Turn<?> turn) {
+      String id, ConsumerMember said, Set<TopicIdPartition> owned, Draft draft, GroupTurn<?> turn) {
     boolean isChanged = draft.describe(id, said);
     if (isChanged || mayTopicsHaveChanged(turn)) {
       draft.raiseEpoch(isChanged);
@@ -59,13 +59,13 @@ final class Rebalance {
         : draft.state().assignment(id);
   }
 
-  private boolean mayTopicsHaveChanged(Turn<?> turn) {
+  private boolean mayTopicsHaveChanged(GroupTurn<?> turn) {
     return turn.topics().version() != checkedVersion
         && (checkedVersion < 0 || turn.nowMs() - checkedMs >= TOPIC_CHECK_MS);
   }
 
   /** Members have left, or have died. */
-  void remove(Collection<String> ids, Draft draft, Turn<?> turn) {
+  void remove(Collection<String> ids, Draft draft, GroupTurn<?> turn) {
     ids.forEach(timers::remove);
     draft.remove(ids);
     if (Downgrade.isDue(draft.state(), config)) {

@@ -39,13 +39,13 @@ public interface GroupMembers<A> {
    * Decides a request of a member or about members. Refuses with GROUP_ID_NOT_FOUND what is for
    * another kind of groups.
    */
-  void decide(GroupRequest request, A from, Turn<A> turn);
+  void decide(GroupRequest request, A from, GroupTurn<A> turn);
 
   /**
    * NONE if the sender may commit offsets now. A member's commit also extends its session, except
    * in a transaction.
    */
-  Errors checkCommit(CommitOffsets commit, boolean inTransaction, Turn<A> turn);
+  Errors checkCommit(CommitOffsets commit, boolean inTransaction, GroupTurn<A> turn);
 
   /** NONE if the sender may read offsets now. */
   Errors checkFetch(FetchOffsets fetch);
@@ -60,7 +60,7 @@ public interface GroupMembers<A> {
   long nextDeadlineMs();
 
   /** Handles all deadlines that have passed. */
-  void tick(Turn<A> turn);
+  void tick(GroupTurn<A> turn);
 
   /** Extends all sessions by the time in which the coordinator could receive no heartbeats. */
   void prolongSessions(long byMs);
@@ -76,5 +76,5 @@ public interface GroupMembers<A> {
   void apply(GroupEvent event);
 
   /** Starts the members' sessions after all stored events have been applied. */
-  void recovered(Turn<A> turn);
+  void recovered(GroupTurn<A> turn);
 }

@@ -28,7 +28,7 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsDeleted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -75,12 +75,12 @@ public final class CommittedOffsets {
   }
 
   /** Commits offsets after the group has accepted the sender. */
-  public OffsetsCommitted commit(CommitOffsets commit, Turn<?> turn) {
+  public OffsetsCommitted commit(CommitOffsets commit, GroupTurn<?> turn) {
     return commit(commit, event -> event, turn);
   }
 
   /** Commits offsets that count once their transaction has committed. */
-  public OffsetsCommitted commit(CommitInTransaction commit, Turn<?> turn) {
+  public OffsetsCommitted commit(CommitInTransaction commit, GroupTurn<?> turn) {
     return commit(
         commit.commit(),
         event -> new OffsetPending(commit.producerId(), commit.producerEpoch(), event),
@@ -88,7 +88,7 @@ public final class CommittedOffsets {
   }
 
   private OffsetsCommitted commit(
-      CommitOffsets commit, Function<OffsetStored, GroupEvent> event, Turn<?> turn) {
+      CommitOffsets commit, Function<OffsetStored, GroupEvent> event, GroupTurn<?> turn) {
     long expireMs =
         commit.retentionMs() < 0
             ? CommittedOffset.NEVER
@@ -156,7 +156,7 @@ public final class CommittedOffsets {
   }
 
   /** Deletes offsets, except those of topics in use. */
-  public OffsetsDeleted delete(DeleteOffsets delete, Predicate<String> isInUse, Turn<?> turn) {
+  public OffsetsDeleted delete(DeleteOffsets delete, Predicate<String> isInUse, GroupTurn<?> turn) {
     List<Errors> answers = new ArrayList<>(delete.partitions().size());
     for (TopicAndPartition at : delete.partitions()) {
       if (isInUse.test(at.topic())) {
@@ -177,7 +177,7 @@ public final class CommittedOffsets {
    *
    * @param isGone gets the topic's name and the offset
    */
-  public void remove(BiPredicate<String, CommittedOffset> isGone, Turn<?> turn) {
+  public void remove(BiPredicate<String, CommittedOffset> isGone, GroupTurn<?> turn) {
     Map<TopicAndPartition, Boolean> allGone = new TreeMap<>(BY_NAME);
     BiConsumer<TopicAndPartition, PlacedOffset> check =
         (at, placed) ->
@@ -200,7 +200,9 @@ public final class CommittedOffsets {
    * @return whether no offsets are left
    */
   public boolean expire(
-      Predicate<String> isInUse, ToLongFunction<CommittedOffset> retentionStart, Turn<?> turn) {
+      Predicate<String> isInUse,
+      ToLongFunction<CommittedOffset> retentionStart,
+      GroupTurn<?> turn) {
     boolean noneLeft = pending.isEmpty();
     for (Map.Entry<TopicAndPartition, PlacedOffset> entry : committed.entrySet()) {
       TopicAndPartition at = entry.getKey();

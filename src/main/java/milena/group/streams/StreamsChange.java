@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import milena.group.message.Assignment;
 import milena.group.message.ConsumerEvent.TargetEpoch;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import milena.group.modern.Reconciliation;
 import milena.group.streams.StickyAssignor.Candidate;
 import milena.group.streams.StreamsEvent.AssignedStored;
@@ -19,9 +19,9 @@ import milena.group.streams.StreamsEvent.TargetStored;
 /** The changes of one turn. Each event takes effect at once. */
 final class StreamsChange {
   private final StreamsState state;
-  private final Turn<?> turn;
+  private final GroupTurn<?> turn;
 
-  StreamsChange(StreamsState state, Turn<?> turn) {
+  StreamsChange(StreamsState state, GroupTurn<?> turn) {
     this.state = state;
     this.turn = turn;
   }

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import milena.group.message.Assignment;
 import milena.group.message.Assignment.State;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import milena.group.modern.Deadlines;
 
 /** What a streams group waits for, in monotonic time. */
@@ -26,7 +26,7 @@ final class StreamsDeadlines {
       StreamsMember member,
       Assignment<Task> before,
       Assignment<Task> now,
-      Turn<?> turn) {
+      GroupTurn<?> turn) {
     sessions.set(memberId, turn.nowMs() + turn.setting("streams.session.timeout.ms"));
     if (now.state() != State.UNREVOKED) {
       revocations.remove(memberId);
@@ -48,7 +48,7 @@ final class StreamsDeadlines {
   }
 
   /** The first member joins. */
-  void delayFirstTarget(Turn<?> turn) {
+  void delayFirstTarget(GroupTurn<?> turn) {
     int delayMs = turn.setting("streams.initial.rebalance.delay.ms");
     if (delayMs > 0 && firstTargetMs == NEVER) {
       firstTargetMs = turn.nowMs() + delayMs;
@@ -76,7 +76,7 @@ final class StreamsDeadlines {
   }
 
   /** Begins anew with these members. */
-  void restart(StreamsState state, Turn<?> turn) {
+  void restart(StreamsState state, GroupTurn<?> turn) {
     firstTargetMs = NEVER;
     sessions.clear();
     revocations.clear();

@@ -16,8 +16,8 @@ import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
+import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
-import milena.group.message.Turn;
 import milena.group.modern.OffsetAccess;
 import milena.group.streams.StreamsEvent.MemberStored;
 import milena.group.streams.StreamsEvent.TopologyStored;
@@ -88,11 +88,11 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
   }
 
   @Override
-  public void decide(GroupRequest request, A from, Turn<A> turn) {
+  public void decide(GroupRequest request, A from, GroupTurn<A> turn) {
     turn.reply(from, answer(request, turn));
   }
 
-  private GroupResponse answer(GroupRequest request, Turn<A> turn) {
+  private GroupResponse answer(GroupRequest request, GroupTurn<A> turn) {
     if (request instanceof Heartbeat heartbeat) {
       // An application that was stopped may come back with another topology.
       Topology topology = isEmpty() ? heartbeat.topology() : state.topology();
@@ -135,7 +135,8 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
         : new Refused(Errors.INVALID_REQUEST, "The member has a task that isn't in the topology.");
   }
 
-  private StreamsResponse.Heartbeat heartbeat(Heartbeat request, Topology topology, Turn<A> turn) {
+  private StreamsResponse.Heartbeat heartbeat(
+      Heartbeat request, Topology topology, GroupTurn<A> turn) {
     String memberId = request.memberId();
     ConfiguredTopology now = view.configured(topology, turn.topics());
     StreamsMember known = state.member(memberId);
@@ -185,7 +186,7 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
   }
 
   private void updateTarget(
-      StreamsChange change, ConfiguredTopology now, Turn<A> turn, List<GroupStatus> statuses) {
+      StreamsChange change, ConfiguredTopology now, GroupTurn<A> turn, List<GroupStatus> statuses) {
     if (deadlines.isFirstTargetDelayed()) {
       statuses.add(
           new GroupStatus(Status.ASSIGNMENT_DELAYED, "The group waits for more members first."));
@@ -214,7 +215,7 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
     }
   }
 
-  private GroupResponse leave(Leave leave, Turn<A> turn) {
+  private GroupResponse leave(Leave leave, GroupTurn<A> turn) {
     if (state.member(leave.memberId()) == null) {
       return new Refused(Errors.UNKNOWN_MEMBER_ID);
     }
@@ -225,7 +226,7 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
     return new Left();
   }
 
-  private void remove(Collection<String> memberIds, Turn<A> turn) {
+  private void remove(Collection<String> memberIds, GroupTurn<A> turn) {
     new StreamsChange(state, turn).remove(memberIds);
     deadlines.forget(memberIds);
   }
@@ -252,7 +253,7 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
   }
 
   @Override
-  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, Turn<A> turn) {
+  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, GroupTurn<A> turn) {
     return offsets.checkCommit(
         commit, inTransaction, offset -> state.taskOf(offset.topic(), offset.partition()));
   }
@@ -278,7 +279,7 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
   }
 
   @Override
-  public void tick(Turn<A> turn) {
+  public void tick(GroupTurn<A> turn) {
     Set<String> silent = deadlines.expire(turn.nowMs());
     if (!silent.isEmpty()) {
       remove(silent, turn); // the first target, if due, follows in the next tick
@@ -310,7 +311,7 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
   }
 
   @Override
-  public void recovered(Turn<A> turn) {
+  public void recovered(GroupTurn<A> turn) {
     deadlines.restart(state, turn);
   }
 }

@@ -35,7 +35,7 @@ import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.offsets.OffsetsConfig;
-import milena.group.share.ShareConfig;
+import milena.group.sharemembers.ShareConfig;
 import milena.group.streams.StreamsConfig;
 import milena.log.LogDirectory;
 import milena.metadata.PartitionImage;

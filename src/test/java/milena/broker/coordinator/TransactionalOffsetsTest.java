@@ -17,7 +17,7 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
 import milena.group.offsets.OffsetsConfig;
-import milena.group.share.ShareConfig;
+import milena.group.sharemembers.ShareConfig;
 import milena.group.streams.StreamsConfig;
 import milena.record.ControlRecord;
 import org.apache.kafka.common.Uuid;

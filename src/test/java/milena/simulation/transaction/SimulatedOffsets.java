@@ -20,7 +20,7 @@ import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
@@ -54,7 +54,7 @@ final class SimulatedOffsets extends SimulatedPartition {
       Consumer<Errors> reply) {
     OffsetToCommit committed =
         new OffsetToCommit(Uuid.ZERO_UUID, "" + program.number, 0, offset, -1, "");
-    Turn<Void> turn =
+    GroupTurn<Void> turn =
         decide(
             new CommitInTransaction(
                 producer.producerId(),
@@ -73,7 +73,7 @@ final class SimulatedOffsets extends SimulatedPartition {
 
   FetchedOffset fetch(int program) {
     OffsetQuery query = new OffsetQuery(Uuid.ZERO_UUID, "" + program, 0);
-    Turn<Void> turn = decide(new FetchOffsets(List.of(query), true, null, -1));
+    GroupTurn<Void> turn = decide(new FetchOffsets(List.of(query), true, null, -1));
     return ((OffsetsFetched) turn.replies().get(0).response()).offsets().get(0);
   }
 
@@ -86,9 +86,9 @@ final class SimulatedOffsets extends SimulatedPartition {
     return Math.max(0, fetched.offset());
   }
 
-  private Turn<Void> decide(GroupRequest request) {
-    Turn<Void> turn =
-        new Turn<>(
+  private GroupTurn<Void> decide(GroupRequest request) {
+    GroupTurn<Void> turn =
+        new GroupTurn<>(
             world.happenings.nowMs(), world.happenings.nowMs(), new KnownTopics(), setting -> 0);
     group.decide(request, null, turn);
     return turn;

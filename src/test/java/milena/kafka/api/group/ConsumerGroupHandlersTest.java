@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import milena.broker.coordinator.CoordinatorWorld;
 import milena.group.GroupConfig;
-import milena.group.message.ConsumerRequest;
+import milena.group.consumer.ConsumerRequest;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.decision.FeatureLevels;
 import org.apache.kafka.common.Uuid;

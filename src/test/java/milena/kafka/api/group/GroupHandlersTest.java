@@ -19,7 +19,7 @@ import milena.group.consumer.ConsumerConfig;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupResponse;
 import milena.group.offsets.OffsetsConfig;
-import milena.group.share.ShareConfig;
+import milena.group.sharemembers.ShareConfig;
 import milena.group.streams.StreamsConfig;
 import milena.kafka.api.ImageBox;
 import milena.metadata.PartitionImage;

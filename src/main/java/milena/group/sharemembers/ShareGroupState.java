@@ -1,4 +1,4 @@
-package milena.group.share;
+package milena.group.sharemembers;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,14 +10,14 @@ import milena.group.message.ConsumerEvent.GroupEpoch;
 import milena.group.message.ConsumerEvent.TargetEpoch;
 import milena.group.message.GroupEvent;
 import milena.group.modern.GroupState;
-import milena.group.share.ShareEvent.AssignedStored;
-import milena.group.share.ShareEvent.EpochStored;
-import milena.group.share.ShareEvent.MemberStored;
-import milena.group.share.ShareEvent.ShareMember;
-import milena.group.share.ShareEvent.ShareTopic;
-import milena.group.share.ShareEvent.TargetEpochStored;
-import milena.group.share.ShareEvent.TargetStored;
-import milena.group.share.ShareEvent.TopicsStored;
+import milena.group.sharemembers.ShareEvent.AssignedStored;
+import milena.group.sharemembers.ShareEvent.EpochStored;
+import milena.group.sharemembers.ShareEvent.MemberStored;
+import milena.group.sharemembers.ShareEvent.ShareMember;
+import milena.group.sharemembers.ShareEvent.ShareTopic;
+import milena.group.sharemembers.ShareEvent.TargetEpochStored;
+import milena.group.sharemembers.ShareEvent.TargetStored;
+import milena.group.sharemembers.ShareEvent.TopicsStored;
 import org.apache.kafka.common.Uuid;
 
 /** What is stored of a share group. */

@@ -1,4 +1,4 @@
-package milena.group.share;
+package milena.group.sharemembers;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,16 +12,16 @@ import milena.group.message.Assignment.State;
 import milena.group.message.ConsumerEvent.GroupEpoch;
 import milena.group.message.ConsumerEvent.TargetEpoch;
 import milena.group.message.GroupTopics.GroupTopic;
-import milena.group.message.Turn;
-import milena.group.share.ShareEvent.AssignedStored;
-import milena.group.share.ShareEvent.EpochStored;
-import milena.group.share.ShareEvent.MemberStored;
-import milena.group.share.ShareEvent.ShareMember;
-import milena.group.share.ShareEvent.ShareTopic;
-import milena.group.share.ShareEvent.TargetEpochStored;
-import milena.group.share.ShareEvent.TargetStored;
-import milena.group.share.ShareEvent.TopicsStored;
-import milena.group.share.SimpleAssignor.Reader;
+import milena.group.message.GroupTurn;
+import milena.group.sharemembers.ShareEvent.AssignedStored;
+import milena.group.sharemembers.ShareEvent.EpochStored;
+import milena.group.sharemembers.ShareEvent.MemberStored;
+import milena.group.sharemembers.ShareEvent.ShareMember;
+import milena.group.sharemembers.ShareEvent.ShareTopic;
+import milena.group.sharemembers.ShareEvent.TargetEpochStored;
+import milena.group.sharemembers.ShareEvent.TargetStored;
+import milena.group.sharemembers.ShareEvent.TopicsStored;
+import milena.group.sharemembers.SimpleAssignor.Reader;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -29,10 +29,10 @@ import org.apache.kafka.common.Uuid;
  * builds on it.
  */
 final class Draft {
-  private final Turn<?> turn;
+  private final GroupTurn<?> turn;
   private final ShareGroupState state;
 
-  Draft(ShareGroupState state, Turn<?> turn) {
+  Draft(ShareGroupState state, GroupTurn<?> turn) {
     this.turn = turn;
     this.state = state;
   }

@@ -1,4 +1,4 @@
-package milena.group.share;
+package milena.group.sharemembers;
 
 /**
  * The settings that all share groups have in common, with Kafka's names.

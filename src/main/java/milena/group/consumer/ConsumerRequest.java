@@ -1,9 +1,12 @@
-package milena.group.message;
+package milena.group.consumer;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.common.TopicIdPartition;
+import milena.group.message.GroupRequest;
+import milena.group.message.GroupTopics;
+import milena.group.message.GroupType;
 
 /** Requests that only consumer groups know (KIP-848). Others answer GROUP_ID_NOT_FOUND. */
 public sealed interface ConsumerRequest extends GroupRequest {

@@ -10,7 +10,7 @@ import java.util.function.ToIntFunction;
  *
  * @param <A> how the caller addresses a reply
  */
-public final class Turn<A> {
+public final class GroupTurn<A> {
   private final long nowMs;
   private final long wallMs;
   private final GroupTopics topics;
@@ -23,7 +23,7 @@ public final class Turn<A> {
    * @param wallMs milliseconds since 1970, for stored timestamps
    * @param settings the settings in force for this group, by Kafka's names for them
    */
-  public Turn(long nowMs, long wallMs, GroupTopics topics, ToIntFunction<String> settings) {
+  public GroupTurn(long nowMs, long wallMs, GroupTopics topics, ToIntFunction<String> settings) {
     this.nowMs = nowMs;
     this.wallMs = wallMs;
     this.topics = topics;

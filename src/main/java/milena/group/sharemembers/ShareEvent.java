@@ -1,4 +1,4 @@
-package milena.group.share;
+package milena.group.sharemembers;
 
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package milena.group.share;
+package milena.group.sharemembers;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,18 +19,18 @@ import milena.group.message.GroupResponse.Acknowledged;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics.GroupTopic;
+import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
-import milena.group.message.Turn;
 import milena.group.modern.Deadlines;
-import milena.group.share.ShareRequest.DeleteStates;
-import milena.group.share.ShareRequest.Describe;
-import milena.group.share.ShareRequest.Heartbeat;
-import milena.group.share.ShareRequest.ResetOffsets;
-import milena.group.share.ShareRequest.StatesCreated;
-import milena.group.share.ShareRequest.StatesDeleted;
-import milena.group.share.ShareResponse.Deletion;
-import milena.group.share.ShareResponse.Described;
-import milena.group.share.ShareResponse.DescribedMember;
+import milena.group.sharemembers.ShareRequest.DeleteStates;
+import milena.group.sharemembers.ShareRequest.Describe;
+import milena.group.sharemembers.ShareRequest.Heartbeat;
+import milena.group.sharemembers.ShareRequest.ResetOffsets;
+import milena.group.sharemembers.ShareRequest.StatesCreated;
+import milena.group.sharemembers.ShareRequest.StatesDeleted;
+import milena.group.sharemembers.ShareResponse.Deletion;
+import milena.group.sharemembers.ShareResponse.Described;
+import milena.group.sharemembers.ShareResponse.DescribedMember;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -91,11 +91,11 @@ public final class ShareGroup<A> implements GroupMembers<A> {
   // Requests --------------------------------------------------------------------------------
 
   @Override
-  public void decide(GroupRequest request, A from, Turn<A> turn) {
+  public void decide(GroupRequest request, A from, GroupTurn<A> turn) {
     turn.reply(from, answer(request, new Draft(state, turn), turn));
   }
 
-  private GroupResponse answer(GroupRequest request, Draft draft, Turn<A> turn) {
+  private GroupResponse answer(GroupRequest request, Draft draft, GroupTurn<A> turn) {
     if (request instanceof Heartbeat heartbeat) {
       return heartbeats.decide(heartbeat, draft, turn);
     }
@@ -148,7 +148,7 @@ public final class ShareGroup<A> implements GroupMembers<A> {
   }
 
   /** Also deletes again what may be left of an earlier deletion. */
-  private Deletion deleteStates(DeleteStates request, Draft draft, Turn<A> turn) {
+  private Deletion deleteStates(DeleteStates request, Draft draft, GroupTurn<A> turn) {
     Set<Uuid> topics = new HashSet<>(state.topics().keySet());
     topics.removeIf(id -> request.topics() != null && !request.topics().contains(id));
     Set<TopicIdPartition> partitions = new HashSet<>();
@@ -165,7 +165,7 @@ public final class ShareGroup<A> implements GroupMembers<A> {
   // Offsets are in the share coordinator's states ---------------------------------------------
 
   @Override
-  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, Turn<A> turn) {
+  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, GroupTurn<A> turn) {
     return Errors.GROUP_ID_NOT_FOUND;
   }
 
@@ -192,7 +192,7 @@ public final class ShareGroup<A> implements GroupMembers<A> {
   }
 
   @Override
-  public void tick(Turn<A> turn) {
+  public void tick(GroupTurn<A> turn) {
     List<String> silent = sessions.expire(turn.nowMs());
     if (!silent.isEmpty()) {
       new Draft(state, turn).remove(silent);
@@ -220,7 +220,7 @@ public final class ShareGroup<A> implements GroupMembers<A> {
   }
 
   @Override
-  public void recovered(Turn<A> turn) {
+  public void recovered(GroupTurn<A> turn) {
     heartbeats.forget();
     sessions.clear();
     int sessionMs = turn.setting("share.session.timeout.ms");

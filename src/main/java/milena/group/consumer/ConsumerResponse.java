@@ -1,9 +1,10 @@
-package milena.group.message;
+package milena.group.consumer;
 
 import java.util.List;
 import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.ConsumerEvent.ConsumerMember;
+import milena.group.message.GroupResponse;
 
 /** Answers to {@link ConsumerRequest}s. Errors are a {@link GroupResponse.Refused}. */
 public sealed interface ConsumerResponse extends GroupResponse {

@@ -1,4 +1,4 @@
-package milena.group.share;
+package milena.group.sharemembers;
 
 import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingInt;

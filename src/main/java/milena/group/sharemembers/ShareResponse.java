@@ -1,10 +1,10 @@
-package milena.group.share;
+package milena.group.sharemembers;
 
 import java.util.List;
 import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupResponse;
-import milena.group.share.ShareEvent.ShareMember;
+import milena.group.sharemembers.ShareEvent.ShareMember;
 
 /** Answers to {@link ShareRequest}s. Errors are a {@link GroupResponse.Refused}. */
 public sealed interface ShareResponse extends GroupResponse {

@@ -1,4 +1,4 @@
-package milena.group.share;
+package milena.group.sharemembers;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,12 +10,12 @@ import milena.group.message.Assignment;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics.GroupTopic;
-import milena.group.message.Turn;
+import milena.group.message.GroupTurn;
 import milena.group.modern.Deadlines;
-import milena.group.share.ShareEvent.ShareMember;
-import milena.group.share.ShareEvent.ShareTopic;
-import milena.group.share.ShareRequest.Heartbeat;
-import milena.group.share.ShareResponse.Initialization;
+import milena.group.sharemembers.ShareEvent.ShareMember;
+import milena.group.sharemembers.ShareEvent.ShareTopic;
+import milena.group.sharemembers.ShareRequest.Heartbeat;
+import milena.group.sharemembers.ShareResponse.Initialization;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -51,7 +51,7 @@ final class Heartbeats {
   }
 
   /** Notes that the share coordinator is asked to create the states of these partitions. */
-  Initialization ask(Set<TopicIdPartition> partitions, Draft draft, Turn<?> turn) {
+  Initialization ask(Set<TopicIdPartition> partitions, Draft draft, GroupTurn<?> turn) {
     if (!partitions.isEmpty()) {
       partitions.forEach(each -> askedMs.put(each.topicId(), turn.nowMs()));
       draft.initialize(partitions);
@@ -59,7 +59,7 @@ final class Heartbeats {
     return new Initialization(draft.state().epoch(), partitions);
   }
 
-  GroupResponse decide(Heartbeat request, Draft draft, Turn<?> turn) {
+  GroupResponse decide(Heartbeat request, Draft draft, GroupTurn<?> turn) {
     Errors error = check(request, draft.state());
     if (error != Errors.NONE) {
       return new Refused(error);
@@ -88,14 +88,14 @@ final class Heartbeats {
     return isKnown ? Errors.NONE : Errors.FENCED_MEMBER_EPOCH;
   }
 
-  private GroupResponse leave(Heartbeat request, Draft draft, Turn<?> turn) {
+  private GroupResponse leave(Heartbeat request, Draft draft, GroupTurn<?> turn) {
     sessions.remove(request.memberId());
     draft.remove(List.of(request.memberId()));
     return new ShareResponse.Heartbeat(
         Heartbeat.LEAVES, intervalMs(turn), null, new Initialization(0, Set.of()));
   }
 
-  private GroupResponse live(Heartbeat request, Draft draft, Turn<?> turn) {
+  private GroupResponse live(Heartbeat request, Draft draft, GroupTurn<?> turn) {
     String id = request.memberId();
     Assignment<TopicIdPartition> before = draft.state().assignment(id);
     boolean isChanged = draft.describe(id, said(request, draft.state().member(id)));
@@ -135,12 +135,12 @@ final class Heartbeats {
             : request.topics().stream().distinct().sorted().toList());
   }
 
-  private static int intervalMs(Turn<?> turn) {
+  private static int intervalMs(GroupTurn<?> turn) {
     return turn.setting("share.heartbeat.interval.ms");
   }
 
   /** The subscribed partitions without a state, unless the share coordinator is creating it. */
-  private Set<TopicIdPartition> stateless(ShareGroupState state, Turn<?> turn) {
+  private Set<TopicIdPartition> stateless(ShareGroupState state, GroupTurn<?> turn) {
     Set<TopicIdPartition> found = new HashSet<>();
     for (String name : state.subscribedTopics()) {
       GroupTopic topic = turn.topics().find(name);
