@@ -121,7 +121,7 @@ public final class Compaction {
               producers,
               cleanedUpTo,
               nowMs,
-              config.deleteRetentionMs())) {
+              config.compaction().deleteRetentionMs())) {
         for (Segment segment : segments) {
           if (segment.baseOffset() >= dirtyFrom) {
             segment.force(); // a record may only go once the one that replaces it is on disk
@@ -204,8 +204,8 @@ public final class Compaction {
       long index = segment.indexes().sizeInBytes();
       boolean fits =
           !group.isEmpty()
-              && bytes + segment.size() <= config.segmentBytes()
-              && indexBytes + index <= config.segmentIndexBytes()
+              && bytes + segment.size() <= config.segments().bytes()
+              && indexBytes + index <= config.segments().indexBytes()
               && end - 1 - group.get(0).baseOffset() <= Integer.MAX_VALUE;
       if (!fits) {
         group = new ArrayList<>();
@@ -263,7 +263,7 @@ public final class Compaction {
             written.lastOffset(),
             written.maxTimestamp(),
             kept.remaining(),
-            config.indexIntervalBytes());
+            config.segments().indexIntervalBytes());
         staged.add(kept);
         if (target.stagedSize() - target.size() >= WRITE_BYTES) {
           staged.writeTo(target);
@@ -288,7 +288,7 @@ public final class Compaction {
       throws IOException {
     long dirtyFrom = Math.max(cleanedUpTo, all.get(0).baseOffset());
     List<Segment> cleanable = cleanable(all, config, dirtyFrom, stableOffset, nowMs);
-    if (!config.compact() || !isDue(cleanable, dirtyFrom, config, nowMs)) {
+    if (!config.compaction().enabled() || !isDue(cleanable, dirtyFrom, config, nowMs)) {
       return Optional.empty();
     }
     List<TransactionIndex.Entry> aborted = new ArrayList<>();
@@ -315,9 +315,9 @@ public final class Compaction {
     int count = 0;
     while (count < all.size() - 1 && all.get(count + 1).baseOffset() <= stableOffset) {
       Segment segment = all.get(count);
-      if (config.minCompactionLagMs() > 0
+      if (config.compaction().minLagMs() > 0
           && segment.baseOffset() >= dirtyFrom
-          && segment.lastUsedMs() > nowMs - config.minCompactionLagMs()) {
+          && segment.lastUsedMs() > nowMs - config.compaction().minLagMs()) {
         break;
       }
       count++;
@@ -338,12 +338,12 @@ public final class Compaction {
         tooOld |=
             dirty == 0
                 && segment.size() > 0
-                && nowMs - segment.firstTimestampMs() > config.maxCompactionLagMs();
+                && nowMs - segment.firstTimestampMs() > config.compaction().maxLagMs();
         dirty += segment.size();
       }
     }
     return dirty > 0
-        && (tooOld || (double) dirty / (clean + dirty) >= config.minCleanableDirtyRatio());
+        && (tooOld || (double) dirty / (clean + dirty) >= config.compaction().minDirtyRatio());
   }
 
   /** Deletes the new segments if they can't replace the old ones any more. */

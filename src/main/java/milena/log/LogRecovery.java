@@ -137,7 +137,7 @@ final class LogRecovery {
     boolean clean = options.cleanShutdown();
     Segment segment = segments.get(i);
     SegmentRecovery resume =
-        new SegmentRecovery(segment, epochs, config.indexIntervalBytes(), !clean);
+        new SegmentRecovery(segment, epochs, config.segments().indexIntervalBytes(), !clean);
     long trusted = clean ? Long.MAX_VALUE : options.recoveryPoint();
     long kept = clean && endIfClean() > 0 ? endIfClean() : trusted;
     // Only the indexes of such a segment are in doubt. Its damage must not cost the later ones.
@@ -223,7 +223,8 @@ final class LogRecovery {
   private boolean isFollowedByHole(int i) {
     return i < segments.size() - 1
         && segments.get(i + 1).baseOffset() > Math.max(logEndOffset, options.recoveryPoint())
-        && (!config.compact() && options.cleanedUpTo() == 0 || segments.get(i).isMarkedUnforced());
+        && (!config.compaction().enabled() && options.cleanedUpTo() == 0
+            || segments.get(i).isMarkedUnforced());
   }
 
   private void deleteFrom(int index) throws IOException {

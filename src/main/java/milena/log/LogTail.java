@@ -71,7 +71,7 @@ final class LogTail {
     long lastOffset = batch.lastOffset();
     epochs.note(epochs.current().with(batch.partitionLeaderEpoch(), baseOffset));
     if (!hasRoomFor(batch, config, nowMs)) {
-      if (config.compact()) {
+      if (config.compaction().enabled()) {
         segments.active().markUnforced();
       }
       roll(baseOffset, nowMs);
@@ -83,7 +83,9 @@ final class LogTail {
         segments.active().abortedTransaction(ended, producers);
       }
     }
-    segments.active().stage(lastOffset, batch.maxTimestamp(), size, config.indexIntervalBytes());
+    segments
+        .active()
+        .stage(lastOffset, batch.maxTimestamp(), size, config.segments().indexIntervalBytes());
     staged.add(bytes);
     recent.add(baseOffset, size, nowMs);
     stagedEnd = lastOffset + 1;
@@ -94,8 +96,8 @@ final class LogTail {
     return !active.isFullFor(
             batch.sizeInBytes(),
             batch.lastOffset(),
-            config.segmentBytes(),
-            config.segmentIndexBytes())
+            config.segments().bytes(),
+            config.segments().indexBytes())
         && !RollPolicy.isTooOld(active, config, name, activeSinceMs, batch.maxTimestamp(), nowMs);
   }
 

@@ -336,7 +336,7 @@ public final class PartitionLog implements Closeable {
    */
   public boolean truncateTo(long offset) throws IOException {
     status.ensureOpen();
-    return truncation.cutAt(offset, config.indexIntervalBytes());
+    return truncation.cutAt(offset, config.segments().indexIntervalBytes());
   }
 
   /** Deletes all records; the next one gets {@code offset}. */

@@ -47,8 +47,8 @@ final class RecoveryPoint {
   boolean isFlushDue(LogConfig config, long endOffset, long nowMs) {
     long unflushed = endOffset - offset;
     return unflushed > 0
-        && (unflushed >= config.flushMessages()
-            || nowMs - lastFlushMs >= config.flushMs()
+        && (unflushed >= config.flush().messages()
+            || nowMs - lastFlushMs >= config.flush().ms()
             || offset < segments.active().baseOffset()
             || segments.active().isCutUnforced() && segments.active().size() >= LARGE_BYTES);
   }

@@ -39,9 +39,9 @@ public record RetentionPlan(int segmentCount, Reason reason) {
     for (Segment segment : segments) {
       excess += segment.size();
     }
-    excess -= config.retentionBytes();
-    boolean bySize = config.delete() && config.retentionBytes() >= 0;
-    boolean byTime = config.delete() && config.retentionMs() >= 0;
+    excess -= config.retention().bytes();
+    boolean bySize = config.retention().enabled() && config.retention().bytes() >= 0;
+    boolean byTime = config.retention().enabled() && config.retention().ms() >= 0;
     RetentionPlan plan = NOTHING;
     for (int i = 0; i < segments.size(); i++) {
       Segment segment = segments.get(i);
@@ -50,7 +50,7 @@ public record RetentionPlan(int segmentCount, Reason reason) {
       if (end > highWatermark || last && segment.size() == 0) {
         break;
       }
-      byTime = byTime && nowMs - segment.lastUsedMs() > config.retentionMs();
+      byTime = byTime && nowMs - segment.lastUsedMs() > config.retention().ms();
       bySize = bySize && excess >= segment.size();
       excess -= segment.size();
       boolean byStart = end <= logStartOffset && !last;

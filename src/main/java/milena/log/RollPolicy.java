@@ -28,11 +28,11 @@ final class RollPolicy {
     }
     long first = active.firstTimestampMs();
     long age = first >= 0 && timestampMs >= 0 ? timestampMs - first : nowMs - activeSinceMs;
-    long limit = config.segmentMs();
-    if (config.compact()) {
-      limit = Math.min(limit, config.maxCompactionLagMs());
+    long limit = config.segments().ms();
+    if (config.compaction().enabled()) {
+      limit = Math.min(limit, config.compaction().maxLagMs());
     }
-    long jitterMs = Math.min(config.segmentJitterMs(), limit);
+    long jitterMs = Math.min(config.segments().jitterMs(), limit);
     if (jitterMs > 0) {
       // The jitter depends on the name, so that partitions created together don't roll together.
       limit -= Math.floorMod(31L * name.hashCode() + active.baseOffset(), jitterMs);

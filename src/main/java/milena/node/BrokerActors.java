@@ -190,7 +190,7 @@ final class BrokerActors {
         core.images(),
         broker.listeners().interBroker(),
         endpoints.dialer(),
-        broker.replication(),
+        broker.replication().fetching(),
         throttles);
   }
 

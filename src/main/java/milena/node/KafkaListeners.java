@@ -63,21 +63,17 @@ final class KafkaListeners {
   }
 
   private static ServerConfig settings(BrokerConfig config, CompletableFuture<ImageSource> images) {
-    BrokerConfig.Network network = config.network();
+    BrokerConfig.Requests requests = config.network().requests();
     return new ServerConfig(
         config.listeners().forClients().stream()
             .map(listener -> serverListener(config, listener, images))
             .toList(),
         Math.max(2, Math.min(Runtime.getRuntime().availableProcessors(), MAX_EVENT_LOOPS)),
-        network.maxRequestBytes(),
-        network.maxQueuedBytes().orElseGet(() -> defaultQueuedBytes(network)),
-        REQUESTS_PER_CONNECTION,
+        new ServerConfig.RequestBounds(
+            requests.maxBytes(), queuedBytes(requests), REQUESTS_PER_CONNECTION),
         limits(config),
         ThrottleConfig.of(config.layers()).ofClients(),
-        network.maxIdleMs(),
-        network.sendBufferBytes(),
-        network.receiveBufferBytes(),
-        network.backlog());
+        config.network().sockets());
   }
 
   /**
@@ -123,12 +119,12 @@ final class KafkaListeners {
 
   /** The connection limits. Looks up host names, which may block. */
   static ServerConfig.Limits limits(BrokerConfig config) {
-    BrokerConfig.Network network = config.network();
+    BrokerConfig.Connections connections = config.network().connections();
     boolean several = config.listeners().forClients().size() > 1;
     String protectedListener = several ? config.listeners().interBroker() : "";
     Map<String, Integer> byListener = new HashMap<>();
     Map<String, Integer> rates = new HashMap<>();
-    network
+    connections
         .ofListeners()
         .forEach(
             (name, its) -> {
@@ -136,12 +132,12 @@ final class KafkaListeners {
               rates.put(name, its.maxCreationRate());
             });
     return new ServerConfig.Limits(
-        network.maxConnections(),
+        connections.max(),
         protectedListener,
         byListener,
-        network.maxConnectionsPerIp(),
-        byAddress(network.maxPerIpOverrides()),
-        new ConnectionRates.Limits(network.maxCreationRate(), protectedListener, rates));
+        connections.maxPerIp(),
+        byAddress(connections.maxPerIpOverrides()),
+        new ConnectionRates.Limits(connections.maxCreationRate(), protectedListener, rates));
   }
 
   private static Map<InetAddress, Integer> byAddress(Map<String, Integer> byHost) {
@@ -159,9 +155,11 @@ final class KafkaListeners {
     return limits;
   }
 
-  /** A quarter of the heap, but at least the largest request. */
-  private static long defaultQueuedBytes(BrokerConfig.Network network) {
-    return Math.max(network.maxRequestBytes(), Runtime.getRuntime().maxMemory() / 4);
+  /** By default a quarter of the heap, but at least the largest request. */
+  private static long queuedBytes(BrokerConfig.Requests requests) {
+    return requests.maxQueuedBytes() > 0
+        ? requests.maxQueuedBytes()
+        : Math.max(requests.maxBytes(), Runtime.getRuntime().maxMemory() / 4);
   }
 
   /** The advertised endpoints of the open listeners. */

@@ -85,15 +85,11 @@ final class NodePort implements NodeConnections, AutoCloseable {
     return new ServerConfig(
         listeners,
         1,
-        REQUEST_BYTES_MAX,
-        2L * REQUEST_BYTES_MAX,
-        REQUESTS_PER_CONNECTION,
+        new ServerConfig.RequestBounds(
+            REQUEST_BYTES_MAX, 2L * REQUEST_BYTES_MAX, REQUESTS_PER_CONNECTION),
         ServerConfig.Limits.NONE,
         ThrottleConfig.of(broker.layers()).ofClients(),
-        broker.network().maxIdleMs(),
-        -1,
-        -1,
-        BACKLOG);
+        new BrokerConfig.Sockets(-1, -1, BACKLOG, broker.network().sockets().maxIdleMs()));
   }
 
   private KafkaServer bind(ServerConfig settings) throws IOException {

@@ -106,7 +106,7 @@ final class NodeTelemetry implements AutoCloseable {
     return new TelemetryApis(
             parts.images(),
             receivers,
-            config.network().telemetryMaxBytes(),
+            config.network().requests().telemetryMaxBytes(),
             NodeTelemetry::nowMs,
             parts.forRequests())
         .handlers();

@@ -128,7 +128,8 @@ public final class BatchValidator implements AutoCloseable {
           rebuilt.add(records.slice(batch.position(), sizeBefore));
         }
       } else {
-        if (origin instanceof AppendOrigin.Client && made.remaining() > config.maxMessageBytes()) {
+        if (origin instanceof AppendOrigin.Client
+            && made.remaining() > config.batches().maxBytes()) {
           return tooLarge(made.remaining(), config);
         }
         if (rebuilt == null) {
@@ -147,7 +148,7 @@ public final class BatchValidator implements AutoCloseable {
     if (refusal != null) {
       return refusal;
     }
-    boolean stamped = config.timestampType() == TimestampType.LOG_APPEND_TIME;
+    boolean stamped = config.batches().timestampType() == TimestampType.LOG_APPEND_TIME;
     return new Outcome(
         Errors.NONE,
         null,
@@ -179,7 +180,7 @@ public final class BatchValidator implements AutoCloseable {
           Flaw.OFFSETS_OR_SEQUENCE,
           "A producer's batch has the base offset 0, not " + batch.baseOffset());
     }
-    if (client && batch.sizeInBytes() > config.maxMessageBytes()) {
+    if (client && batch.sizeInBytes() > config.batches().maxBytes()) {
       return tooLarge(batch.sizeInBytes(), config);
     }
     if (!batch.isCrcValid()) {
@@ -218,12 +219,12 @@ public final class BatchValidator implements AutoCloseable {
   private static Outcome tooLarge(int size, LogConfig config) {
     return Outcome.refused(
         Errors.MESSAGE_TOO_LARGE,
-        "The batch has " + size + " bytes, more than the topic's " + config.maxMessageBytes());
+        "The batch has " + size + " bytes, more than the topic's " + config.batches().maxBytes());
   }
 
   private Outcome checkRecords(RecordBatch batch, LogConfig config, long nowMs) {
     boolean stampedBySender = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
-    boolean createTime = config.timestampType() == TimestampType.CREATE_TIME;
+    boolean createTime = config.batches().timestampType() == TimestampType.CREATE_TIME;
     long baseTimestamp = batch.baseTimestamp();
     long fixedTimestamp = batch.maxTimestamp();
     int count = batch.recordCount();
@@ -235,7 +236,7 @@ public final class BatchValidator implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       walk.next();
       long timestamp = stampedBySender ? fixedTimestamp : baseTimestamp + walk.timestampDelta();
-      if (config.compact() && !walk.hasKey()) {
+      if (config.compaction().enabled() && !walk.hasKey()) {
         refuse(i, Errors.INVALID_RECORD, "A compacted topic takes no record without a key");
       } else if (createTime && timestamp != RecordBatch.NO_TIMESTAMP) {
         if (isOutOfRange(timestamp, config, nowMs)) {
@@ -266,16 +267,17 @@ public final class BatchValidator implements AutoCloseable {
 
   private static boolean isOutOfRange(long timestamp, LogConfig config, long nowMs) {
     long age = nowMs - timestamp;
-    return age > config.timestampBeforeMaxMs() || -age > config.timestampAfterMaxMs();
+    return age > config.batches().timestampBeforeMaxMs()
+        || -age > config.batches().timestampAfterMaxMs();
   }
 
   private static String outOfRange(long timestamp, LogConfig config, long nowMs) {
     return "The timestamp "
         + timestamp
         + " is not within "
-        + config.timestampBeforeMaxMs()
+        + config.batches().timestampBeforeMaxMs()
         + " ms before and "
-        + config.timestampAfterMaxMs()
+        + config.batches().timestampAfterMaxMs()
         + " ms after "
         + nowMs;
   }
@@ -293,7 +295,7 @@ public final class BatchValidator implements AutoCloseable {
   }
 
   private void stamp(RecordBatch batch, LogConfig config, long nowMs) {
-    if (config.timestampType() == TimestampType.LOG_APPEND_TIME) {
+    if (config.batches().timestampType() == TimestampType.LOG_APPEND_TIME) {
       batch.stampAppendTime(nowMs);
     } else {
       batch.setCreateTime(maxTimestamp);
@@ -305,8 +307,8 @@ public final class BatchValidator implements AutoCloseable {
       RecordBatch batch, LogConfig config, AppendOrigin origin, long nowMs) {
     CompressionType has = batch.compressionType();
     Compression wanted =
-        config.compression().isPresent()
-            ? config.compression().get()
+        config.batches().compression().isPresent()
+            ? config.batches().compression().get()
             : consecutive ? null : Compression.of(has).build();
     boolean sameCodec = wanted == null || wanted.type() == has;
     boolean plainMarker = batch.isControl() && has == CompressionType.NONE;
@@ -317,12 +319,12 @@ public final class BatchValidator implements AutoCloseable {
       // The records' deltas keep the create times; a flag in the header selects the append time.
       builder
           .like(batch)
-          .timestampsOf(config.timestampType(), nowMs)
+          .timestampsOf(config.batches().timestampType(), nowMs)
           .leaderEpoch(RecordBatch.NO_LEADER_EPOCH);
       cursor.start(batch);
       // A batch that has become too large is refused, so the rest of it needn't fill the heap.
       int bytesMax =
-          origin instanceof AppendOrigin.Client ? config.maxMessageBytes() : Integer.MAX_VALUE;
+          origin instanceof AppendOrigin.Client ? config.batches().maxBytes() : Integer.MAX_VALUE;
       while (builder.sizeInBytes() <= bytesMax && cursor.next()) {
         builder.append(cursor.timestamp(), cursor.key(), cursor.value(), cursor.headers());
       }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
@@ -37,32 +38,20 @@ public class CompactionTest extends JUnitSuite {
 
   /** Settings without retention. */
   static LogConfig config(int segmentBytes, boolean compact) {
-    LogConfig d = LogConfig.DEFAULT;
-    return new LogConfig(
-        segmentBytes,
-        d.segmentMs(),
-        0,
-        d.segmentIndexBytes(),
-        100,
-        d.flushMessages(),
-        d.flushMs(),
-        -1,
-        -1,
-        !compact,
-        compact,
-        DAY,
-        d.fileDeleteDelayMs(),
-        0.01,
-        0,
-        Long.MAX_VALUE,
-        d.maxMessageBytes(),
-        Optional.empty(),
-        d.timestampType(),
-        d.timestampBeforeMaxMs(),
-        d.timestampAfterMaxMs(),
-        1,
-        false,
-        false);
+    return TestSettings.topic(
+        Map.of(
+            "internal.segment.bytes",
+            segmentBytes,
+            "index.interval.bytes",
+            100,
+            "retention.ms",
+            -1,
+            "cleanup.policy",
+            compact ? "compact" : "delete",
+            "delete.retention.ms",
+            DAY,
+            "min.cleanable.dirty.ratio",
+            0.01));
   }
 
   private Path directory() {

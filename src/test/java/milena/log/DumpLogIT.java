@@ -9,9 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Random;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
@@ -68,33 +69,10 @@ public class DumpLogIT extends JUnitSuite {
 
   private void write(Path directory) throws Exception {
     Random random = seeds.random();
-    LogConfig d = LogConfig.DEFAULT;
     LogConfig config =
-        new LogConfig(
-            60_000,
-            d.segmentMs(),
-            0,
-            d.segmentIndexBytes(),
-            500,
-            d.flushMessages(),
-            d.flushMs(),
-            -1,
-            -1,
-            true,
-            false,
-            d.deleteRetentionMs(),
-            d.fileDeleteDelayMs(),
-            d.minCleanableDirtyRatio(),
-            0,
-            Long.MAX_VALUE,
-            d.maxMessageBytes(),
-            Optional.empty(),
-            d.timestampType(),
-            d.timestampBeforeMaxMs(),
-            d.timestampAfterMaxMs(),
-            1,
-            false,
-            false);
+        TestSettings.topic(
+            Map.of(
+                "internal.segment.bytes", 60_000, "index.interval.bytes", 500, "retention.ms", -1));
     int[] sequences = new int[3];
     try (PartitionLog log =
         PartitionLog.open(

@@ -114,7 +114,7 @@ record LogContent(List<Batch> batches, Set<Batch> compacted) {
     List<Batch> present = new ArrayList<>();
     for (Batch batch : kept.batches) {
       if (batch.offset() >= start && !batch.isMarker()) {
-        boolean isObsolete = log.config().compact() && isObsolete(batch, end);
+        boolean isObsolete = log.config().compaction().enabled() && isObsolete(batch, end);
         if (read.contains(batch.record())) {
           present.add(batch);
           assertTrue(

@@ -252,7 +252,7 @@ public class PartitionLogTest extends JUnitSuite {
   @Test
   public void aSliceOutlivesTheDeletionOfItsSegment() throws Exception {
     try (PartitionLog log = openNew()) {
-      append(log, TestBatches.plain(NOW - LogConfig.DEFAULT.retentionMs() - 1, "old"));
+      append(log, TestBatches.plain(NOW - LogConfig.DEFAULT.retention().ms() - 1, "old"));
       log.writeStaged();
       LogView before = log.view();
       LogSlice slice = before.read(0, 1, 100, true);

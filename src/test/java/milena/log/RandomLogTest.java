@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.testing.SeedRule;
@@ -77,32 +77,18 @@ public class RandomLogTest extends JUnitSuite {
   }
 
   private LogConfig smallSegments() {
-    LogConfig d = LogConfig.DEFAULT;
-    return new LogConfig(
-        200 + random.nextInt(3000),
-        d.segmentMs(),
-        0,
-        random.nextBoolean() ? 64 : d.segmentIndexBytes(),
-        random.nextInt(300),
-        d.flushMessages(),
-        d.flushMs(),
-        1000,
-        -1,
-        true,
-        false,
-        d.deleteRetentionMs(),
-        d.fileDeleteDelayMs(),
-        d.minCleanableDirtyRatio(),
-        d.minCompactionLagMs(),
-        d.maxCompactionLagMs(),
-        d.maxMessageBytes(),
-        Optional.empty(),
-        d.timestampType(),
-        d.timestampBeforeMaxMs(),
-        d.timestampAfterMaxMs(),
-        1,
-        false,
-        false);
+    return TestSettings.topic(
+        Map.of(
+            "internal.segment.bytes",
+            200 + random.nextInt(3000),
+            "segment.index.bytes",
+            random.nextBoolean() ? 64 : 10 << 20,
+            "index.interval.bytes",
+            random.nextInt(300),
+            "retention.bytes",
+            1000,
+            "retention.ms",
+            -1));
   }
 
   private void open(PartitionLog.OpenOptions options) throws Exception {

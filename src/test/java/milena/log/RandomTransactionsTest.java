@@ -244,7 +244,7 @@ public class RandomTransactionsTest extends JUnitSuite {
 
   private void compact() throws Exception {
     commit();
-    nowMs += random.nextInt(2) * LogConfig.DEFAULT.deleteRetentionMs();
+    nowMs += random.nextInt(2) * LogConfig.DEFAULT.compaction().deleteRetentionMs();
     Optional<Compaction> due =
         log.cleanup().planCompaction(nowMs, log.lastStableOffset(committedEnd));
     if (due.isPresent()) {

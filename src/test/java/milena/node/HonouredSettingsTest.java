@@ -121,7 +121,7 @@ public class HonouredSettingsTest extends JUnitSuite {
   private static final Set<String> FOLLOWED = new HashSet<>();
 
   /** The records that are handed on whole from there. */
-  private static final Set<String> HANDED_ON = new HashSet<>(Set.of("LogConfig"));
+  private static final Set<String> HANDED_ON = new HashSet<>();
 
   @BeforeClass
   public static void findWhatIsRead() {
@@ -129,6 +129,7 @@ public class HonouredSettingsTest extends JUnitSuite {
         new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("milena");
+    handOn(LogConfig.class);
     Set<JavaCodeUnit> following = new HashSet<>();
     for (JavaClass each : product) {
       if (!each.getPackageName().equals(SETTINGS)) {
@@ -154,9 +155,16 @@ public class HonouredSettingsTest extends JUnitSuite {
         if (type.isEquivalentTo(BrokerConfig.class)) {
           call.getTarget().resolveMember().ifPresent(handed -> follow(handed, following));
         } else if (type.getPackageName().equals(SETTINGS)) {
-          HANDED_ON.add(type.getSimpleName());
+          handOn(type.reflect());
         }
       }
+    }
+  }
+
+  /** A record takes its groups with it. */
+  private static void handOn(Class<?> type) {
+    if (type.isRecord() && HANDED_ON.add(type.getSimpleName())) {
+      Stream.of(type.getRecordComponents()).forEach(group -> handOn(group.getType()));
     }
   }
 

@@ -7,11 +7,12 @@ import static org.junit.Assert.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.record.BatchValidator.InvalidRecord;
 import milena.record.BatchValidator.Outcome;
 import milena.record.Golden.Content;
@@ -19,7 +20,6 @@ import milena.testing.SeedRule;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.Record;
 import org.junit.Rule;
@@ -133,7 +133,7 @@ public class BatchValidatorTest extends JUnitSuite {
   @Test
   public void aGroupMayBeLargerThanAMessage() {
     BatchBuilder large = new BatchBuilder(Compression.NONE);
-    large.append(NOW, null, ByteBuffer.allocate(DEFAULT.maxMessageBytes()), new Header[0]);
+    large.append(NOW, null, ByteBuffer.allocate(DEFAULT.batches().maxBytes()), new Header[0]);
     ByteBuffer batch = large.build();
     assertEquals(Errors.MESSAGE_TOO_LARGE, check(batch).error());
     assertEquals(
@@ -154,9 +154,9 @@ public class BatchValidatorTest extends JUnitSuite {
   @Test
   public void tooLargeBatchesAreRefused() {
     ByteBuffer batch = two(Compression.NONE);
-    LogConfig config = config(c -> c.maxMessageBytes = batch.remaining());
+    LogConfig config = TestSettings.topic(Map.of("max.message.bytes", batch.remaining()));
     assertEquals(Errors.NONE, validator.validate(batch, config, AppendOrigin.CLIENT, NOW).error());
-    config = config(c -> c.maxMessageBytes = batch.remaining() - 1);
+    config = TestSettings.topic(Map.of("max.message.bytes", batch.remaining() - 1));
     assertEquals(
         Errors.MESSAGE_TOO_LARGE,
         validator.validate(batch, config, AppendOrigin.CLIENT, NOW).error());
@@ -164,7 +164,7 @@ public class BatchValidatorTest extends JUnitSuite {
 
   @Test
   public void compactedTopicsRequireKeys() {
-    LogConfig config = config(c -> c.compact = true);
+    LogConfig config = TestSettings.topic(Map.of("cleanup.policy", "compact"));
     for (Compression codec : Golden.CODECS) {
       ByteBuffer batch =
           Golden.kafkas(
@@ -183,11 +183,8 @@ public class BatchValidatorTest extends JUnitSuite {
   @Test
   public void timestampsOutOfRangeAreRefused() {
     LogConfig config =
-        config(
-            c -> {
-              c.timestampBeforeMaxMs = 1000;
-              c.timestampAfterMaxMs = 10;
-            });
+        TestSettings.topic(
+            Map.of("message.timestamp.before.max.ms", 1000, "message.timestamp.after.max.ms", 10));
     for (Compression codec : Golden.CODECS) {
       ByteBuffer batch =
           Golden.kafkas(
@@ -202,7 +199,7 @@ public class BatchValidatorTest extends JUnitSuite {
 
   @Test
   public void appendTimeIsStampedInPlace() {
-    LogConfig config = config(c -> c.timestampType = TimestampType.LOG_APPEND_TIME);
+    LogConfig config = TestSettings.topic(Map.of("message.timestamp.type", "LogAppendTime"));
     for (Compression codec : Golden.CODECS) {
       ByteBuffer batch = two(codec);
       Outcome outcome = validator.validate(batch, config, AppendOrigin.CLIENT, NOW + 99);
@@ -239,7 +236,11 @@ public class BatchValidatorTest extends JUnitSuite {
     Random random = seeds.random();
     for (Compression from : Golden.CODECS) {
       for (Compression to : Golden.CODECS) {
-        LogConfig config = config(c -> c.compression = Optional.of(to));
+        LogConfig config =
+            TestSettings.topic(
+                Map.of(
+                    "compression.type",
+                    to.type() == CompressionType.NONE ? "uncompressed" : to.type().name));
         List<Content> contents = Golden.contents(random, 30, NOW);
         ByteBuffer batch = Golden.kafkas(from, contents, 77, (short) 3, 1000, true);
         var before = Golden.asKafkaReads(copyOf(batch));
@@ -262,11 +263,8 @@ public class BatchValidatorTest extends JUnitSuite {
   @Test
   public void recompressionCanSetTheAppendTime() {
     LogConfig config =
-        config(
-            c -> {
-              c.compression = Optional.of(Compression.of(CompressionType.LZ4).build());
-              c.timestampType = TimestampType.LOG_APPEND_TIME;
-            });
+        TestSettings.topic(
+            Map.of("compression.type", "lz4", "message.timestamp.type", "LogAppendTime"));
     Outcome outcome =
         validator.validate(two(Compression.NONE), config, AppendOrigin.CLIENT, NOW + 7);
     assertEquals(Errors.NONE, outcome.error());
@@ -328,49 +326,5 @@ public class BatchValidatorTest extends JUnitSuite {
       records.add(Objects.hash(r.key(), r.value()) + "");
     }
     return records;
-  }
-
-  private static LogConfig config(Consumer<Settings> change) {
-    Settings settings = new Settings();
-    change.accept(settings);
-    return settings.toConfig();
-  }
-
-  /** The topic settings that these tests change. */
-  private static final class Settings {
-    int maxMessageBytes = DEFAULT.maxMessageBytes();
-    boolean compact;
-    long timestampBeforeMaxMs = DEFAULT.timestampBeforeMaxMs();
-    long timestampAfterMaxMs = DEFAULT.timestampAfterMaxMs();
-    TimestampType timestampType = TimestampType.CREATE_TIME;
-    Optional<Compression> compression = Optional.empty();
-
-    LogConfig toConfig() {
-      return new LogConfig(
-          DEFAULT.segmentBytes(),
-          DEFAULT.segmentMs(),
-          DEFAULT.segmentJitterMs(),
-          DEFAULT.segmentIndexBytes(),
-          DEFAULT.indexIntervalBytes(),
-          DEFAULT.flushMessages(),
-          DEFAULT.flushMs(),
-          DEFAULT.retentionBytes(),
-          DEFAULT.retentionMs(),
-          !compact,
-          compact,
-          DEFAULT.deleteRetentionMs(),
-          DEFAULT.fileDeleteDelayMs(),
-          DEFAULT.minCleanableDirtyRatio(),
-          DEFAULT.minCompactionLagMs(),
-          DEFAULT.maxCompactionLagMs(),
-          maxMessageBytes,
-          compression,
-          timestampType,
-          timestampBeforeMaxMs,
-          timestampAfterMaxMs,
-          DEFAULT.minInSyncReplicas(),
-          DEFAULT.uncleanLeaderElection(),
-          DEFAULT.preallocate());
-    }
   }
 }

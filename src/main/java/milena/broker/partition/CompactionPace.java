@@ -25,7 +25,7 @@ final class CompactionPace {
   }
 
   private void moved(long bytes, BooleanSupplier cancelled) {
-    double bytesPerSecond = settings.current().compactionBytesPerSecond();
+    double bytesPerSecond = settings.current().cleaner().bytesPerSecond();
     if (bytesPerSecond < Long.MAX_VALUE) {
       sleep(reserve((long) (bytes / bytesPerSecond * SECOND_NANOS)), cancelled);
     }

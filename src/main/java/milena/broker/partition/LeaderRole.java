@@ -151,7 +151,7 @@ final class LeaderRole {
       return;
     }
     ByteBuffer records = valid.records();
-    if (records.remaining() > log.get().config().segmentBytes()) {
+    if (records.remaining() > log.get().config().segments().bytes()) {
       refuse(append, Errors.RECORD_LIST_TOO_LARGE, null);
       return;
     }
@@ -163,7 +163,8 @@ final class LeaderRole {
       unanswered.staged(
           append, appended.baseOffset(), appended.lastOffset() + 1, valid.appendTimeMs());
     } else if (outcome instanceof Duplicate duplicate) {
-      boolean stamped = log.get().config().timestampType() == TimestampType.LOG_APPEND_TIME;
+      boolean stamped =
+          log.get().config().batches().timestampType() == TimestampType.LOG_APPEND_TIME;
       unanswered.staged(
           append,
           duplicate.baseOffset(),
@@ -222,7 +223,7 @@ final class LeaderRole {
   /** Whether {@code flush.messages} asks for a flush before further acknowledgements. */
   boolean needsFlush() {
     long unforced = log.get().writtenEndOffset() - log.get().recoveryPoint();
-    return unforced > 0 && unforced >= log.get().config().flushMessages();
+    return unforced > 0 && unforced >= log.get().config().flush().messages();
   }
 
   /** More records were written or flushed. */

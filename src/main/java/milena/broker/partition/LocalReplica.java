@@ -143,7 +143,7 @@ final class LocalReplica {
   void reconfigure(LogConfig config) {
     if (log.isOpen()) {
       log.get().reconfigure(config);
-      handle.compacted(config.compact());
+      handle.compacted(config.compaction().enabled());
       role.onReconfigured(config);
       decided =
           new BecomeReplica(decided.topicName(), decided.image(), config, decided.directory());

@@ -256,7 +256,7 @@ final class LogUpkeep {
         .getSystem()
         .scheduler()
         .scheduleOnce(
-            ReplicaTimers.delay(log.config().fileDeleteDelayMs()),
+            ReplicaTimers.delay(log.config().segments().deleteDelayMs()),
             () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)),
             context.getSystem().executionContext());
   }

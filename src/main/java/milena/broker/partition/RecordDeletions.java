@@ -30,7 +30,7 @@ final class RecordDeletions {
   void begin(DeleteRecords delete, PartitionLog log, long highWatermark) {
     long offset =
         delete.beforeOffset() == TO_HIGH_WATERMARK ? highWatermark : delete.beforeOffset();
-    if (!log.config().delete()) {
+    if (!log.config().retention().enabled()) {
       answer(delete, Errors.POLICY_VIOLATION, -1);
     } else if (offset < 0 || offset > highWatermark) {
       answer(delete, Errors.OFFSET_OUT_OF_RANGE, -1);

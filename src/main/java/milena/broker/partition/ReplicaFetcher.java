@@ -85,7 +85,7 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
     this.leader = leader;
     this.setup = setup;
     this.timers = timers;
-    this.partitions = new FetcherPartitions(setup.settings().fetchBackoffMs());
+    this.partitions = new FetcherPartitions(setup.settings().backoffMs());
   }
 
   static Behavior<Command> create(int leader, ReplicaFetchers.Setup setup) {
@@ -192,10 +192,10 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
         new FetchRequestData()
             .setReplicaState(
                 new ReplicaState().setReplicaId(setup.brokerId()).setReplicaEpoch(brokerEpoch))
-            .setMaxWaitMs(setup.settings().fetchMaxWaitMs())
-            .setMinBytes(setup.settings().fetchMinBytes())
-            .setMaxBytes(setup.settings().fetchResponseMaxBytes());
-    partitions.fill(request, setup.settings().fetchMaxBytes());
+            .setMaxWaitMs(setup.settings().maxWaitMs())
+            .setMinBytes(setup.settings().minBytes())
+            .setMaxBytes(setup.settings().responseMaxBytes());
+    partitions.fill(request, setup.settings().partitionMaxBytes());
     requestPending = true;
     FetcherConnection by = connection;
     getContext()
@@ -288,7 +288,7 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
 
   private void failed(String why) {
     long pauseMs =
-        Math.min(setup.settings().fetchBackoffMs(), SHORTEST_PAUSE_MS << Math.min(failures, 20));
+        Math.min(setup.settings().backoffMs(), SHORTEST_PAUSE_MS << Math.min(failures, 20));
     if (failures++ == 0) {
       getContext().getLog().info("Can't fetch from broker {}; retrying: {}", leader, why);
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import milena.common.TopicIdPartition;
-import milena.common.config.BrokerConfig.Replication;
+import milena.common.config.BrokerConfig.Fetching;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
@@ -60,7 +60,7 @@ public final class ReplicaFetchers extends AbstractBehavior<ReplicaFetchers.Comm
       ImageSource images,
       String listener,
       FetcherConnection.Dialer dialer,
-      Replication settings,
+      Fetching settings,
       ReplicationThrottles throttles) {
 
     Optional<Endpoint> endpointOf(int broker) {

@@ -214,7 +214,7 @@ public final class ReplicaGauges implements Metrics.Source {
         samples.add(SEGMENTS, view.log().segmentCount(), labels);
         long limit =
             retentionBytesOf.computeIfAbsent(
-                topic, name -> settings.topic(image, name).retentionBytes());
+                topic, name -> settings.topic(image, name).retention().bytes());
         samples.add(RETENTION_USED, limit > 0 ? view.log().sizeInBytes() * 100 / limit : 0, labels);
       }
       if (samples.wantsSumsOf(topic)) {

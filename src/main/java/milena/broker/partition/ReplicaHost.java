@@ -151,14 +151,14 @@ public record ReplicaHost(
   }
 
   private static int compactionsAtOnce(Upkeep settings) {
-    return Math.min(COMPACTIONS_MAX, settings.compactionThreads());
+    return Math.min(COMPACTIONS_MAX, settings.cleaner().threads());
   }
 
   /** The limits of a compaction that starts now. */
   CompactionLimits compactionLimits(Compaction compaction) {
     Upkeep now = upkeep.current();
     double bytes =
-        Math.min(KEY_BYTES_MAX, now.compactionBufferBytes() * now.compactionLoadFactor());
+        Math.min(KEY_BYTES_MAX, now.cleaner().bufferBytes() * now.cleaner().loadFactor());
     double keys = bytes / Math.max(1, compactionsAtOnce(now)) / CompactionLimits.KEY_BYTES;
     return new CompactionLimits((int) Math.max(1, keys), pace.until(compaction::isCancelled));
   }

@@ -59,7 +59,7 @@ final class ReplicaProgress {
     if (open.flushDue(host.nowMs())) {
       log.startFlush();
     } else {
-      timers.flush(open.config().flushMs());
+      timers.flush(open.config().flush().ms());
     }
   }
 

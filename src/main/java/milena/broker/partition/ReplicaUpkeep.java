@@ -66,7 +66,7 @@ final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
     this.timers = timers;
     this.host = host;
     this.directories = directories;
-    if (upkeep.compaction()) {
+    if (upkeep.cleaner().enabled()) {
       ActorRef<Command> self = context.getSelf();
       host.upkeep().onChange(() -> self.tell(Tick.SETTINGS_CHANGED));
       onSettings(upkeep);
@@ -75,8 +75,8 @@ final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
 
   /** Applies the only interval that may change while the node runs. */
   private void onSettings(Upkeep now) {
-    if (now.compactionBackoffMs() != compactionBackoffMs) {
-      compactionBackoffMs = now.compactionBackoffMs();
+    if (now.cleaner().backoffMs() != compactionBackoffMs) {
+      compactionBackoffMs = now.cleaner().backoffMs();
       every(timers, Math.max(1, compactionBackoffMs), Tick.COMPACTION);
     }
   }
@@ -90,9 +90,9 @@ final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
                   every(timers, upkeep.retentionCheckMs(), Tick.RETENTION);
                   every(timers, upkeep.producerExpiryCheckMs(), Tick.PRODUCERS);
                   every(timers, lagCheckMs(host), Tick.LAG);
-                  every(timers, upkeep.highWatermarkCheckpointMs(), Tick.HIGH_WATERMARKS);
-                  every(timers, upkeep.logStartCheckpointMs(), Tick.LOG_STARTS);
-                  every(timers, upkeep.recoveryCheckpointMs(), Tick.RECOVERY_POINTS);
+                  every(timers, upkeep.checkpoints().highWatermarkMs(), Tick.HIGH_WATERMARKS);
+                  every(timers, upkeep.checkpoints().logStartMs(), Tick.LOG_STARTS);
+                  every(timers, upkeep.checkpoints().recoveryPointMs(), Tick.RECOVERY_POINTS);
                   return new ReplicaUpkeep(context, timers, host, directories, upkeep);
                 }));
   }

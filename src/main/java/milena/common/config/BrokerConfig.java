@@ -105,32 +105,39 @@ public record BrokerConfig(
   /**
    * Settings of sockets, connections and requests.
    *
-   * @param maxQueuedBytes empty if the node chooses
-   * @param maxConnections of all listeners together
-   * @param maxPerIpOverrides by address or host name
-   * @param maxCreationRate new connections a second on all listeners together
    * @param connectTimeoutMs for connections to other brokers
-   * @param ofListeners the limits of each listener, by its name
    */
   public record Network(
-      int sendBufferBytes,
-      int receiveBufferBytes,
-      int maxRequestBytes,
-      int backlog,
-      int maxConnections,
-      int maxConnectionsPerIp,
-      Map<String, Integer> maxPerIpOverrides,
-      int maxCreationRate,
-      Map<String, ListenerLimits> ofListeners,
-      long maxIdleMs,
-      Optional<Long> maxQueuedBytes,
+      Sockets sockets,
+      Connections connections,
+      Requests requests,
       int fetchMaxBytes,
       int fetchSessionSlots,
       int requestTimeoutMs,
-      int connectTimeoutMs,
-      int maxDescribedPartitions,
-      int telemetryMaxBytes) {
+      int connectTimeoutMs) {
 
+    /** The default; healthy brokers accept connections sooner. */
+    private static final int CONNECT_TIMEOUT_MS = 3000;
+
+    static Network of(ConfigLayers layers, ListenersConfig listeners) {
+      return new Network(
+          Sockets.of(layers),
+          Connections.of(layers, listeners),
+          Requests.of(layers),
+          layers.integer("fetch.max.bytes"),
+          layers.integer("max.incremental.fetch.session.cache.slots"),
+          layers.integer("request.timeout.ms"),
+          layers.integerOr("socket.connection.setup.timeout.ms", CONNECT_TIMEOUT_MS));
+    }
+  }
+
+  /**
+   * The sockets of listeners.
+   *
+   * @param sendBufferBytes -1 for the system's, as the next
+   * @param maxIdleMs after which a silent connection is closed; not positive for never
+   */
+  public record Sockets(int sendBufferBytes, int receiveBufferBytes, int backlog, long maxIdleMs) {
     /**
      * The default. If a client has a large receive window, the system would send MiB at once; they
      * would leave the processor's cache before they are read, which costs both ends half as much
@@ -138,29 +145,52 @@ public record BrokerConfig(
      */
     private static final int SEND_BUFFER_BYTES = 768 << 10;
 
-    /** The default; healthy brokers accept connections sooner. */
-    private static final int CONNECT_TIMEOUT_MS = 3000;
-
-    static Network of(ConfigLayers layers, ListenersConfig listeners) {
-      long queued = layers.wide("queued.max.request.bytes");
-      return new Network(
+    private static Sockets of(ConfigLayers layers) {
+      return new Sockets(
           layers.integerOr("socket.send.buffer.bytes", SEND_BUFFER_BYTES),
           layers.integer("socket.receive.buffer.bytes"),
-          layers.integer("socket.request.max.bytes"),
           layers.integer("socket.listen.backlog.size"),
+          layers.wide("connections.max.idle.ms"));
+    }
+  }
+
+  /**
+   * The most connections.
+   *
+   * @param max of all listeners together
+   * @param maxPerIpOverrides by address or host name
+   * @param maxCreationRate new connections a second on all listeners together
+   * @param ofListeners the limits of each listener, by its name
+   */
+  public record Connections(
+      int max,
+      int maxPerIp,
+      Map<String, Integer> maxPerIpOverrides,
+      int maxCreationRate,
+      Map<String, ListenerLimits> ofListeners) {
+    private static Connections of(ConfigLayers layers, ListenersConfig listeners) {
+      return new Connections(
           layers.integer("max.connections"),
           layers.integer("max.connections.per.ip"),
           BrokerConfigParser.counts(layers.text("max.connections.per.ip.overrides")),
           layers.integer("max.connection.creation.rate"),
           listeners.bound().stream()
               .map(Listener::name)
-              .collect(toUnmodifiableMap(name -> name, name -> ListenerLimits.of(layers, name))),
-          layers.wide("connections.max.idle.ms"),
-          queued > 0 ? Optional.of(queued) : Optional.empty(),
-          layers.integer("fetch.max.bytes"),
-          layers.integer("max.incremental.fetch.session.cache.slots"),
-          layers.integer("request.timeout.ms"),
-          layers.integerOr("socket.connection.setup.timeout.ms", CONNECT_TIMEOUT_MS),
+              .collect(toUnmodifiableMap(name -> name, name -> ListenerLimits.of(layers, name))));
+    }
+  }
+
+  /**
+   * The largest requests.
+   *
+   * @param maxQueuedBytes of all requests together; not positive if the node chooses
+   */
+  public record Requests(
+      int maxBytes, long maxQueuedBytes, int maxDescribedPartitions, int telemetryMaxBytes) {
+    private static Requests of(ConfigLayers layers) {
+      return new Requests(
+          layers.integer("socket.request.max.bytes"),
+          layers.wide("queued.max.request.bytes"),
           layers.integer("max.request.partition.size.limit"),
           layers.integer("telemetry.max.bytes"));
     }
@@ -191,70 +221,75 @@ public record BrokerConfig(
     }
   }
 
-  /**
-   * Maintenance of logs.
-   *
-   * @param flushCheckMs interval between checks for logs to be flushed; {@code Long.MAX_VALUE} for
-   *     never
-   */
+  /** Maintenance of logs. */
   public record Upkeep(
       long retentionCheckMs,
-      long flushCheckMs,
-      int recoveryCheckpointMs,
-      int logStartCheckpointMs,
-      long highWatermarkCheckpointMs,
-      boolean compaction,
-      int compactionThreads,
-      long compactionBufferBytes,
-      double compactionLoadFactor,
-      double compactionBytesPerSecond,
-      long compactionBackoffMs,
+      Checkpoints checkpoints,
+      Cleaner cleaner,
       int producerExpiryMs,
       int producerExpiryCheckMs) {
     public static Upkeep of(ConfigLayers layers) {
       return new Upkeep(
           layers.wide("log.retention.check.interval.ms"),
-          layers.wide("log.flush.scheduler.interval.ms"),
-          layers.integer("log.flush.offset.checkpoint.interval.ms"),
-          layers.integer("log.flush.start.offset.checkpoint.interval.ms"),
-          layers.wide("replica.high.watermark.checkpoint.interval.ms"),
-          layers.flag("log.cleaner.enable"),
-          layers.integer("log.cleaner.threads"),
-          layers.wide("log.cleaner.dedupe.buffer.size"),
-          layers.real("log.cleaner.io.buffer.load.factor"),
-          layers.real("log.cleaner.io.max.bytes.per.second"),
-          layers.wide("log.cleaner.backoff.ms"),
+          new Checkpoints(
+              layers.integer("log.flush.offset.checkpoint.interval.ms"),
+              layers.integer("log.flush.start.offset.checkpoint.interval.ms"),
+              layers.wide("replica.high.watermark.checkpoint.interval.ms")),
+          new Cleaner(
+              layers.flag("log.cleaner.enable"),
+              layers.integer("log.cleaner.threads"),
+              layers.wide("log.cleaner.dedupe.buffer.size"),
+              layers.real("log.cleaner.io.buffer.load.factor"),
+              layers.real("log.cleaner.io.max.bytes.per.second"),
+              layers.wide("log.cleaner.backoff.ms")),
           layers.integer("producer.id.expiration.ms"),
           layers.integer("producer.id.expiration.check.interval.ms"));
     }
   }
 
+  /** The intervals at which a directory's checkpoint files are written. */
+  public record Checkpoints(int recoveryPointMs, int logStartMs, long highWatermarkMs) {}
+
+  /** What all compactions of a broker share. */
+  public record Cleaner(
+      boolean enabled,
+      int threads,
+      long bufferBytes,
+      double loadFactor,
+      double bytesPerSecond,
+      long backoffMs) {}
+
+  /** Followers, and their connections to leaders. */
   public record Replication(
       long maxLagMs,
-      int fetchMaxBytes,
-      int fetchResponseMaxBytes,
-      int fetchMinBytes,
-      int fetchMaxWaitMs,
-      int fetchBackoffMs,
+      Fetching fetching,
       int socketTimeoutMs,
       int receiveBufferBytes,
       boolean rackAwareFetching) {
     static Replication of(ConfigLayers layers) {
       return new Replication(
           layers.wide("replica.lag.time.max.ms"),
-          layers.integer("replica.fetch.max.bytes"),
-          layers.integer("replica.fetch.response.max.bytes"),
-          Math.min(
-              layers.integer("replica.fetch.min.bytes"),
-              layers.integer("replica.fetch.response.max.bytes")),
-          layers.integer("replica.fetch.wait.max.ms"),
-          layers.integer("replica.fetch.backoff.ms"),
+          Fetching.of(layers),
           layers.integer("replica.socket.timeout.ms"),
           layers.integerOr("replica.socket.receive.buffer.bytes", -1),
           layers
               .optional("replica.selector.class")
               .filter(ReplicationSettings.RACK_AWARE::equals)
               .isPresent());
+    }
+  }
+
+  /** The fetches of followers. */
+  public record Fetching(
+      int partitionMaxBytes, int responseMaxBytes, int minBytes, int maxWaitMs, int backoffMs) {
+    private static Fetching of(ConfigLayers layers) {
+      int responseMaxBytes = layers.integer("replica.fetch.response.max.bytes");
+      return new Fetching(
+          layers.integer("replica.fetch.max.bytes"),
+          responseMaxBytes,
+          Math.min(layers.integer("replica.fetch.min.bytes"), responseMaxBytes),
+          layers.integer("replica.fetch.wait.max.ms"),
+          layers.integer("replica.fetch.backoff.ms"));
     }
   }
 

@@ -3,41 +3,24 @@ package milena.common.config;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 
 /**
- * A topic's effective settings: its own, or else the broker's defaults, with Kafka's names and
- * meanings. -1 means "no limit" where Kafka says so.
- *
- * @param compression the codec to recompress to; empty for {@code compression.type=producer}
+ * A topic's effective settings, in groups by who reads them: its own, or else the broker's
+ * defaults, with Kafka's meanings. -1 means "no limit" where Kafka says so.
  */
 public record LogConfig(
-    int segmentBytes,
-    long segmentMs,
-    long segmentJitterMs,
-    int segmentIndexBytes,
-    int indexIntervalBytes,
-    long flushMessages,
-    long flushMs,
-    long retentionBytes,
-    long retentionMs,
-    boolean delete,
-    boolean compact,
-    long deleteRetentionMs,
-    long fileDeleteDelayMs,
-    double minCleanableDirtyRatio,
-    long minCompactionLagMs,
-    long maxCompactionLagMs,
-    int maxMessageBytes,
-    Optional<Compression> compression,
-    TimestampType timestampType,
-    long timestampBeforeMaxMs,
-    long timestampAfterMaxMs,
+    Segments segments,
+    Flush flush,
+    Retention retention,
+    Compaction compaction,
+    Batches batches,
     int minInSyncReplicas,
-    boolean uncleanLeaderElection,
-    boolean preallocate) {
+    boolean uncleanLeaderElection) {
+
+  /** Kafka's defaults. */
+  public static final LogConfig DEFAULT = of(Map.of(), ConfigLayers.of(Map.of()));
 
   /**
    * The effective settings of a topic.
@@ -46,79 +29,116 @@ public record LogConfig(
    * @param broker the source of defaults
    */
   public static LogConfig of(Map<String, String> own, ConfigLayers broker) {
-    Function<String, Object> value = name -> TopicSettings.value(name, own, broker);
-    Object smallSegment = value.apply("internal.segment.bytes");
-    List<?> policy = (List<?>) value.apply("cleanup.policy");
+    Topic topic = new Topic(own, broker);
     return new LogConfig(
-        (Integer) (smallSegment != null ? smallSegment : value.apply("segment.bytes")),
-        (Long) value.apply("segment.ms"),
-        (Long) value.apply("segment.jitter.ms"),
-        (Integer) value.apply("segment.index.bytes"),
-        (Integer) value.apply("index.interval.bytes"),
-        (Long) value.apply("flush.messages"),
-        (Long) value.apply("flush.ms"),
-        (Long) value.apply("retention.bytes"),
-        (Long) value.apply("retention.ms"),
-        policy.contains("delete"),
-        policy.contains("compact"),
-        (Long) value.apply("delete.retention.ms"),
-        (Long) value.apply("file.delete.delay.ms"),
-        (Double) value.apply("min.cleanable.dirty.ratio"),
-        (Long) value.apply("min.compaction.lag.ms"),
-        (Long) value.apply("max.compaction.lag.ms"),
-        (Integer) value.apply("max.message.bytes"),
-        compression(value),
-        TimestampType.forName((String) value.apply("message.timestamp.type")),
-        (Long) value.apply("message.timestamp.before.max.ms"),
-        (Long) value.apply("message.timestamp.after.max.ms"),
-        (Integer) value.apply("min.insync.replicas"),
-        (Boolean) value.apply("unclean.leader.election.enable"),
-        (Boolean) value.apply("preallocate"));
+        Segments.of(topic),
+        new Flush(topic.wide("flush.messages"), topic.wide("flush.ms")),
+        Retention.of(topic),
+        Compaction.of(topic),
+        Batches.of(topic),
+        topic.integer("min.insync.replicas"),
+        (Boolean) topic.value("unclean.leader.election.enable"));
   }
 
-  private static Optional<Compression> compression(Function<String, Object> value) {
-    String type = (String) value.apply("compression.type");
-    return switch (type) {
-      case "producer" -> Optional.empty();
-      case "gzip" ->
-          Optional.of(
-              Compression.gzip().level((Integer) value.apply("compression.gzip.level")).build());
-      case "lz4" ->
-          Optional.of(
-              Compression.lz4().level((Integer) value.apply("compression.lz4.level")).build());
-      case "zstd" ->
-          Optional.of(
-              Compression.zstd().level((Integer) value.apply("compression.zstd.level")).build());
-      case "snappy" -> Optional.of(Compression.snappy().build());
-      default -> Optional.of(Compression.NONE);
-    };
+  /**
+   * When a new segment begins, and how its files are kept.
+   *
+   * @param deleteDelayMs how long the files of a deleted segment stay for their readers
+   */
+  public record Segments(
+      int bytes,
+      long ms,
+      long jitterMs,
+      int indexBytes,
+      int indexIntervalBytes,
+      long deleteDelayMs) {
+    private static Segments of(Topic topic) {
+      boolean isSmall = topic.value("internal.segment.bytes") != null;
+      return new Segments(
+          topic.integer(isSmall ? "internal.segment.bytes" : "segment.bytes"),
+          topic.wide("segment.ms"),
+          topic.wide("segment.jitter.ms"),
+          topic.integer("segment.index.bytes"),
+          topic.integer("index.interval.bytes"),
+          topic.wide("file.delete.delay.ms"));
+    }
   }
 
-  /** Kafka's defaults. */
-  public static final LogConfig DEFAULT =
-      new LogConfig(
-          1 << 30,
-          7L * 24 * 3600 * 1000,
-          0,
-          10 << 20,
-          4096,
-          Long.MAX_VALUE,
-          Long.MAX_VALUE,
-          -1,
-          7L * 24 * 3600 * 1000,
-          true,
-          false,
-          24L * 3600 * 1000,
-          60_000,
-          0.5,
-          0,
-          Long.MAX_VALUE,
-          1048588,
-          Optional.empty(),
-          TimestampType.CREATE_TIME,
-          Long.MAX_VALUE,
-          3_600_000,
-          1,
-          false,
-          false);
+  /** After how many records, and after what time, the log is forced to disk. */
+  public record Flush(long messages, long ms) {}
+
+  /** The size and the age beyond which old segments are deleted. */
+  public record Retention(boolean enabled, long bytes, long ms) {
+    private static Retention of(Topic topic) {
+      return new Retention(
+          topic.hasPolicy("delete"), topic.wide("retention.bytes"), topic.wide("retention.ms"));
+    }
+  }
+
+  /** When records are dropped that have a newer one with the same key. */
+  public record Compaction(
+      boolean enabled, long deleteRetentionMs, double minDirtyRatio, long minLagMs, long maxLagMs) {
+    private static Compaction of(Topic topic) {
+      return new Compaction(
+          topic.hasPolicy("compact"),
+          topic.wide("delete.retention.ms"),
+          (Double) topic.value("min.cleanable.dirty.ratio"),
+          topic.wide("min.compaction.lag.ms"),
+          topic.wide("max.compaction.lag.ms"));
+    }
+  }
+
+  /**
+   * Which batches the log takes, and what it makes of them.
+   *
+   * @param compression the codec to recompress to; empty for {@code compression.type=producer}
+   */
+  public record Batches(
+      int maxBytes,
+      Optional<Compression> compression,
+      TimestampType timestampType,
+      long timestampBeforeMaxMs,
+      long timestampAfterMaxMs) {
+    private static Batches of(Topic topic) {
+      return new Batches(
+          topic.integer("max.message.bytes"),
+          compression(topic),
+          TimestampType.forName((String) topic.value("message.timestamp.type")),
+          topic.wide("message.timestamp.before.max.ms"),
+          topic.wide("message.timestamp.after.max.ms"));
+    }
+
+    private static Optional<Compression> compression(Topic topic) {
+      return switch ((String) topic.value("compression.type")) {
+        case "producer" -> Optional.empty();
+        case "gzip" ->
+            Optional.of(Compression.gzip().level(topic.integer("compression.gzip.level")).build());
+        case "lz4" ->
+            Optional.of(Compression.lz4().level(topic.integer("compression.lz4.level")).build());
+        case "zstd" ->
+            Optional.of(Compression.zstd().level(topic.integer("compression.zstd.level")).build());
+        case "snappy" -> Optional.of(Compression.snappy().build());
+        default -> Optional.of(Compression.NONE);
+      };
+    }
+  }
+
+  /** A topic's effective values by their names. */
+  private record Topic(Map<String, String> own, ConfigLayers broker) {
+    Object value(String name) {
+      return TopicSettings.value(name, own, broker);
+    }
+
+    int integer(String name) {
+      return (Integer) value(name);
+    }
+
+    long wide(String name) {
+      return (Long) value(name);
+    }
+
+    boolean hasPolicy(String policy) {
+      return ((List<?>) value("cleanup.policy")).contains(policy);
+    }
+  }
 }

@@ -123,11 +123,13 @@ final class TopicList {
         row.health(),
         row.affected(),
         cleanup(settings),
-        settings.delete() ? settings.retentionMs() : null);
+        settings.retention().enabled() ? settings.retention().ms() : null);
   }
 
   static String cleanup(LogConfig settings) {
-    return settings.compact() ? settings.delete() ? "compact, delete" : "compact" : "delete";
+    return settings.compaction().enabled()
+        ? settings.retention().enabled() ? "compact, delete" : "compact"
+        : "delete";
   }
 
   /** Fails if the user may not see the topic, as if it didn't exist. */

@@ -91,7 +91,9 @@ record TopicPage(
         count,
         topic.partitions().get(0).replicasWanted().size(),
         seesSettings ? TopicList.cleanup(settings) : null,
-        seesSettings ? Long.valueOf(settings.delete() ? settings.retentionMs() : -1) : null,
+        seesSettings
+            ? Long.valueOf(settings.retention().enabled() ? settings.retention().ms() : -1)
+            : null,
         seesSettings ? settings.minInSyncReplicas() : null,
         ends.entrySet().stream()
             .mapToLong(end -> end.getValue() - starts.getOrDefault(end.getKey(), end.getValue()))

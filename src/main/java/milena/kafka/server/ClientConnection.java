@@ -65,7 +65,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       Channel channel, ServerContext server, ClientIdentity client, boolean encrypted) {
     FrameReader reader =
         new FrameReader(
-            channel.alloc(), server.config().requestMaxBytes(), server.budget(), server.nanos());
+            channel.alloc(),
+            server.config().requests().maxBytes(),
+            server.budget(),
+            server.nanos());
     channel
         .config()
         .setRecvByteBufAllocator(

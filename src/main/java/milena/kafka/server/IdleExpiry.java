@@ -45,7 +45,7 @@ final class IdleExpiry {
 
   /** Checks the channel regularly until it closes. */
   void watch(Channel channel) {
-    long idleMs = server.config().idleMs();
+    long idleMs = server.config().sockets().maxIdleMs();
     if (idleMs > 0 && channel.isOpen()) {
       channel
           .eventLoop()
@@ -57,7 +57,7 @@ final class IdleExpiry {
     noteProgress(channel.unsafe().outboundBuffer());
     long idleNanos = server.nanos().getAsLong() - lastUsedNanos();
     if (!busy.getAsBoolean()
-        && TimeUnit.NANOSECONDS.toMillis(idleNanos) >= server.config().idleMs()) {
+        && TimeUnit.NANOSECONDS.toMillis(idleNanos) >= server.config().sockets().maxIdleMs()) {
       LOG.debug("Closing the idle connection {}", channel);
       channel.close();
     } else {

@@ -157,7 +157,7 @@ final class Listeners {
             .channel(EventLoops.serverChannel())
             .option(ChannelOption.AUTO_READ, accepting)
             .option(ChannelOption.SO_REUSEADDR, true)
-            .option(ChannelOption.SO_BACKLOG, config.backlog())
+            .option(ChannelOption.SO_BACKLOG, config.sockets().backlog())
             .handler(new Acceptor(server, listenerName))
             .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .childOption(ChannelOption.TCP_NODELAY, true)
@@ -177,12 +177,12 @@ final class Listeners {
                     }
                   }
                 });
-    if (config.sendBufferBytes() > 0) {
-      bootstrap.childOption(ChannelOption.SO_SNDBUF, config.sendBufferBytes());
+    if (config.sockets().sendBufferBytes() > 0) {
+      bootstrap.childOption(ChannelOption.SO_SNDBUF, config.sockets().sendBufferBytes());
     }
-    if (config.receiveBufferBytes() > 0) {
-      bootstrap.option(ChannelOption.SO_RCVBUF, config.receiveBufferBytes());
-      bootstrap.childOption(ChannelOption.SO_RCVBUF, config.receiveBufferBytes());
+    if (config.sockets().receiveBufferBytes() > 0) {
+      bootstrap.option(ChannelOption.SO_RCVBUF, config.sockets().receiveBufferBytes());
+      bootstrap.childOption(ChannelOption.SO_RCVBUF, config.sockets().receiveBufferBytes());
     }
     return bootstrap;
   }

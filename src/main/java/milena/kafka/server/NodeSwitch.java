@@ -89,7 +89,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     ctx.channel().config().setAutoRead(true);
-    long idleMs = server.config().idleMs();
+    long idleMs = server.config().sockets().maxIdleMs();
     if (idleMs > 0) {
       deadline = ctx.executor().schedule(() -> ctx.close(), idleMs, TimeUnit.MILLISECONDS);
     }

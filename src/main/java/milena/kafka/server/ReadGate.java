@@ -63,7 +63,7 @@ final class ReadGate {
     this.nanos = server.nanos();
     this.lastReadNanos = nanos.getAsLong();
     this.readableSinceNanos = lastReadNanos;
-    this.requestsMax = server.config().requestsPerConnection();
+    this.requestsMax = server.config().requests().perConnection();
     this.reader = reader;
     this.unanswered = unanswered;
     this.wake = wake;

@@ -3,6 +3,7 @@ package milena.kafka.server;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import milena.common.config.BrokerConfig.Sockets;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.authentication.SecureListener;
 import milena.quota.ConnectionRates;
@@ -12,48 +13,29 @@ import milena.quota.ConnectionRates;
  *
  * @param listeners the listeners to bind
  * @param ioThreads event loops ({@code num.network.threads})
- * @param requestMaxBytes the largest frame ({@code socket.request.max.bytes})
- * @param queuedRequestMaxBytes bytes of all requests ({@code queued.max.request.bytes})
- * @param requestsPerConnection unanswered requests of one connection
  * @param limits the initial connection limits
  * @param quotaWindows over which rates of clients and connections are measured
- * @param idleMs {@code connections.max.idle.ms}, not positive for never
- * @param sendBufferBytes {@code socket.send.buffer.bytes}, -1 for the system's
- * @param receiveBufferBytes {@code socket.receive.buffer.bytes}, -1 for the system's
- * @param backlog {@code socket.listen.backlog.size}
  */
 public record ServerConfig(
     List<Listener> listeners,
     int ioThreads,
-    int requestMaxBytes,
-    long queuedRequestMaxBytes,
-    int requestsPerConnection,
+    RequestBounds requests,
     Limits limits,
     Windows quotaWindows,
-    long idleMs,
-    int sendBufferBytes,
-    int receiveBufferBytes,
-    int backlog) {
+    Sockets sockets) {
 
   public ServerConfig {
     listeners = List.copyOf(listeners);
   }
 
-  /** Kafka's defaults, for these listeners, except that all requests share 256 MiB. */
-  public static ServerConfig of(List<Listener> listeners) {
-    return new ServerConfig(
-        listeners,
-        3,
-        100 << 20,
-        256L << 20,
-        64,
-        Limits.NONE,
-        new Windows(11, 1),
-        600_000,
-        102_400,
-        102_400,
-        50);
-  }
+  /**
+   * The bounds on requests.
+   *
+   * @param maxBytes the largest frame ({@code socket.request.max.bytes})
+   * @param queuedMaxBytes bytes of all requests ({@code queued.max.request.bytes})
+   * @param perConnection unanswered requests of one connection
+   */
+  public record RequestBounds(int maxBytes, long queuedMaxBytes, int perConnection) {}
 
   /**
    * One listener.

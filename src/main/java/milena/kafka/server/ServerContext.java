@@ -64,7 +64,7 @@ record ServerContext(
     return new ServerContext(
         config,
         new AtomicReference<>(registry),
-        new RequestBudget(config.queuedRequestMaxBytes(), nanos),
+        new RequestBudget(config.requests().queuedMaxBytes(), nanos),
         new RequestHeap(heapBytes),
         new UnreadResponses(heapBytes),
         new ConnectionLimits(config.limits()),

@@ -62,7 +62,7 @@ final class ServerGauges implements Metrics.Source {
                     listener));
     long used = server.budget().takenBytes();
     samples.add(MEMORY_USED, used);
-    samples.add(MEMORY_AVAILABLE, Math.max(0, server.config().queuedRequestMaxBytes() - used));
+    samples.add(MEMORY_AVAILABLE, Math.max(0, server.config().requests().queuedMaxBytes() - used));
     double idle = idleShare();
     samples.add(IDLE, idle);
     samples.add(HANDLERS_IDLE, idle);

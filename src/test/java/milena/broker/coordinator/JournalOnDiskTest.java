@@ -22,6 +22,7 @@ import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.group.GroupConfig;
 import milena.group.classic.ClassicConfig;
 import milena.group.consumer.ConsumerConfig;
@@ -192,32 +193,8 @@ public class JournalOnDiskTest extends JUnitSuite {
     }
 
     private static LogConfig config(int segmentBytes) {
-      LogConfig d = LogConfig.DEFAULT;
-      return new LogConfig(
-          segmentBytes,
-          d.segmentMs(),
-          d.segmentJitterMs(),
-          d.segmentIndexBytes(),
-          d.indexIntervalBytes(),
-          d.flushMessages(),
-          d.flushMs(),
-          d.retentionBytes(),
-          d.retentionMs(),
-          false,
-          true,
-          d.deleteRetentionMs(),
-          d.fileDeleteDelayMs(),
-          d.minCleanableDirtyRatio(),
-          d.minCompactionLagMs(),
-          d.maxCompactionLagMs(),
-          d.maxMessageBytes(),
-          d.compression(),
-          d.timestampType(),
-          d.timestampBeforeMaxMs(),
-          d.timestampAfterMaxMs(),
-          d.minInSyncReplicas(),
-          d.uncleanLeaderElection(),
-          d.preallocate());
+      return TestSettings.topic(
+          Map.of("internal.segment.bytes", segmentBytes, "cleanup.policy", "compact"));
     }
 
     @Override

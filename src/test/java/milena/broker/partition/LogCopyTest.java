@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import milena.common.config.LogConfig;
 import milena.log.LogSlice;
 import milena.log.PartitionLog;
 import milena.record.AppendOrigin;
@@ -45,7 +46,7 @@ public class LogCopyTest extends JUnitSuite {
         folder.newFolder().toPath().resolve("t-0"),
         new TopicPartition("t", 0),
         Replicas.TOPIC,
-        LogConfigs.with(config -> {}),
+        LogConfig.DEFAULT,
         PartitionLog.OpenOptions.NEW,
         NOW_MS);
   }

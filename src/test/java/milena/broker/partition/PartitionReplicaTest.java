@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ import milena.broker.partition.PartitionReplica.Stopped;
 import milena.broker.partition.Replicas.Answer;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.log.BootMark;
 import milena.log.LogDirectory.Checkpoint;
 import milena.log.LogSlice;
@@ -89,7 +91,7 @@ public class PartitionReplicaTest extends JUnitSuite {
 
   @Test
   public void aTruncationLowersTheRecoveryPoint() throws IOException {
-    ActorRef<Command> replica = node.leader(0, LogConfigs.with(c -> c.flushMessages = 1));
+    ActorRef<Command> replica = node.leader(0, TestSettings.topic(Map.of("flush.messages", 1)));
     for (int i = 0; i < 3; i++) {
       node.append(replica, -1, node.batch("v" + i)).await();
     }
@@ -146,7 +148,7 @@ public class PartitionReplicaTest extends JUnitSuite {
 
   @Test
   public void refusals() {
-    LogConfig strict = LogConfigs.with(c -> c.maxMessageBytes = 100);
+    LogConfig strict = TestSettings.topic(Map.of("max.message.bytes", 100));
     ActorRef<Command> leader = node.leader(0, strict);
     assertEquals(
         Errors.MESSAGE_TOO_LARGE,
@@ -266,7 +268,7 @@ public class PartitionReplicaTest extends JUnitSuite {
   @Test
   public void refusesAppendsWithTooFewInSync() {
     ActorRef<Command> replica = node.spawn(0);
-    LogConfig two = LogConfigs.with(c -> c.minInSyncReplicas = 2);
+    LogConfig two = TestSettings.topic(Map.of("min.insync.replicas", 2));
     replica.tell(become(Replicas.image(0, 0, 1, List.of(1, 2), 1), two));
     assertEquals(
         Errors.NOT_ENOUGH_REPLICAS, node.append(replica, -1, node.batch("a")).await().error());
@@ -322,7 +324,7 @@ public class PartitionReplicaTest extends JUnitSuite {
 
   @Test
   public void flushesEveryMessageIfAsked() {
-    LogConfig flushed = LogConfigs.with(c -> c.flushMessages = 1);
+    LogConfig flushed = TestSettings.topic(Map.of("flush.messages", 1));
     ActorRef<Command> leader = node.leader(0, flushed);
     List<Answer> answers = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
@@ -392,7 +394,7 @@ public class PartitionReplicaTest extends JUnitSuite {
 
   @Test
   public void aDeletionWaitsForARunningFlush() throws InterruptedException {
-    LogConfig flushed = LogConfigs.with(c -> c.flushMessages = 1);
+    LogConfig flushed = TestSettings.topic(Map.of("flush.messages", 1));
     ActorRef<Command> leader = node.leader(0, flushed);
     CountDownLatch disk = new CountDownLatch(1);
     for (int i = 0; i < 2; i++) {
@@ -458,12 +460,9 @@ public class PartitionReplicaTest extends JUnitSuite {
   @Test
   public void retentionDeletesOldSegments() {
     LogConfig brief =
-        LogConfigs.with(
-            c -> {
-              c.segmentBytes = 1024;
-              c.retentionMs = 1000;
-              c.fileDeleteDelayMs = 0;
-            });
+        TestSettings.topic(
+            Map.of(
+                "internal.segment.bytes", 1024, "retention.ms", 1000, "file.delete.delay.ms", 0));
     ActorRef<Command> leader = node.leader(0, brief);
     for (int i = 0; i < 20; i++) {
       node.append(leader, 1, node.batch("x".repeat(400))).await();
@@ -480,12 +479,14 @@ public class PartitionReplicaTest extends JUnitSuite {
   @Test
   public void compactionKeepsTheLastValueOfEachKeyWhileAppendsGoOn() throws IOException {
     LogConfig compacted =
-        LogConfigs.with(
-            c -> {
-              c.compact = true;
-              c.segmentBytes = 4096;
-              c.fileDeleteDelayMs = 0;
-            });
+        TestSettings.topic(
+            Map.of(
+                "cleanup.policy",
+                "compact",
+                "internal.segment.bytes",
+                4096,
+                "file.delete.delay.ms",
+                0));
     ActorRef<Command> leader = node.leader(0, compacted);
     Random random = seeds.random();
     int[] last = new int[10];
@@ -544,7 +545,7 @@ public class PartitionReplicaTest extends JUnitSuite {
   public void aFailingDiskTakesItsReplicasOffline() throws IOException {
     Assume.assumeTrue(Files.exists(Path.of("/dev/full")));
     BootMark.replace(node.directory.path());
-    LogConfig small = LogConfigs.with(c -> c.segmentBytes = 1024);
+    LogConfig small = TestSettings.topic(Map.of("internal.segment.bytes", 1024));
     ActorRef<Command> leader = node.leader(0, small);
     ActorRef<Command> neighbour = node.leader(1, small);
     node.append(leader, 1, node.batch("x".repeat(900))).await();
@@ -639,11 +640,12 @@ public class PartitionReplicaTest extends JUnitSuite {
   public void agreesWithAListUnderRandomOperations() throws IOException {
     Random random = seeds.random();
     LogConfig small =
-        LogConfigs.with(
-            c -> {
-              c.segmentBytes = 2048;
-              c.flushMessages = random.nextBoolean() ? 7 : Long.MAX_VALUE;
-            });
+        TestSettings.topic(
+            Map.of(
+                "internal.segment.bytes",
+                2048,
+                "flush.messages",
+                random.nextBoolean() ? 7 : Long.MAX_VALUE));
     List<String> expected = new ArrayList<>();
     ActorRef<Command> leader = node.leader(0, small);
     for (int round = 0; round < 30; round++) {

@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import milena.broker.partition.PartitionReplica.Fetched;
 import milena.common.TopicIdPartition;
-import milena.common.config.BrokerConfig.Replication;
 import milena.common.config.ConfigLayers;
+import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig;
 import milena.common.config.ThrottledReplicas;
 import milena.metadata.BrokerEvent.BrokerRegistered;
@@ -82,7 +82,14 @@ public class ReplicaFetcherTest extends JUnitSuite {
                     links.add(link);
                     return link;
                   },
-                  new Replication(30_000, 1000, 10_000, 1, 500, 1000, 30_000, -1, false),
+                  TestSettings.broker(
+                          Map.of(
+                              "replica.fetch.max.bytes",
+                              1000,
+                              "replica.fetch.response.max.bytes",
+                              10_000))
+                      .replication()
+                      .fetching(),
                   throttles)));
 
   @After

@@ -9,6 +9,7 @@ import java.util.Map;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.common.config.BrokerConfig;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.kafka.api.ImageBox;
 import milena.metadata.EffectiveSettings;
 import milena.record.RecordBatch;
@@ -41,7 +42,8 @@ public class ReplicaGaugesTest extends JUnitSuite {
 
   @Test
   public void refusedBatchesAreCountedByTheirFlaw() {
-    ActorRef<Command> leader = node.leader(0, LogConfigs.with(c -> c.compact = true));
+    ActorRef<Command> leader =
+        node.leader(0, TestSettings.topic(Map.of("cleanup.policy", "compact")));
     ByteBuffer old = node.batch("a");
     old.put(RecordBatch.MAGIC, (byte) 1);
     ByteBuffer misplaced = node.batch("a");
@@ -59,7 +61,8 @@ public class ReplicaGaugesTest extends JUnitSuite {
 
   @Test
   public void aPartitionShowsItsLog() {
-    ActorRef<Command> leader = node.leader(0, LogConfigs.with(c -> c.segmentBytes = 1024));
+    ActorRef<Command> leader =
+        node.leader(0, TestSettings.topic(Map.of("internal.segment.bytes", 1024)));
     for (int i = 0; i < 4; i++) {
       node.append(leader, 1, node.batch("x".repeat(400))).await();
     }

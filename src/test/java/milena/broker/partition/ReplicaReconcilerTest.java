@@ -29,6 +29,7 @@ import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig;
 import milena.log.LogDirectory;
 import milena.metadata.BrokerImage;
@@ -51,20 +52,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 public class ReplicaReconcilerTest extends JUnitSuite {
   private static final Upkeep UPKEEP =
-      new Upkeep(
-          300_000,
-          Long.MAX_VALUE,
-          60_000,
-          60_000,
-          20,
-          true,
-          1,
-          1 << 20,
-          0.9,
-          1e9,
-          15_000,
-          86_400_000,
-          600_000);
+      TestSettings.broker(Map.of("replica.high.watermark.checkpoint.interval.ms", 20)).upkeep();
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
@@ -128,7 +116,7 @@ public class ReplicaReconcilerTest extends JUnitSuite {
         image
             .config(new ConfigResource(ConfigResource.Type.TOPIC, topic))
             .getOrDefault("max.message.bytes", "1000000");
-    return LogConfigs.with(c -> c.maxMessageBytes = Integer.parseInt(size));
+    return TestSettings.topic(Map.of("max.message.bytes", Integer.parseInt(size)));
   }
 
   @Test

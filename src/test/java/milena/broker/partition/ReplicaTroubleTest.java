@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,7 @@ import milena.broker.partition.PartitionReplica.Delete;
 import milena.broker.partition.PartitionReplica.Stopped;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.log.DamagedLogException;
 import milena.log.LogDirectory;
@@ -43,14 +45,16 @@ import org.scalatestplus.junit.JUnitSuite;
 /** What is no failure of a disk must leave its directory online. */
 public class ReplicaTroubleTest extends JUnitSuite {
   private static final LogConfig COMPACTED_AND_EXPIRING =
-      LogConfigs.with(
-          c -> {
-            c.compact = true;
-            c.delete = true;
-            c.segmentBytes = 1024;
-            c.retentionMs = 1_000;
-            c.fileDeleteDelayMs = 0;
-          });
+      TestSettings.topic(
+          Map.of(
+              "cleanup.policy",
+              "compact,delete",
+              "internal.segment.bytes",
+              1024,
+              "retention.ms",
+              1_000,
+              "file.delete.delay.ms",
+              0));
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
@@ -159,12 +163,8 @@ public class ReplicaTroubleTest extends JUnitSuite {
     ActorRef<Command> leader =
         node.leader(
             0,
-            LogConfigs.with(
-                c -> {
-                  c.flushMs = ages;
-                  c.fileDeleteDelayMs = ages;
-                  c.retentionMs = 1;
-                }));
+            TestSettings.topic(
+                Map.of("flush.ms", ages, "file.delete.delay.ms", ages, "retention.ms", 1)));
     for (int round = 1; round <= 2 * UnexpectedErrors.TRIES_AT_ONCE; round++) {
       assertEquals(Errors.NONE, append(leader, "a").await().error());
       node.nowMs.addAndGet(2);

@@ -225,10 +225,12 @@ public class BrokerConfigTest extends JUnitSuite {
         starts("advertised.listeners=PLAINTEXT://h:0")
             .listeners()
             .toAdvertise(Map.of("PLAINTEXT", 4711), "here"));
-    assertEquals(-1, starts("log.retention.ms=-2").logConfig(Map.of()).retentionMs());
+    assertEquals(-1, starts("log.retention.ms=-2").logConfig(Map.of()).retention().ms());
     assertEquals(
-        5, starts("log.retention.hours=0", "log.retention.ms=5").logConfig(Map.of()).retentionMs());
-    assertTrue(starts("log.cleanup.policy=compact,compact").logConfig(Map.of()).compact());
+        5,
+        starts("log.retention.hours=0", "log.retention.ms=5").logConfig(Map.of()).retention().ms());
+    assertTrue(
+        starts("log.cleanup.policy=compact,compact").logConfig(Map.of()).compaction().enabled());
   }
 
   /** Milena's sessions are shorter than Kafka's, whose heartbeat interval would be too long. */
@@ -290,10 +292,10 @@ public class BrokerConfigTest extends JUnitSuite {
                 Map.of("max.connections", "20", "connections.max.idle.ms", "1", "log.roll.ms", "5"),
                 Map.of("max.connections", "30", "max.connections.per.ip", "no number"))
             .config();
-    assertEquals(10, config.network().maxConnections());
-    assertEquals(30, changed.network().maxConnections());
-    assertEquals(Integer.MAX_VALUE, changed.network().maxConnectionsPerIp());
-    assertEquals(5, changed.logConfig(Map.of()).segmentMs());
+    assertEquals(10, config.network().connections().max());
+    assertEquals(30, changed.network().connections().max());
+    assertEquals(Integer.MAX_VALUE, changed.network().connections().maxPerIp());
+    assertEquals(5, changed.logConfig(Map.of()).segments().ms());
     assertEquals(Optional.empty(), changed.rack());
   }
 
@@ -307,18 +309,19 @@ public class BrokerConfigTest extends JUnitSuite {
                     "listener.name.plaintext.max.connections=7",
                     "listener.name.plaintext.max.connection.creation.rate=5"))
             .config();
-    assertEquals(10, config.network().maxConnections());
+    assertEquals(10, config.network().connections().max());
     assertEquals(
         Map.of(
             "PLAINTEXT", new BrokerConfig.ListenerLimits(7, 5),
             "CONTROLLER", new BrokerConfig.ListenerLimits(10, Integer.MAX_VALUE)),
-        config.network().ofListeners());
+        config.network().connections().ofListeners());
     BrokerConfig changed =
         config
             .withDynamic(Map.of("listener.name.plaintext.max.connections", "8"), Map.of())
             .config();
     assertEquals(
-        new BrokerConfig.ListenerLimits(8, 5), changed.network().ofListeners().get("PLAINTEXT"));
+        new BrokerConfig.ListenerLimits(8, 5),
+        changed.network().connections().ofListeners().get("PLAINTEXT"));
   }
 
   @Test
@@ -336,7 +339,7 @@ public class BrokerConfigTest extends JUnitSuite {
     assertEquals(
         List.of(plaintext("", 9092), new Listener("EXTRA", "", 9094, SecurityProtocol.PLAINTEXT)),
         more.listeners().forClients());
-    assertTrue(more.network().ofListeners().containsKey("EXTRA"));
+    assertTrue(more.network().connections().ofListeners().containsKey("EXTRA"));
     assertEquals(
         config.listeners(),
         config.withDynamic(Map.of(), Map.of("listeners", "nonsense")).config().listeners());
@@ -346,10 +349,10 @@ public class BrokerConfigTest extends JUnitSuite {
   public void sendBuffersAreLargerThanKafkasByDefault() {
     BrokerConfig said =
         BrokerConfig.parse(with(STOCK, "replica.socket.receive.buffer.bytes=65536")).config();
-    assertEquals(102_400, said.network().sendBufferBytes());
+    assertEquals(102_400, said.network().sockets().sendBufferBytes());
     assertEquals(65_536, said.replication().receiveBufferBytes());
     BrokerConfig unsaid = BrokerConfig.parse(with(STOCK, "socket.send.buffer.bytes")).config();
-    assertEquals(768 << 10, unsaid.network().sendBufferBytes());
+    assertEquals(768 << 10, unsaid.network().sockets().sendBufferBytes());
     assertEquals(-1, unsaid.replication().receiveBufferBytes());
   }
 

@@ -186,10 +186,10 @@ public class SettingsRulesTest extends JUnitSuite {
         pairs("max.connections.per.ip", "0", "max.connections", "0", "log.retention.ms", "5");
     Map<String, String> ofBroker = pairs("min.insync.replicas", "3", "listeners", "x");
     BrokerConfig.Parsed now = node().withDynamic(ofCluster, ofBroker);
-    assertEquals(Integer.MAX_VALUE, now.config().network().maxConnections());
-    assertEquals(Integer.MAX_VALUE, now.config().network().maxConnectionsPerIp());
+    assertEquals(Integer.MAX_VALUE, now.config().network().connections().max());
+    assertEquals(Integer.MAX_VALUE, now.config().network().connections().maxPerIp());
     assertEquals(1, now.config().logConfig(Map.of()).minInSyncReplicas());
-    assertEquals(5, now.config().logConfig(Map.of()).retentionMs());
+    assertEquals(5, now.config().logConfig(Map.of()).retention().ms());
     assertEquals(node().listeners(), now.config().listeners());
     assertEquals(4, now.ignored().size());
     assertTrue(

@@ -43,7 +43,7 @@ public class TopicSettingsTest extends JUnitSuite {
       Map<String, String> ofCluster,
       Map<String, String> own) {
     ConfigLayers layers = new ConfigLayers(given, ofCluster, Map.of());
-    assertEquals(expected, LogConfig.of(own, layers).retentionMs());
+    assertEquals(expected, LogConfig.of(own, layers).retention().ms());
   }
 
   @Test
@@ -53,7 +53,7 @@ public class TopicSettingsTest extends JUnitSuite {
             Map.of("log.segment.bytes", "2000000"),
             Map.of("log.segment.bytes", "3000000"),
             Map.of("log.segment.bytes", "4000000"));
-    assertEquals(4_000_000, LogConfig.of(Map.of(), layers).segmentBytes());
+    assertEquals(4_000_000, LogConfig.of(Map.of(), layers).segments().bytes());
     assertEquals(
         List.of(
             new SourcedValue("log.segment.bytes", "4000000", ConfigSource.DYNAMIC_BROKER),
@@ -78,20 +78,20 @@ public class TopicSettingsTest extends JUnitSuite {
                 "flush.ms", "0",
                 "preallocate", "true"),
             none);
-    assertEquals(true, config.compact());
-    assertEquals(true, config.delete());
-    assertEquals(TimestampType.LOG_APPEND_TIME, config.timestampType());
-    assertEquals(Optional.of(Compression.zstd().level(5).build()), config.compression());
-    assertEquals(1024, config.segmentBytes());
+    assertEquals(true, config.compaction().enabled());
+    assertEquals(true, config.retention().enabled());
+    assertEquals(TimestampType.LOG_APPEND_TIME, config.batches().timestampType());
+    assertEquals(Optional.of(Compression.zstd().level(5).build()), config.batches().compression());
+    assertEquals(1024, config.segments().bytes());
     assertEquals(2, config.minInSyncReplicas());
-    assertEquals(0, config.flushMs());
-    assertEquals(true, config.preallocate());
+    assertEquals(0, config.flush().ms());
+    assertEquals(true, TopicSettings.value("preallocate", Map.of("preallocate", "true"), none));
     assertEquals(
         Optional.of(Compression.gzip().build()),
-        LogConfig.of(Map.of("compression.type", "gzip"), none).compression());
+        LogConfig.of(Map.of("compression.type", "gzip"), none).batches().compression());
     assertEquals(
         Optional.of(Compression.NONE),
-        LogConfig.of(Map.of("compression.type", "uncompressed"), none).compression());
+        LogConfig.of(Map.of("compression.type", "uncompressed"), none).batches().compression());
   }
 
   @Test

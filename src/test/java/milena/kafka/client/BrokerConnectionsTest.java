@@ -12,6 +12,7 @@ import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.data.LocalTopics;
 import milena.kafka.server.KafkaServer;
 import milena.kafka.server.ServerConfig;
+import milena.kafka.server.ServerConfigs;
 import milena.metadata.BrokerImage.Endpoint;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -35,7 +36,7 @@ public class BrokerConnectionsTest extends JUnitSuite {
     topics.topic("t", 1);
     server =
         KafkaServer.bind(
-            ServerConfig.of(List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0))));
+            ServerConfigs.of(List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0))));
     server.serve(new ApiRegistry(List.of(topics.fetchHandler(1))));
     int port = server.addresses().get("PLAINTEXT").getPort();
     connection = connections.dial(new Endpoint("127.0.0.1", port, "PLAINTEXT"));

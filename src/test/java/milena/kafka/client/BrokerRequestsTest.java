@@ -19,6 +19,7 @@ import milena.kafka.api.ImageBox;
 import milena.kafka.api.RequestContext;
 import milena.kafka.server.KafkaServer;
 import milena.kafka.server.ServerConfig;
+import milena.kafka.server.ServerConfigs;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
@@ -107,7 +108,7 @@ public class BrokerRequestsTest extends JUnitSuite {
   private KafkaServer listen(int port) throws IOException {
     KafkaServer bound =
         KafkaServer.bind(
-            ServerConfig.of(List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", port))));
+            ServerConfigs.of(List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", port))));
     bound.serve(new ApiRegistry(List.of(new Answers())));
     return bound;
   }

@@ -25,6 +25,7 @@ import milena.kafka.server.KafkaServer;
 import milena.kafka.server.SaslAuthenticateHandler;
 import milena.kafka.server.SaslHandshakeHandler;
 import milena.kafka.server.ServerConfig;
+import milena.kafka.server.ServerConfigs;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.testing.TestKerberos;
 import milena.testing.TestKeys;
@@ -71,7 +72,7 @@ public class SecureConnectionTest extends JUnitSuite {
     topics.topic("t", 1);
     server =
         KafkaServer.bind(
-            ServerConfig.of(
+            ServerConfigs.of(
                 List.of(new ServerConfig.Listener("IT", "127.0.0.1", 0, listener(serves)))));
     server.serve(
         new ApiRegistry(

@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ConnectionClosing;
@@ -69,18 +68,10 @@ public class ClientConnectionTest extends JUnitSuite {
       new Asked<>(ApiKeys.FIND_COORDINATOR, true);
   private final ServerContext server =
       ServerContext.of(
-          new ServerConfig(
-              List.of(),
-              1,
-              FRAME_BYTES_MAX,
-              500,
-              REQUESTS_MAX,
-              ServerConfig.Limits.NONE,
-              new Windows(11, 1),
-              IDLE_MS,
-              -1,
-              -1,
-              50),
+          new ServerConfigs(List.of())
+              .requests(FRAME_BYTES_MAX, 500, REQUESTS_MAX)
+              .idleMs(IDLE_MS)
+              .build(),
           new ApiRegistry(List.of(heartbeats, lists, finds))
               .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(7))),
           nowNanos::get);

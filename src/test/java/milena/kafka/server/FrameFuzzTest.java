@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
-import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ImageBox;
@@ -98,18 +97,7 @@ public class FrameFuzzTest extends JUnitSuite {
             new DescribeProducersHandler(partitions));
     server =
         ServerContext.of(
-            new ServerConfig(
-                List.of(),
-                1,
-                100_000,
-                5000,
-                10,
-                ServerConfig.Limits.NONE,
-                new Windows(11, 1),
-                600_000,
-                -1,
-                -1,
-                50),
+            new ServerConfigs(List.of()).requests(100_000, 5000, 10).build(),
             new ApiRegistry(handlers)
                 .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(1))),
             System::nanoTime,

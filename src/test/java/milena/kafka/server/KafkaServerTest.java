@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import milena.broker.partition.FilePartition;
-import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestContext;
@@ -92,18 +91,11 @@ public class KafkaServerTest extends JUnitSuite {
     topics.host("t", 0);
     ServerConfig plain = config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0));
     ServerConfig impatient =
-        new ServerConfig(
-            plain.listeners(),
-            1,
-            FRAME_BYTES_MAX,
-            1 << 20,
-            8,
-            ServerConfig.Limits.NONE,
-            new Windows(11, 1),
-            100,
-            -1,
-            -1,
-            50);
+        new ServerConfigs(plain.listeners())
+            .ioThreads(1)
+            .requests(FRAME_BYTES_MAX, 1 << 20, 8)
+            .idleMs(100)
+            .build();
     try (KafkaServer impatientServer = KafkaServer.bind(impatient)) {
       impatientServer.serve(new ApiRegistry(List.of(topics.fetchHandler(1))));
       try (Client client = new Client(impatientServer)) {
@@ -244,21 +236,16 @@ public class KafkaServerTest extends JUnitSuite {
   public void closesIdleClientsForBrokersWhileNewClientsWait() throws Exception {
     ServerConfig plain = config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0));
     ServerConfig full =
-        new ServerConfig(
-            List.of(
-                new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0),
-                new ServerConfig.Listener("INSIDE", "127.0.0.1", 0)),
-            2,
-            FRAME_BYTES_MAX,
-            plain.queuedRequestMaxBytes(),
-            8,
-            new ServerConfig.Limits(
-                2, "INSIDE", Map.of(), 100, Map.of(), ConnectionRates.Limits.NONE),
-            new Windows(11, 1),
-            600_000,
-            -1,
-            -1,
-            50);
+        new ServerConfigs(
+                List.of(
+                    new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0),
+                    new ServerConfig.Listener("INSIDE", "127.0.0.1", 0)))
+            .ioThreads(2)
+            .requests(FRAME_BYTES_MAX, plain.requests().queuedMaxBytes(), 8)
+            .limits(
+                new ServerConfig.Limits(
+                    2, "INSIDE", Map.of(), 100, Map.of(), ConnectionRates.Limits.NONE))
+            .build();
     try (KafkaServer crowded = KafkaServer.bind(full)) {
       crowded.serve(new ApiRegistry(List.of(new Echo())));
       try (Client idle = new Client(crowded);
@@ -350,18 +337,10 @@ public class KafkaServerTest extends JUnitSuite {
   }
 
   private static ServerConfig config(ServerConfig.Listener listener) {
-    return new ServerConfig(
-        List.of(listener),
-        2,
-        FRAME_BYTES_MAX,
-        16 << 20,
-        8,
-        ServerConfig.Limits.NONE,
-        new Windows(11, 1),
-        600_000,
-        -1,
-        -1,
-        50);
+    return new ServerConfigs(List.of(listener))
+        .ioThreads(2)
+        .requests(FRAME_BYTES_MAX, 16 << 20, 8)
+        .build();
   }
 
   /** Answers a SyncGroup with its own assignment, from another thread. */

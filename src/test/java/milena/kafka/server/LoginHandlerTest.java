@@ -48,7 +48,7 @@ public class LoginHandlerTest extends JUnitSuite {
 
   private static ServerContext server(Executor logins) {
     return ServerContext.of(
-        ServerConfig.of(List.of()),
+        ServerConfigs.of(List.of()),
         new ApiRegistry(List.of()),
         System::nanoTime,
         new Logins(Runnable::run, logins));

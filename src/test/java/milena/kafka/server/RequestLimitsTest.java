@@ -81,7 +81,7 @@ public class RequestLimitsTest extends JUnitSuite {
 
   private final ServerContext server =
       ServerContext.of(
-          ServerConfig.of(List.of()),
+          ServerConfigs.of(List.of()),
           new ApiRegistry(
               ApiKeys.apisForListener(ListenerType.BROKER).stream()
                   .<ApiHandler<?>>map(Waiting::new)
@@ -256,7 +256,7 @@ public class RequestLimitsTest extends JUnitSuite {
   public void followersAreReadWhileTheRequestsThatWaitForThemFillTheBudget() {
     EmbeddedChannel consumer = send(fetch(-1, 1));
     EmbeddedChannel follower = send(fetch(2, 1));
-    long all = server.config().queuedRequestMaxBytes();
+    long all = server.config().requests().queuedMaxBytes();
     server.budget().take(all);
     answers.forEach(answer -> answer.complete(new FetchResponseData()));
     pass(0);

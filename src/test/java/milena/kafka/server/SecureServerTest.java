@@ -122,7 +122,7 @@ public class SecureServerTest extends JUnitSuite {
     settings = new ListenerSettings(broker, trusted).of(protocol, others);
     server =
         KafkaServer.bind(
-            ServerConfig.of(
+            ServerConfigs.of(
                 List.of(
                     new ServerConfig.Listener(
                         "IT",
@@ -292,7 +292,7 @@ public class SecureServerTest extends JUnitSuite {
 
   private ServerContext context(Executor handshakes) {
     return ServerContext.of(
-        ServerConfig.of(List.of()),
+        ServerConfigs.of(List.of()),
         new ApiRegistry(List.of()),
         nowNanos::get,
         new Logins(handshakes, Runnable::run));

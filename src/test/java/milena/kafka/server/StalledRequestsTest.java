@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestContext;
@@ -35,18 +34,7 @@ public class StalledRequestsTest extends JUnitSuite {
   private final AtomicLong nowNanos = new AtomicLong();
   private final ServerContext server =
       ServerContext.of(
-          new ServerConfig(
-              List.of(),
-              1,
-              LARGE,
-              BUDGET,
-              64,
-              ServerConfig.Limits.NONE,
-              new Windows(11, 1),
-              600_000,
-              -1,
-              -1,
-              50),
+          new ServerConfigs(List.of()).requests(LARGE, BUDGET, 64).build(),
           new ApiRegistry(List.of(new Answering()))
               .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(7))),
           nowNanos::get);

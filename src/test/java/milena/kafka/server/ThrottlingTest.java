@@ -47,18 +47,10 @@ public class ThrottlingTest extends JUnitSuite {
   private final Answering fetch = new Answering(ApiKeys.FETCH, FetchResponseData::new);
   private final ServerContext server =
       ServerContext.of(
-          new ServerConfig(
-              List.of(),
-              1,
-              1_000,
-              1_000,
-              5,
-              ServerConfig.Limits.NONE,
-              new Windows(2, 1),
-              600_000,
-              -1,
-              -1,
-              50),
+          new ServerConfigs(List.of())
+              .requests(1_000, 1_000, 5)
+              .quotaWindows(new Windows(2, 1))
+              .build(),
           new ApiRegistry(List.of(produce, fetch)),
           nowNanos::get);
   private final EmbeddedChannel channel = new EmbeddedChannel(false, false);

@@ -60,7 +60,7 @@ public final class DescribeTopicPartitionsHandler
       throw new InvalidRequestException(
           "DescribeTopicPartitionsRequest topic list should contain the cursor topic: " + from);
     }
-    int most = settings.broker().network().maxDescribedPartitions();
+    int most = settings.broker().network().requests().maxDescribedPartitions();
     Page page = new Page(view, Math.max(1, Math.min(most, request.responsePartitionLimit())));
     Iterator<String> rest = names.iterator();
     while (rest.hasNext()) {

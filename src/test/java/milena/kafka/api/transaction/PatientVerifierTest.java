@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.config.BrokerConfig;
+import milena.common.config.TestSettings;
 import milena.kafka.api.transaction.TransactionVerifier.Mode;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,7 +29,13 @@ public class PatientVerifierTest extends JUnitSuite {
                     PARTITION,
                     left.decrementAndGet() < 0 ? Errors.NONE : Errors.CONCURRENT_TRANSACTIONS));
     BrokerConfig.Transactions settings =
-        new BrokerConfig.Transactions(null, 1, 1, 1, 1, 1, true, 20, maxMs);
+        TestSettings.broker(
+                Map.of(
+                    "add.partitions.to.txn.retry.backoff.ms",
+                    20,
+                    "add.partitions.to.txn.retry.backoff.max.ms",
+                    maxMs))
+            .transactions();
     return new PatientVerifier(coordinator, settings)
         .verify("id", new ProducerIdAndEpoch(1, (short) 0), List.of(PARTITION), Mode.ADD)
         .toCompletableFuture()
