@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -102,8 +103,9 @@ public class DumpLogIT extends JUnitSuite {
   /** The first is committed with offsets, the second is aborted. */
   private void writeInTransactions(ConsumerGroupMetadata group) {
     var config = BrokerRule.config(broker.bootstrapServers(), "transactional.id", "dumper");
-    try (var producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+    try (Admin admin = Admin.create(BrokerRule.config(broker.bootstrapServers()));
+        var producer =
+            new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
       producer.initTransactions();
       producer.beginTransaction();
       producer.send(new ProducerRecord<>("in-transactions", new byte[10]));
@@ -111,14 +113,22 @@ public class DumpLogIT extends JUnitSuite {
           Map.of(new TopicPartition("dumped", 0), new OffsetAndMetadata(1234, "in a transaction")),
           group);
       producer.commitTransaction();
+      awaitState(admin, TransactionState.COMPLETE_COMMIT);
       producer.beginTransaction();
       producer.send(new ProducerRecord<>("in-transactions", new byte[10]));
       producer.flush();
       producer.abortTransaction();
-      producer.beginTransaction(); // The record waits until the last transaction is complete.
-      producer.send(new ProducerRecord<>("in-transactions", new byte[10]));
-      producer.commitTransaction();
+      awaitState(admin, TransactionState.COMPLETE_ABORT);
     }
+  }
+
+  /** A transaction's end gets no record of its own if the next transaction is waiting already. */
+  private static void awaitState(Admin admin, TransactionState state) {
+    Await.until(
+        "the transaction is " + state,
+        () ->
+            admin.describeTransactions(List.of("dumper")).description("dumper").get().state()
+                == state);
   }
 
   @After
