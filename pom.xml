@@ -1,13 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0"
-         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.milena</groupId>
   <artifactId>milena</artifactId>
   <version>0.1.0-SNAPSHOT</version>
-  <packaging>jar</packaging>
   <name>Milena</name>
   <description>Apache Kafka rebuilt as an actor system: Java on Akka, Kafka's wire protocol outside.</description>
 
@@ -26,42 +24,21 @@
     <scala.binary>2.13</scala.binary>
     <!-- 2.8.5 exactly: later 2.8.x are still BSL, see NOTICE. -->
     <akka.version>2.8.5</akka.version>
-    <alpakka-kafka.version>4.0.2</alpakka-kafka.version>
-    <jackson.version>2.23.1</jackson.version>
-    <jmh.version>1.37</jmh.version>
-    <archunit.version>1.4.2</archunit.version>
-    <!-- Test classes run in this many JVMs at the same time. -->
     <test.jvms>2</test.jvms>
     <!-- Only what runs for long, such as the simulation, is worth the JVM's second compiler. -->
     <test.jit>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jit>
+    <!-- What a profile tells the tests. -->
+    <test.properties/>
     <alone>**/chaos/*IT.java</alone>
-    <skipITs>false</skipITs>
     <skipAlone>${skipITs}</skipAlone>
     <!-- Leaves out the archive and the Debian package. -->
     <skipPackages>${installOnly}</skipPackages>
     <!-- `mvn install -DskipTests` makes only what other projects need: see the execution install-only. -->
     <maven.test.skip>${installOnly}</maven.test.skip>
     <spotless.skip>${installOnly}</spotless.skip>
-    <japicmp.skip>${installOnly}</japicmp.skip>
     <kafka.version>4.3.1</kafka.version>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <junit-platform.version>1.13.4</junit-platform.version>
     <jupiter.version>5.13.4</jupiter.version>
-    <!-- As kafka-clients was built with it. -->
-    <jose4j.version>0.9.6</jose4j.version>
-    <kerby.version>2.1.2</kerby.version>
     <log4j.version>2.25.4</log4j.version>
-    <logback.version>1.5.38</logback.version>
-    <netty.version>4.2.22.Final</netty.version>
-    <pcollections.version>4.0.2</pcollections.version>
-    <picocli.version>4.7.7</picocli.version>
-    <ratis.version>3.3.0</ratis.version>
-    <re2j.version>1.8</re2j.version>
-    <scalatest.version>3.2.16</scalatest.version>
-    <!-- As kafka-clients has it. -->
-    <snappy.version>1.1.10.7</snappy.version>
-    <spring.version>6.2.19</spring.version>
-    <spring-kafka.version>3.3.16</spring-kafka.version>
     <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
@@ -77,31 +54,16 @@
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
-        <version>${jackson.version}</version>
+        <version>2.23.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
+        <version>4.2.22.Final</version>
         <type>pom</type>
         <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.kafka</groupId>
-        <artifactId>kafka-clients</artifactId>
-        <version>${kafka.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.bitbucket.b_c</groupId>
-        <artifactId>jose4j</artifactId>
-        <version>${jose4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -116,20 +78,14 @@
       <artifactId>akka-cluster-typed_${scala.binary}</artifactId>
       <exclusions>
         <!-- For distributed data that is kept on disk: nothing here is. -->
-        <exclusion>
-          <groupId>org.lmdbjava</groupId>
-          <artifactId>lmdbjava</artifactId>
-        </exclusion>
+        <exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-cluster-sharding-typed_${scala.binary}</artifactId>
       <exclusions>
-        <exclusion>
-          <groupId>org.lmdbjava</groupId>
-          <artifactId>lmdbjava</artifactId>
-        </exclusion>
+        <exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -140,30 +96,7 @@
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-stream_${scala.binary}</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-serialization-jackson_${scala.binary}</artifactId>
-      <exclusions>
-        <!-- kafka-clients brings the maintained fork, with the same package names. -->
-        <exclusion>
-          <groupId>org.lz4</groupId>
-          <artifactId>lz4-java</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-slf4j_${scala.binary}</artifactId>
-    </dependency>
-    <!-- Akka brings them too, in a version with known holes; programs that embed a node get these. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
+    <!-- Akka brings a Jackson with known holes. These stand before it, so that whoever embeds a node gets them. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -188,29 +121,39 @@
       <groupId>com.fasterxml.jackson.module</groupId>
       <artifactId>jackson-module-scala_${scala.binary}</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-serialization-jackson_${scala.binary}</artifactId>
+      <exclusions>
+        <!-- kafka-clients brings the maintained fork, with the same package names. -->
+        <exclusion><groupId>org.lz4</groupId><artifactId>lz4-java</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-slf4j_${scala.binary}</artifactId>
+    </dependency>
     <!-- The wire format only: generated messages, compression codecs, SASL servers. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
+      <version>${kafka.version}</version>
     </dependency>
-    <!-- kafka-clients brings it for run time only; its errors are caught by name. -->
+    <!-- kafka-clients brings this version for run time only; its errors are caught by name. -->
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>${snappy.version}</version>
+      <version>1.1.10.7</version>
     </dependency>
-    <!-- With it, kafka-clients checks the signatures of OAUTHBEARER's tokens. -->
+    <!-- With it, kafka-clients checks the signatures of OAUTHBEARER's tokens; in the version it was built with. -->
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
+      <version>0.9.6</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -220,13 +163,11 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
     </dependency>
     <!-- Encrypts at more than twice the speed of Java. It brings the files of all platforms, so each
          is named here. -->
@@ -240,10 +181,7 @@
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
       <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -252,55 +190,48 @@
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
       <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-client</artifactId>
-      <version>${ratis.version}</version>
+      <version>3.3.0</version>
     </dependency>
     <!-- Matches patterns of subscriptions in linear time. -->
     <dependency>
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
-      <version>${re2j.version}</version>
+      <version>1.8</version>
     </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>
-      <version>${pcollections.version}</version>
+      <version>4.0.2</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+      <version>${slf4j.version}</version>
     </dependency>
 
     <!-- For bin/milena alone. A program that embeds a node logs by means of its own. -->
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-      <version>${picocli.version}</version>
+      <version>4.7.7</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
-      <version>${hdrhistogram.version}</version>
+      <version>2.2.2</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <version>${logback.version}</version>
+      <version>1.5.38</version>
       <optional>true</optional>
     </dependency>
 
@@ -328,41 +259,30 @@
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
-      <version>${junit-platform.version}</version>
+      <version>1.13.4</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.kafka</groupId>
       <artifactId>spring-kafka</artifactId>
-      <version>${spring-kafka.version}</version>
+      <version>3.3.16</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
-      <version>${spring.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.scalatest</groupId>
-      <artifactId>scalatest_${scala.binary}</artifactId>
-      <version>${scalatest.version}</version>
+      <version>6.2.19</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.scalatestplus</groupId>
       <artifactId>junit-4-13_${scala.binary}</artifactId>
-      <version>${scalatest.version}.0</version>
+      <version>3.2.16.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-testkit-typed_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-persistence-testkit_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- There is no 2.8.5 of it: src/test/resources/reference.conf lets the two stand side by side.
@@ -376,7 +296,7 @@
     <dependency>
       <groupId>org.apache.kerby</groupId>
       <artifactId>kerb-simplekdc</artifactId>
-      <version>${kerby.version}</version>
+      <version>2.1.2</version>
       <scope>test</scope>
     </dependency>
     <!-- Renders the Helm chart and knows what Kubernetes accepts. -->
@@ -392,10 +312,7 @@
       <version>27.0.1</version>
       <scope>test</scope>
       <exclusions>
-        <exclusion>
-          <groupId>com.squareup.okhttp3</groupId>
-          <artifactId>logging-interceptor</artifactId>
-        </exclusion>
+        <exclusion><groupId>com.squareup.okhttp3</groupId><artifactId>logging-interceptor</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -406,7 +323,7 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <version>${archunit.version}</version>
+      <version>1.4.2</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -418,13 +335,32 @@
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-stream-kafka_${scala.binary}</artifactId>
-      <version>${alpakka-kafka.version}</version>
+      <version>4.0.2</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <version>${jmh.version}</version>
+      <artifactId>jmh-generator-annprocess</artifactId>
+      <version>1.37</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>0.27.0</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- What Kafka's users add to their brokers. Tests add it to a node in the same way. -->
+    <dependency>
+      <groupId>io.strimzi</groupId>
+      <artifactId>kafka-quotas-plugin</artifactId>
+      <version>0.4.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus.jmx</groupId>
+      <artifactId>jmx_prometheus_javaagent</artifactId>
+      <version>1.0.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -432,9 +368,7 @@
   <build>
     <finalName>milena</finalName>
     <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-      </resource>
+      <resource><directory>src/main/resources</directory></resource>
       <resource>
         <directory>${project.basedir}</directory>
         <includes>
@@ -453,9 +387,7 @@
           <execution>
             <!-- A profile can't depend on the goals. Any value but "true" counts as false. -->
             <id>install-only</id>
-            <goals>
-              <goal>regex-property</goal>
-            </goals>
+            <goals><goal>regex-property</goal></goals>
             <configuration>
               <name>installOnly</name>
               <value>${session.userProperties(skipTests)} ${session.userProperties(maven.test.skip)} ${session.goals}</value>
@@ -467,22 +399,22 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <version>3.5.0</version>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.8.1</version>
+      </plugin>
+      <plugin>
         <artifactId>maven-resources-plugin</artifactId>
         <version>3.3.1</version>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.0</version>
         <configuration>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
           <compilerArgs>
             <!-- processing: no annotation processors here; serial: nothing is Java-serialised;
                  classfile/path: complaints about other people's jars. -->
@@ -495,7 +427,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <dependencies>
@@ -507,15 +438,13 @@
           </dependency>
         </dependencies>
         <configuration>
-          <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.jvms}</forkCount>
           <!-- The simulation takes longest, and so begins early. -->
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} ${test.properties} --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.4</version>
         <dependencies>
@@ -529,92 +458,46 @@
         <executions>
           <execution>
             <id>side-by-side</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
+            <goals><goal>integration-test</goal></goals>
             <configuration>
-              <excludes>
-                <exclude>${alone}</exclude>
-              </excludes>
+              <excludes><exclude>${alone}</exclude></excludes>
               <forkCount>${test.jvms}</forkCount>
             </configuration>
           </execution>
           <execution>
             <!-- Their clusters need the whole machine. -->
             <id>alone</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
+            <goals><goal>integration-test</goal></goals>
             <configuration>
               <skipITs>${skipAlone}</skipITs>
-              <includes>
-                <include>${alone}</include>
-              </includes>
+              <includes><include>${alone}</include></includes>
             </configuration>
           </execution>
-          <execution>
-            <id>verify</id>
-            <goals>
-              <goal>verify</goal>
-            </goals>
-          </execution>
+          <execution><goals><goal>verify</goal></goals></execution>
         </executions>
         <configuration>
-          <trimStackTrace>false</trimStackTrace>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <runOrder>alphabetical</runOrder>
-          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} ${test.properties}</argLine>
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.0</version>
         <configuration>
+          <outputDirectory>${project.build.directory}/artifacts</outputDirectory>
           <archive>
-            <manifest>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
+            <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
           </archive>
         </configuration>
-        <executions>
-          <execution>
-            <!-- Other projects depend on this jar. Compilers and servers would warn of a Class-Path. -->
-            <id>default-jar</id>
-            <configuration>
-              <outputDirectory>${project.build.directory}/artifacts</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- target/milena.jar runs, with lib/ beside it. -->
-            <id>runnable</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <attach>false</attach>
-              <archive>
-                <manifest>
-                  <addClasspath>true</addClasspath>
-                  <classpathPrefix>lib/</classpathPrefix>
-                  <mainClass>milena.cli.Launch</mainClass>
-                </manifest>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <version>3.3.1</version>
         <executions>
           <execution>
             <phase>verify</phase>
-            <goals>
-              <goal>jar-no-fork</goal>
-            </goals>
+            <goals><goal>jar-no-fork</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/artifacts</outputDirectory>
             </configuration>
@@ -622,15 +505,12 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>3.11.3</version>
         <executions>
           <execution>
             <phase>verify</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
+            <goals><goal>jar</goal></goals>
             <configuration>
               <jarOutputDirectory>${project.build.directory}/artifacts</jarOutputDirectory>
               <!-- The public API. -->
@@ -647,164 +527,10 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
-        <executions>
-          <execution>
-            <id>runtime-libs</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- What bin/kafka-*.sh and bin/connect-*.sh need besides Kafka's own libraries. -->
-            <id>beside-kafka</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/lib/tools</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.slf4j</groupId>
-                  <artifactId>slf4j-simple</artifactId>
-                  <version>${slf4j.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.logging.log4j</groupId>
-                  <artifactId>log4j-slf4j2-impl</artifactId>
-                  <version>${log4j.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>connect-file</artifactId>
-                  <version>${kafka.version}</version>
-                  <outputDirectory>${project.build.directory}/libs</outputDirectory>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- What Kafka's users add to their brokers. Tests add it to a node in the same way. -->
-            <id>test-plugins</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <skip>${maven.test.skip}</skip>
-              <outputDirectory>${project.build.directory}/test-plugins</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>io.strimzi</groupId>
-                  <artifactId>kafka-quotas-plugin</artifactId>
-                  <version>0.4.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.prometheus.jmx</groupId>
-                  <artifactId>jmx_prometheus_javaagent</artifactId>
-                  <version>1.0.1</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <version>3.7.1</version>
-        <executions>
-          <execution>
-            <id>archive</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <skipAssembly>${skipPackages}</skipAssembly>
-              <descriptors>
-                <descriptor>deploy/archive.xml</descriptor>
-              </descriptors>
-              <finalName>milena-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.vafer</groupId>
-        <artifactId>jdeb</artifactId>
-        <version>1.14</version>
-        <executions>
-          <execution>
-            <id>debian-package</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jdeb</goal>
-            </goals>
-            <configuration>
-              <skip>${skipPackages}</skip>
-              <deb>${project.build.directory}/milena_${project.version}_all.deb</deb>
-              <controlDir>deploy/debian/control</controlDir>
-              <attach>false</attach>
-              <!-- Jars are compressed already. -->
-              <compression>none</compression>
-              <changesEnabled>false</changesEnabled>
-              <dataSet>
-                <data>
-                  <type>archive</type>
-                  <src>${project.build.directory}/milena-${project.version}.tar.gz</src>
-                  <mapper>
-                    <type>perm</type>
-                    <strip>1</strip>
-                    <prefix>/opt/milena</prefix>
-                  </mapper>
-                </data>
-                <data>
-                  <type>template</type>
-                  <paths>
-                    <path>etc/milena</path>
-                  </paths>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>deploy/systemd/milena.service</src>
-                  <dst>/usr/lib/systemd/system/milena.service</dst>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>deploy/systemd/sysusers.conf</src>
-                  <dst>/usr/lib/sysusers.d/milena.conf</dst>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/bin/milena</linkName>
-                  <linkTarget>/opt/milena/bin/milena</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-              </dataSet>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- The stock Kafka tools, Connect, and the Apache Kafka broker that the integration tests can be
-             run against for comparison (-Dbroker=kafka). They are this plugin's dependencies because they
-             must never meet ours: they bring a Scala library, Jackson and PCollections of their own.
-             Every tool then runs as a process. -->
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
+        <!-- Kafka's tools, Connect and broker stand here because they must never meet our libraries:
+             they bring a Scala, a Jackson and a PCollections of their own. -->
         <dependencies>
           <dependency>
             <groupId>org.apache.kafka</groupId>
@@ -827,95 +553,85 @@
             <version>${kafka.version}</version>
           </dependency>
           <dependency>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>connect-file</artifactId>
+            <version>${kafka.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-simple</artifactId>
+            <version>${slf4j.version}</version>
+          </dependency>
+          <dependency>
             <groupId>org.apache.logging.log4j</groupId>
-            <artifactId>log4j-slf4j-impl</artifactId>
-            <version>${log4j.version}</version>
+            <artifactId>log4j-slf4j2-impl</artifactId>
+            <version>2.25.4</version>
           </dependency>
         </dependencies>
         <executions>
           <execution>
-            <!-- Kafka's tools and Connect, for bin/. They share the libraries that Milena has, too. -->
-            <id>shipped-tools</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
             <configuration>
-              <target>
-                <sync todir="${project.build.directory}/lib/tools">
-                  <mappedresources>
-                    <restrict>
-                      <path refid="maven.plugin.classpath"/>
-                      <not>
-                        <name regex="(^|/)(ant|ant-launcher|maven-antrun-plugin|log4j-slf4j-impl|HdrHistogram|jackson-(annotations|core|databind|datatype-jdk8)|jose4j|kafka-clients|lz4-java|pcollections|re2j|scala-(library|reflect)|slf4j-api|snappy-java|zstd-jni)-\d[^/]*$"/>
-                      </not>
-                    </restrict>
-                    <flattenmapper/>
-                  </mappedresources>
-                </sync>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>kafka-tools</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${skipITs}</skip>
-              <target>
-                <copy todir="${project.build.directory}/kafka-tools" flatten="true">
-                  <path refid="maven.plugin.classpath"/>
-                </copy>
-              </target>
+              <target><ant dir="deploy" antfile="layout.xml" inheritRefs="true"/></target>
             </configuration>
           </execution>
         </executions>
       </plugin>
       <plugin>
-        <!-- Programs that were written against an earlier release must keep working. -->
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <version>0.27.0</version>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <version>3.7.1</version>
         <executions>
           <execution>
-            <id>public-api</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
+            <phase>package</phase>
+            <goals><goal>single</goal></goals>
             <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/test/resources/milena/upgrade/dd49d62/api.jar</path>
-                </file>
-              </oldVersion>
-              <newVersion>
-                <file>
-                  <path>${project.build.directory}/${project.build.finalName}.jar</path>
-                </file>
-              </newVersion>
-              <parameter>
-                <includes>
-                  <include>milena.node.MilenaNode</include>
-                  <include>milena.testkit</include>
-                  <include>milena.streams</include>
-                </includes>
-                <excludes>
-                  <exclude>milena.streams.core</exclude>
-                  <exclude>milena.streams.engine</exclude>
-                  <exclude>milena.streams.link</exclude>
-                </excludes>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <ignoreMissingClassesByRegularExpressions>
-                  <ignoreMissingClassesByRegularExpression>milena\..*</ignoreMissingClassesByRegularExpression>
-                </ignoreMissingClassesByRegularExpressions>
-                <onlyModified>true</onlyModified>
-                <skipHtmlReport>true</skipHtmlReport>
-                <skipXmlReport>true</skipXmlReport>
-              </parameter>
+              <skipAssembly>${skipPackages}</skipAssembly>
+              <descriptors><descriptor>deploy/archive.xml</descriptor></descriptors>
+              <finalName>milena-${project.version}</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <tarLongFileMode>posix</tarLongFileMode>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.vafer</groupId>
+        <artifactId>jdeb</artifactId>
+        <version>1.14</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>jdeb</goal></goals>
+            <configuration>
+              <skip>${skipPackages}</skip>
+              <deb>${project.build.directory}/milena_${project.version}_all.deb</deb>
+              <controlDir>deploy/debian/control</controlDir>
+              <attach>false</attach>
+              <!-- Jars are compressed already. -->
+              <compression>none</compression>
+              <changesEnabled>false</changesEnabled>
+              <dataSet>
+                <data>
+                  <type>archive</type>
+                  <src>${project.build.directory}/milena-${project.version}.tar.gz</src>
+                  <mapper>
+                    <type>perm</type>
+                    <strip>1</strip>
+                    <prefix>/opt/milena</prefix>
+                  </mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/debian</src>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/bin/milena</linkName>
+                  <linkTarget>/opt/milena/bin/milena</linkTarget>
+                </data>
+              </dataSet>
             </configuration>
           </execution>
         </executions>
@@ -926,9 +642,7 @@
         <version>2.46.1</version>
         <configuration>
           <java>
-            <googleJavaFormat>
-              <version>1.28.0</version>
-            </googleJavaFormat>
+            <googleJavaFormat><version>1.28.0</version></googleJavaFormat>
             <removeUnusedImports/>
             <formatAnnotations/>
           </java>
@@ -936,9 +650,7 @@
         <executions>
           <execution>
             <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
+            <goals><goal>check</goal></goals>
           </execution>
         </executions>
       </plugin>
@@ -950,67 +662,14 @@
       <!-- Tests that are named run once. -->
       <id>named</id>
       <activation>
-        <property>
-          <name>it.test</name>
-        </property>
+        <property><name>it.test</name></property>
       </activation>
-      <properties>
-        <skipAlone>true</skipAlone>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Has JMH's generator make the benchmarks of milena.bench runnable: bench/micro.sh. -->
-      <id>micro</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <proc>full</proc>
-                  <compilerArgs combine.self="override"/>
-                  <annotationProcessorPaths>
-                    <path>
-                      <groupId>org.openjdk.jmh</groupId>
-                      <artifactId>jmh-generator-annprocess</artifactId>
-                      <version>${jmh.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <properties><skipAlone>true</skipAlone></properties>
     </profile>
     <profile>
       <!-- The tests at their full length, with new seeds: more fuzzing, all crash rounds. -->
       <id>long</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <long>true</long>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <long>true</long>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+      <properties><test.properties>-Dlong=true</test.properties></properties>
     </profile>
     <profile>
       <!-- The simulation alone, in as many worlds as wanted: mvn -Psimulate -Dseeds=1000000 -->
@@ -1019,82 +678,23 @@
         <seeds>100000</seeds>
         <seed/>
         <simulation.trace>false</simulation.trace>
+        <exec.executable>${java.home}/bin/java</exec.executable>
+        <exec.classpathScope>test</exec.classpathScope>
+        <exec.args>-Xmx1g -XX:+UseParallelGC -Dsimulation.trace=${simulation.trace} -classpath %classpath milena.simulation.Simulate ${seeds} ${seed}</exec.args>
       </properties>
-      <build>
-        <defaultGoal>test</defaultGoal>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>3.6.2</version>
-            <executions>
-              <execution>
-                <id>simulate</id>
-                <phase>test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <classpathScope>test</classpathScope>
-                  <arguments>
-                    <argument>-Xmx1g</argument>
-                    <argument>-XX:+UseParallelGC</argument>
-                    <argument>-Dsimulation.trace=${simulation.trace}</argument>
-                    <argument>-classpath</argument>
-                    <classpath/>
-                    <argument>milena.simulation.Simulate</argument>
-                    <argument>${seeds}</argument>
-                    <argument>${seed}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <build><defaultGoal>test-compile org.codehaus.mojo:exec-maven-plugin:3.6.2:exec</defaultGoal></build>
     </profile>
     <profile>
       <!-- Chaos alone, for as long as wanted: mvn -Pchaos -Dchaos.minutes=60 -Dchaos.nodes=5 verify -->
       <id>chaos</id>
       <properties>
-        <alone>**/ChaosIT.java</alone>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>ChaosIT</it.test>
+        <skipAlone>true</skipAlone>
         <chaos.minutes>10</chaos.minutes>
-        <chaos.nodes>3</chaos.nodes>
-        <chaos.rate>100</chaos.rate>
+        <test.properties>-Dchaos.minutes=${chaos.minutes}</test.properties>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <includes>
-                <include>**/ChaosIT.java</include>
-              </includes>
-              <systemPropertyVariables>
-                <chaos.minutes>${chaos.minutes}</chaos.minutes>
-                <chaos.nodes>${chaos.nodes}</chaos.nodes>
-                <chaos.rate>${chaos.rate}</chaos.rate>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -2,8 +2,11 @@
 # Runs the JMH benchmarks of milena.bench; arguments are JMH's (micro.sh ProduceBench.validate -prof gc).
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# Without its classes they are compiled again, this time with the generator.
-rm -rf target/test-classes/milena/bench
-mvn -q -B -Pmicro -Dspotless.check.skip=true test-compile \
+mvn -q -B -Dspotless.check.skip=true test-compile \
   dependency:build-classpath -Dmdep.outputFile=target/micro.classpath -Dmdep.includeScope=test
-exec java -cp "target/classes:target/test-classes:$(cat target/micro.classpath)" org.openjdk.jmh.Main "$@"
+classes=target/classes:target/test-classes:$(cat target/micro.classpath)
+rm -rf target/micro
+mkdir target/micro
+javac -d target/micro -cp "$classes" -processor org.openjdk.jmh.generators.BenchmarkProcessor \
+  src/test/java/milena/bench/*.java
+exec java -cp "target/micro:$classes" org.openjdk.jmh.Main "$@"

@@ -24,7 +24,7 @@
         <include>deploy/**</include>
       </includes>
       <excludes>
-        <exclude>deploy/archive.xml</exclude>
+        <exclude>deploy/*.xml</exclude>
         <exclude>deploy/debian/**</exclude>
         <exclude>deploy/image/**</exclude>
       </excludes>

@@ -288,8 +288,7 @@ final class TestBroker implements AutoCloseable {
   static List<String> kafkaCommand(
       List<String> jvmOptions, String classPath, String mainClass, String[] arguments) {
     if (!Files.isDirectory(KAFKA_JARS)) {
-      throw new AssertionError(
-          "Kafka's tools are not in " + KAFKA_JARS + ": run 'mvn antrun:run@kafka-tools'.");
+      throw new AssertionError("Kafka's tools are not in " + KAFKA_JARS + ": run 'mvn verify'.");
     }
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -1,0 +1,76 @@
+<!-- Lays out in target/ what runs. The pom calls this once the jar is made, and packs the result. -->
+<project default="layout">
+  <property name="out" value="${project.build.directory}"/>
+
+  <target name="layout" depends="node, tools, debian, tests"/>
+
+  <!-- milena.jar runs, with lib/ beside it. The jar that other projects depend on has no Class-Path,
+       since compilers and servers would warn of it. -->
+  <target name="node">
+    <restrict id="libraries">
+      <path refid="maven.runtime.classpath"/>
+      <name name="*.jar"/>
+    </restrict>
+    <copy todir="${out}/lib" flatten="true">
+      <resources refid="libraries"/>
+    </copy>
+    <pathconvert property="class.path" refid="libraries" pathsep=" ">
+      <regexpmapper from="([^/]*)$" to="lib/\1" handledirsep="true"/>
+    </pathconvert>
+    <delete file="${out}/milena.jar"/>
+    <jar destfile="${out}/milena.jar" filesetmanifest="merge"
+         modificationtime="${project.build.outputTimestamp}">
+      <zipfileset src="${out}/artifacts/milena.jar"/>
+      <manifest>
+        <attribute name="Main-Class" value="milena.cli.Launch"/>
+        <attribute name="Class-Path" value="${class.path}"/>
+      </manifest>
+    </jar>
+  </target>
+
+  <!-- Kafka's tools and Connect, for bin/. They share the libraries that Milena has, too. -->
+  <target name="tools">
+    <sync todir="${out}/lib/tools">
+      <mappedresources>
+        <restrict>
+          <path refid="maven.plugin.classpath"/>
+          <not>
+            <name regex="(^|/)(ant|ant-launcher|maven-antrun-plugin|connect-file|HdrHistogram|jackson-(annotations|core|databind|datatype-jdk8)|jose4j|kafka-clients|lz4-java|pcollections|re2j|scala-(library|reflect)|slf4j-api|snappy-java|zstd-jni)-\d[^/]*$"/>
+          </not>
+        </restrict>
+        <flattenmapper/>
+      </mappedresources>
+    </sync>
+    <copy todir="${out}/libs" flatten="true">
+      <restrict>
+        <path refid="maven.plugin.classpath"/>
+        <name regex="(^|/)connect-file-\d[^/]*$"/>
+      </restrict>
+    </copy>
+  </target>
+
+  <!-- What the Debian package has besides the archive. -->
+  <target name="debian">
+    <mkdir dir="${out}/debian/etc/milena"/>
+    <copy file="systemd/milena.service" todir="${out}/debian/usr/lib/systemd/system"/>
+    <copy file="systemd/sysusers.conf" tofile="${out}/debian/usr/lib/sysusers.d/milena.conf"/>
+  </target>
+
+  <!-- Apache Kafka with its own libraries, which tests run as processes (-Dbroker=kafka), and what its
+       users add to their brokers. -->
+  <target name="tests" unless="${skipTests}">
+    <copy todir="${out}/kafka-tools" flatten="true">
+      <restrict>
+        <path refid="maven.plugin.classpath"/>
+        <not>
+          <name regex="(^|/)(connect-file|slf4j-api|slf4j-simple)-\d[^/]*$"/>
+        </not>
+      </restrict>
+      <file file="${org.slf4j:slf4j-api:jar}"/>
+    </copy>
+    <copy todir="${out}/test-plugins" flatten="true">
+      <file file="${io.strimzi:kafka-quotas-plugin:jar}"/>
+      <file file="${io.prometheus.jmx:jmx_prometheus_javaagent:jar}"/>
+    </copy>
+  </target>
+</project>

@@ -1,0 +1,47 @@
+package milena.upgrade;
+
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.config.Options;
+import japicmp.model.JApiClass;
+import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Programs that were written against a release still compile and link. */
+public class PublicApiIT extends JUnitSuite {
+  private static final File RELEASED =
+      new File("src/test/resources/milena/upgrade/dd49d62/api.jar");
+
+  @Test
+  public void nothingPublicIsTakenAwayOrChanged() {
+    Options options = Options.newDefault();
+    options.addIncludeFromArgument(
+        Optional.of("milena.node.MilenaNode;milena.testkit;milena.streams"), false);
+    options.addExcludeFromArgument(
+        Optional.of("milena.streams.core;milena.streams.engine;milena.streams.link"), false);
+    // The released jar has the public classes alone.
+    options.addIgnoreMissingClassRegularExpression("milena\\..*");
+    options.setOutputOnlyModifications(true);
+
+    List<JApiClass> compared =
+        new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
+            .compare(
+                new JApiCmpArchive(RELEASED, "released"),
+                new JApiCmpArchive(new File("target/milena.jar"), "today"));
+
+    assertFalse("no class was compared", compared.isEmpty());
+    List<JApiClass> broken = new ArrayList<>(compared);
+    broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+    assertTrue(
+        new StdoutOutputGenerator(options, new ArrayList<>(broken)).generate(), broken.isEmpty());
+  }
+}
