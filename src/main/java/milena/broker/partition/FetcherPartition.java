@@ -1,6 +1,7 @@
 package milena.broker.partition;
 
 import akka.actor.typed.ActorRef;
+import milena.broker.partition.FetcherCommand.Follow;
 import milena.common.TopicIdPartition;
 
 /**
@@ -25,7 +26,7 @@ final class FetcherPartition {
   private boolean paused;
   private int failures;
 
-  FetcherPartition(ReplicaFetchers.Follow follow) {
+  FetcherPartition(Follow follow) {
     this.id = follow.id();
     this.leaderEpoch = follow.leaderEpoch();
     this.replica = follow.replica();

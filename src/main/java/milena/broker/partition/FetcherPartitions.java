@@ -4,6 +4,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Rejected;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -58,7 +61,7 @@ final class FetcherPartitions {
   }
 
   /** Adds a partition, or replaces it with its new position. */
-  void add(ReplicaFetchers.Follow follow) {
+  void add(Follow follow) {
     remove(follow.id());
     FetcherPartition partition = new FetcherPartition(follow);
     all.put(partition.id(), partition);
@@ -127,7 +130,7 @@ final class FetcherPartitions {
   }
 
   /** The replica has processed the data; false for another leader epoch. */
-  boolean processed(ReplicaFetcher.Processed processed) {
+  boolean processed(Processed processed) {
     FetcherPartition partition = processing(processed.id(), processed.leaderEpoch());
     if (partition == null) {
       return false;
@@ -142,7 +145,7 @@ final class FetcherPartitions {
   /**
    * The replica could not use the data, so the partition is paused; false for another leader epoch.
    */
-  boolean rejected(ReplicaFetcher.Rejected rejected, long nowNanos) {
+  boolean rejected(Rejected rejected, long nowNanos) {
     FetcherPartition partition = processing(rejected.id(), rejected.leaderEpoch());
     if (partition == null) {
       return false;

@@ -1,14 +1,20 @@
 package milena.broker.partition;
 
 import java.io.IOException;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Rejected;
+import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
 import milena.log.AppendOutcome;
 import milena.log.AppendOutcome.Refused;
 import milena.log.PartitionLog;
 import milena.metadata.PartitionImage;
+import milena.metrics.ReplicaCount;
 import milena.replication.FollowerState;
 import milena.replication.FollowerState.StartAt;
 import milena.replication.FollowerState.TruncateTo;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,19 +22,23 @@ import org.slf4j.LoggerFactory;
  * A replica's work as a follower in one leader epoch: appends fetched records, and truncates the
  * log where it differs from the leader's. Owned by the replica's actor.
  */
-final class FollowerRole {
+final class FollowerRole extends ReplicaRole {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerRole.class);
 
-  private final ReplicaLog log;
   private final FollowerState state;
+
+  /** Whether a reassignment is adding this replica. */
+  private boolean joins;
 
   /**
    * Begins at the log's end and drops trailing epochs that have no records. A damaged log is
    * truncated at the damage if there is a leader to fetch the rest from.
    */
-  FollowerRole(ReplicaLog log, FollowerState state) throws IOException {
-    this.log = log;
-    this.state = state;
+  FollowerRole(ReplicaRole before, PartitionImage image) throws IOException {
+    super(before, image);
+    this.state = new FollowerState(image.leader(), image.leaderEpoch(), before.highWatermark());
+    this.joins = isAdded();
+    this.lastLed = null;
     PartitionLog open = log.get();
     if (open.damagedFrom() >= 0 && state.leader() != PartitionImage.NO_LEADER) {
       LOG.warn(
@@ -41,24 +51,84 @@ final class FollowerRole {
     } else {
       open.truncateTo(open.logEndOffset());
     }
+    tellFetchers();
   }
 
-  FollowerState state() {
-    return state;
+  private boolean isAdded() {
+    return image.reassignment().adding().contains(host.brokerId());
   }
 
-  /** Whether the data belongs to this leader epoch and continues the log. */
-  boolean expects(Fetched fetched) {
-    return fetched.leaderEpoch() == state.leaderEpoch()
-        && fetched.fetchOffset() == log.get().logEndOffset();
+  @Override
+  long highWatermark() {
+    return state.highWatermark();
+  }
+
+  @Override
+  boolean continueIn(PartitionImage decided) {
+    if (decided.leader() == host.brokerId() || decided.leaderEpoch() != state.leaderEpoch()) {
+      return false;
+    }
+    image = decided;
+    joins = isAdded();
+    return true;
+  }
+
+  @Override
+  ReplicaRole resign(Errors error) {
+    host.replication().tellFetchers(new Unfollow(handle.id()));
+    return super.resign(error);
+  }
+
+  @Override
+  void tellFetchers() {
+    if (state.leader() != PartitionImage.NO_LEADER) {
+      PartitionLog open = log.get();
+      host.replication()
+          .tellFetchers(
+              new Follow(
+                  handle.id(),
+                  state.leader(),
+                  state.leaderEpoch(),
+                  open.logEndOffset(),
+                  open.latestEpoch(),
+                  open.logStartOffset(),
+                  handle.replica()));
+    }
+  }
+
+  @Override
+  void onFetched(Fetched fetched) throws IOException {
+    int epoch = state.leaderEpoch();
+    if (fetched.leaderEpoch() != epoch) {
+      return;
+    }
+    PartitionLog open = log.get();
+    int bytes = fetched.records().remaining();
+    if (fetched.fetchOffset() == open.logEndOffset() && !take(fetched, host.nowMs())) {
+      fetched.fetcher().tell(new Rejected(handle.id(), epoch));
+      return;
+    }
+    handle.counter().add(ReplicaCount.REPLICATION_BYTES_IN, bytes);
+    if (joins) {
+      handle.counter().add(ReplicaCount.REASSIGNMENT_BYTES_IN, bytes);
+    }
+    long end = open.logEndOffset();
+    fetched
+        .fetcher()
+        .tell(new Processed(handle.id(), epoch, end, open.latestEpoch(), open.logStartOffset()));
+    log.lowerRecoveryPoint();
+    handle.behind(Math.max(0, fetched.answer().highWatermark() - end));
+    publish();
+    log.saveStart();
+    log.flushWhenDue();
   }
 
   /**
-   * Processes fetched data.
+   * Processes fetched data that continue the log.
    *
    * @return false when the records are damaged or don't fit the log
    */
-  boolean take(Fetched fetched, long nowMs) throws IOException {
+  private boolean take(Fetched fetched, long nowMs) throws IOException {
     PartitionLog open = log.get();
     FollowerState.Step step =
         state.onAnswer(fetched.answer(), open.logEndOffset(), open::endOffsetForEpoch);

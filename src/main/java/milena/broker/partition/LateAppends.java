@@ -5,7 +5,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import milena.broker.partition.PartitionReplica.Append;
-import milena.broker.partition.PartitionReplica.AppendResult;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -25,8 +24,7 @@ public final class LateAppends {
           return Behaviors.receiveMessage(
               letter -> {
                 if (letter.message() instanceof Append append) {
-                  AppendAnswers.refuse(
-                      append, AppendResult.refused(Errors.NOT_LEADER_OR_FOLLOWER, null, -1));
+                  append.refuse(Errors.NOT_LEADER_OR_FOLLOWER);
                 }
                 return Behaviors.same();
               });

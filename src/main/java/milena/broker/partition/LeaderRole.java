@@ -9,7 +9,6 @@ import milena.broker.partition.PartitionReplica.AppendResult.RecordError;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.InSyncAnswered;
-import milena.common.config.LogConfig;
 import milena.log.AppendOutcome;
 import milena.log.AppendOutcome.Appended;
 import milena.log.AppendOutcome.Duplicate;
@@ -19,6 +18,7 @@ import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCount;
 import milena.metrics.ReplicaCounter;
 import milena.record.BatchValidator;
+import milena.replication.FollowerPosition;
 import milena.replication.LeaderState;
 import milena.replication.Members;
 import org.apache.kafka.common.protocol.Errors;
@@ -34,17 +34,19 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #append} validates and stages them;
  *   <li>{@link #write} writes the staged ones; where {@code flush.messages} asks for a flush, they
  *       count as written only after it;
- *   <li>{@link #acknowledge} answers: acks=1 when they are written, acks=all when the high
- *       watermark has passed them, or at the deadline.
+ *   <li>{@link #publish} shows them to readers, and then answers: acks=1 when they are written,
+ *       acks=all when the high watermark has passed them, or at the deadline.
  * </ol>
  *
  * <p>Owned by the replica's actor. After an {@link IOException} the log's state is unknown: {@link
  * #resign} and close it.
  */
-final class LeaderRole {
+final class LeaderRole extends ReplicaRole {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderRole.class);
 
-  private final ReplicaLog log;
+  /** Writes at once when this much is staged. */
+  private static final long WRITE_AT_BYTES = 4 << 20;
+
   private final ReplicaCounter counter;
   private final LeaderState state;
   private final UnansweredAppends unanswered;
@@ -54,72 +56,91 @@ final class LeaderRole {
   /** The end of the records that are flushed as far as the topic's settings ask. */
   private long safeEnd;
 
-  LeaderRole(ReplicaLog log, ReplicaCounter counter, LeaderState state) {
-    this.log = log;
-    this.counter = counter;
-    this.state = state;
-    this.safeEnd = log.get().logEndOffset();
-    this.unanswered =
-        new UnansweredAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
-    this.deletions = new RecordDeletions(() -> state.lowWatermark(log.get().logStartOffset()));
-  }
-
   /**
    * Begins a leader epoch at the log's end, or continues it after the log was closed and opened
    * again.
-   *
-   * @param before the last state in which this replica led; null for none
    */
-  static LeaderRole begin(
-      ReplicaHost host,
-      ReplicaLog log,
-      ReplicaCounter counter,
-      PartitionImage image,
-      long highWatermark,
-      LeaderState before)
-      throws IOException {
+  LeaderRole(ReplicaRole before, PartitionImage image) throws IOException {
+    super(before, image);
     PartitionLog open = log.get();
-    open.truncateTo(open.logEndOffset()); // drops trailing epochs that have no records
-    open.beginEpoch(image.leaderEpoch());
     int epoch = image.leaderEpoch();
-    Members members = members(image);
-    LeaderState.Limits limits = limits(host, open.config());
+    open.truncateTo(open.logEndOffset()); // drops trailing epochs that have no records
+    open.beginEpoch(epoch);
     long end = open.logEndOffset();
+    long committed = before.highWatermark();
     long nowMs = host.nowMs();
-    return new LeaderRole(
-        log,
-        counter,
-        before == null
+    this.state =
+        lastLed == null
             ? new LeaderState(
                 host.brokerId(),
                 host.replication(),
                 epoch,
-                members,
-                limits,
+                members(),
+                limits(),
                 end,
-                highWatermark,
+                committed,
                 nowMs)
-            : LeaderState.resumed(before, epoch, members, limits, end, highWatermark, nowMs));
+            : LeaderState.resumed(lastLed, epoch, members(), limits(), end, committed, nowMs);
+    this.lastLed = state;
+    this.counter = handle.counter();
+    this.safeEnd = end;
+    this.unanswered =
+        new UnansweredAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
+    this.deletions = new RecordDeletions(log, state);
   }
 
-  static Members members(PartitionImage image) {
+  private Members members() {
     return new Members(image.partitionEpoch(), image.replicas(), image.isr());
   }
 
-  static LeaderState.Limits limits(ReplicaHost host, LogConfig config) {
-    return new LeaderState.Limits(config.minInSyncReplicas(), host.replication().lagMaxMs());
+  private LeaderState.Limits limits() {
+    return new LeaderState.Limits(
+        log.get().config().minInSyncReplicas(), host.replication().lagMaxMs());
   }
 
-  LeaderState state() {
-    return state;
+  @Override
+  long highWatermark() {
+    return state.highWatermark();
   }
 
-  long stagedBytes() {
-    return stagedBytes;
+  @Override
+  boolean continueIn(PartitionImage decided) {
+    if (decided.leader() != host.brokerId() || decided.leaderEpoch() != state.leaderEpoch()) {
+      return false;
+    }
+    image = decided;
+    int change = image.isr().size() - state.inSync().committed().size();
+    state.onDecided(members(), host.nowMs());
+    if (change != 0) {
+      counter.one(change < 0 ? ReplicaCount.ISR_SHRINKS : ReplicaCount.ISR_EXPANDS);
+    }
+    return true;
   }
 
-  /** Validates and stages an append; a refusal is answered at once. */
-  void append(Append append, BatchValidator validator, long nowMs) throws IOException {
+  @Override
+  void onReconfigured() {
+    state.onLimits(limits(), host.nowMs());
+  }
+
+  @Override
+  ReplicaRole resign(Errors error) {
+    ReplicaRole none = super.resign(error);
+    unanswered.resign(error);
+    deletions.resign(error);
+    return none;
+  }
+
+  @Override
+  void append(Append append) throws IOException {
+    stage(append, host.nowMs());
+    if (stagedBytes >= WRITE_AT_BYTES) {
+      write();
+    } else if (unanswered.hasStaged()) {
+      timers.write();
+    }
+  }
+
+  private void stage(Append append, long nowMs) throws IOException {
     counter.one(ReplicaCount.PRODUCED);
     if (append.requiredLeaderEpoch() >= 0 && append.requiredLeaderEpoch() != state.leaderEpoch()) {
       refuse(
@@ -134,7 +155,7 @@ final class LeaderRole {
       refuse(append, Errors.NOT_ENOUGH_REPLICAS, null);
       return;
     }
-    BatchValidator.Outcome valid = validate(append, validator, nowMs);
+    BatchValidator.Outcome valid = validate(append, nowMs);
     if (valid == null) {
       refuse(append, Errors.UNKNOWN_SERVER_ERROR, null);
       return;
@@ -184,7 +205,8 @@ final class LeaderRole {
   }
 
   /** Null after an unexpected error, which must fail only this append. */
-  private BatchValidator.Outcome validate(Append append, BatchValidator validator, long nowMs) {
+  private BatchValidator.Outcome validate(Append append, long nowMs) {
+    BatchValidator validator = host.validators().get();
     try {
       return validator.validate(append.records(), log.get().config(), append.origin(), nowMs);
     } catch (RuntimeException | Error e) {
@@ -206,93 +228,123 @@ final class LeaderRole {
     }
   }
 
-  boolean hasStaged() {
-    return unanswered.hasStaged();
-  }
-
-  /** Writes the staged appends and returns their buffers to the senders. */
-  void write(long nowMs) throws IOException {
-    if (log.get().hasStaged()) {
-      log.get().writeStaged();
+  @Override
+  void write() throws IOException {
+    if (!unanswered.hasStaged()) {
+      return;
     }
+    log.get().writeStaged();
     stagedBytes = 0;
     unanswered.written();
-    onLogEnd(nowMs);
+    onLogEnd();
+    log.flushWhenDue();
+  }
+
+  @Override
+  void onForced() throws IOException {
+    onLogEnd();
+    if (needsFlush()) {
+      log.startFlush();
+    }
+  }
+
+  /** More records were written or flushed. */
+  private void onLogEnd() {
+    safeEnd =
+        needsFlush() ? Math.max(safeEnd, log.get().recoveryPoint()) : log.get().writtenEndOffset();
+    state.onOwnLog(log.get().writtenEndOffset(), safeEnd, host.nowMs());
+    publish();
   }
 
   /** Whether {@code flush.messages} asks for a flush before further acknowledgements. */
-  boolean needsFlush() {
+  private boolean needsFlush() {
     long unforced = log.get().writtenEndOffset() - log.get().recoveryPoint();
     return unforced > 0 && unforced >= log.get().config().flush().messages();
   }
 
-  /** More records were written or flushed. */
-  void onLogEnd(long nowMs) {
-    safeEnd =
-        needsFlush() ? Math.max(safeEnd, log.get().recoveryPoint()) : log.get().writtenEndOffset();
-    state.onOwnLog(log.get().writtenEndOffset(), safeEnd, nowMs);
-  }
-
-  /**
-   * Answers the appends and deletions that are complete; call it after publishing the view that
-   * shows them.
-   */
-  void acknowledge() {
+  /** Publishes first and answers then, so that a client can read what it was answered. */
+  @Override
+  void publish() {
+    boolean awaited = unanswered.awaitFollowers() || !deletions.isEmpty() || handle.isAwaited();
+    handle.publish(image, log.get(), state.highWatermark(), true, awaited);
     unanswered.acknowledge(safeEnd, state.highWatermark());
     deletions.answer();
+    scheduleExpiry();
+    handle.needsChecks(!state.isQuiet());
   }
 
-  /** Whether a pending answer depends on the followers' progress. */
-  boolean awaitsFollowers() {
-    return unanswered.awaitFollowers() || !deletions.isEmpty();
-  }
-
-  /** The earliest deadline, by {@code System.nanoTime}; MAX_VALUE for none. */
-  long earliestDeadlineNanos() {
-    return Math.min(deletions.earliestDeadlineNanos(), unanswered.earliestDeadlineNanos());
-  }
-
-  /** Answers the requests past their deadline; their records may still be committed. */
-  void expire(long nowNanos) {
+  @Override
+  void expire() {
+    long nowNanos = System.nanoTime();
     unanswered.expire(nowNanos);
     deletions.expire(nowNanos);
+    scheduleExpiry();
   }
 
-  /** Ends the leader epoch: answers all pending requests with this error. */
-  void resign(Errors error) {
-    unanswered.resign(error);
-    deletions.resign(error);
+  private void scheduleExpiry() {
+    long atNanos = Math.min(deletions.earliestDeadlineNanos(), unanswered.earliestDeadlineNanos());
+    timers.expire(atNanos, System.nanoTime());
   }
 
-  /** The controller has answered a proposal of this leader epoch. */
-  void onProposalAnswered(InSyncAnswered answered, long nowMs) {
-    if (answered.error() == Errors.NONE) {
-      state.onAccepted(answered.partitionEpoch());
-    } else {
-      state.onRefused(answered.partitionEpoch(), answered.error(), nowMs);
+  @Override
+  void onFollowerFetched(FollowerFetched fetched) {
+    if (fetched.leaderEpoch() == state.leaderEpoch()) {
+      int follower = fetched.follower();
+      if (image.replicas().contains(follower)) {
+        // For consumers that look for a replica in their rack.
+        handle.followerStartsAt(follower, fetched.logStart());
+      }
+      boolean moved =
+          state.onFollowerFetched(follower, fetched.brokerEpoch(), fetched.offset(), host.nowMs());
+      state.onFollowerLogStart(follower, fetched.brokerEpoch(), fetched.logStart());
+      deletions.answer();
+      if (moved) {
+        publish();
+      }
     }
+    propose();
   }
 
-  /** Records a follower's fetch; true when the high watermark has moved. */
-  boolean onFollowerFetched(FollowerFetched fetched, long nowMs) {
-    boolean moved =
-        state.onFollowerFetched(fetched.follower(), fetched.brokerEpoch(), fetched.offset(), nowMs);
-    state.onFollowerLogStart(fetched.follower(), fetched.brokerEpoch(), fetched.logStart());
+  @Override
+  void propose() {
+    state
+        .propose(host.nowMs())
+        .ifPresent(asked -> host.replication().propose(handle.id(), asked, handle.replica()));
+    if (state.onTime(host.nowMs())) {
+      publish(); // the high watermark no longer waits for a follower
+    }
+    handle.needsChecks(!state.isQuiet());
+  }
+
+  @Override
+  void onInSyncAnswered(InSyncAnswered answered) {
+    if (answered.leaderEpoch() == state.leaderEpoch()) {
+      if (answered.error() == Errors.NONE) {
+        state.onAccepted(answered.partitionEpoch());
+      } else {
+        state.onRefused(answered.partitionEpoch(), answered.error(), host.nowMs());
+        counter.one(ReplicaCount.ISR_FAILED);
+      }
+    }
+    propose();
+  }
+
+  @Override
+  List<FollowerPosition> followers() {
+    return state.followers(host.nowMs());
+  }
+
+  @Override
+  void deleteRecords(DeleteRecords delete) throws IOException {
+    write();
+    deletions.begin(delete);
+    publish();
+    log.saveStart();
+  }
+
+  @Override
+  void onStartSaved() {
     deletions.answer();
-    return moved;
-  }
-
-  /**
-   * Raises the log start. The request is answered once the new start is saved here and all live
-   * replicas have reached it.
-   */
-  void deleteRecords(DeleteRecords delete) {
-    deletions.begin(delete, log.get(), state.highWatermark());
-  }
-
-  /** The log start is saved on disk. */
-  void startSaved(long start) {
-    deletions.saved(start);
   }
 
   private void refuse(Append append, Errors error, String message) {
@@ -301,7 +353,7 @@ final class LeaderRole {
 
   private void refuse(Append append, Errors error, String message, List<RecordError> recordErrors) {
     counter.refused(error, append.records().remaining());
-    AppendAnswers.refuse(
-        append, new AppendResult(error, message, -1, -1, log.get().logStartOffset(), recordErrors));
+    append.refuse(
+        new AppendResult(error, message, -1, -1, log.get().logStartOffset(), recordErrors));
   }
 }

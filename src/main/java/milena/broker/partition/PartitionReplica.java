@@ -21,6 +21,8 @@ import milena.replication.FollowerPosition;
 import milena.replication.FollowerState;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The actor that owns one replica and alone writes its log and replication state. This class has
@@ -33,6 +35,8 @@ import org.apache.kafka.common.protocol.Errors;
 public final class PartitionReplica {
   public static final EntityTypeKey<Command> ENTITY_TYPE_KEY =
       EntityTypeKey.create(Command.class, "PartitionReplica");
+
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
 
   private PartitionReplica() {}
 
@@ -89,14 +93,42 @@ public final class PartitionReplica {
       long deadlineNanos,
       AppendListener listener)
       implements LocalCommand {
-    /** Refuses the append before it reaches a replica. */
+    /** Refuses the append without a look at a log. */
     public void refuse(Errors error) {
-      listener.released();
-      listener.completed(AppendResult.refused(error, null, -1));
+      refuse(AppendResult.refused(error, null, -1));
+    }
+
+    void refuse(AppendResult result) {
+      try {
+        listener.released();
+      } catch (RuntimeException e) {
+        LOG.error("A listener failed when it got its buffer back.", e);
+      }
+      complete(result);
+    }
+
+    /** Returns the buffer to the sender, and tells it where its records are. */
+    void written(long baseOffset) {
+      try {
+        listener.written(baseOffset);
+      } catch (RuntimeException e) {
+        LOG.error("A listener failed when it got its buffer back.", e);
+      }
+    }
+
+    void complete(AppendResult result) {
+      try {
+        listener.completed(result);
+      } catch (RuntimeException e) {
+        LOG.error("A listener failed on {}.", result, e);
+      }
     }
   }
 
-  /** Receives an append's result on the replica's thread; must not block. */
+  /**
+   * Receives an append's result on the replica's thread; must not block. An exception from it is
+   * logged and affects nothing else.
+   */
   @FunctionalInterface
   public interface AppendListener {
     /** The records were written or refused, so the sender may reuse the buffer. Called once. */
@@ -198,7 +230,7 @@ public final class PartitionReplica {
       FollowerState.Answer answer,
       ByteBuffer records,
       ResponseMemory memory,
-      ActorRef<ReplicaFetcher.Command> fetcher)
+      ActorRef<FetcherCommand> fetcher)
       implements LocalCommand {}
 
   /** Asks the leader how far its followers are; other replicas answer with an empty list. */
@@ -216,11 +248,18 @@ public final class PartitionReplica {
    * @param claimed set by the replica or by the cancelled move, whichever is first
    */
   record TakeOver(
-      LogCopy copy,
-      ReplicaDirectory directory,
-      AtomicBoolean claimed,
-      ActorRef<ReplicaMove.Command> replyTo)
-      implements LocalCommand {}
+      LogCopy copy, ReplicaDirectory directory, AtomicBoolean claimed, ActorRef<Result> replyTo)
+      implements LocalCommand {
+    /** The replica's answer. */
+    enum Result {
+      /** The replica uses the copy now. */
+      TAKEN,
+      /** The copy is behind or the replica is busy: offer it again. */
+      NOT_YET,
+      /** The copy can't be used. */
+      REFUSED
+    }
+  }
 
   /** Messages without content. */
   enum Tick implements LocalCommand {

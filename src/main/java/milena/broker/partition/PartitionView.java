@@ -30,32 +30,6 @@ public record PartitionView(
     boolean awaited,
     boolean offline) {
 
-  /** The view of a replica that is online. */
-  public PartitionView(
-      TopicIdPartition id,
-      TopicPartition name,
-      boolean leading,
-      int leaderId,
-      int leaderEpoch,
-      int partitionEpoch,
-      long highWatermark,
-      long lastStableOffset,
-      LogView log,
-      boolean awaited) {
-    this(
-        id,
-        name,
-        leading,
-        leaderId,
-        leaderEpoch,
-        partitionEpoch,
-        highWatermark,
-        lastStableOffset,
-        log,
-        awaited,
-        false);
-  }
-
   /** The same view without leadership; {@code offline} marks a failed replica. */
   PartitionView stepDown(boolean offline) {
     return new PartitionView(

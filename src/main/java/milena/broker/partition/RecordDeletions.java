@@ -1,10 +1,9 @@
 package milena.broker.partition;
 
-import java.util.function.LongSupplier;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
-import milena.log.PartitionLog;
 import milena.replication.DeferredUntil;
+import milena.replication.LeaderState;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -19,23 +18,25 @@ final class RecordDeletions {
   private static final long TO_HIGH_WATERMARK = -1;
 
   private final DeferredUntil<DeleteRecords> untilDeleted = new DeferredUntil<>();
-  private final LongSupplier lowWatermark;
-  private long savedStart;
+  private final ReplicaLog log;
+  private final LeaderState state;
 
-  RecordDeletions(LongSupplier lowWatermark) {
-    this.lowWatermark = lowWatermark;
+  RecordDeletions(ReplicaLog log, LeaderState state) {
+    this.log = log;
+    this.state = state;
   }
 
   /** Raises the log start, or refuses the request; {@link #answer} answers the accepted ones. */
-  void begin(DeleteRecords delete, PartitionLog log, long highWatermark) {
+  void begin(DeleteRecords delete) {
+    long highWatermark = state.highWatermark();
     long offset =
         delete.beforeOffset() == TO_HIGH_WATERMARK ? highWatermark : delete.beforeOffset();
-    if (!log.config().retention().enabled()) {
+    if (!log.get().config().retention().enabled()) {
       answer(delete, Errors.POLICY_VIOLATION, -1);
     } else if (offset < 0 || offset > highWatermark) {
       answer(delete, Errors.OFFSET_OUT_OF_RANGE, -1);
     } else {
-      log.raiseLogStart(offset);
+      log.get().raiseLogStart(offset);
       untilDeleted.add(offset, delete.deadlineNanos(), delete);
     }
   }
@@ -44,16 +45,14 @@ final class RecordDeletions {
     return untilDeleted.isEmpty();
   }
 
-  /** This log's start is saved on disk. */
-  void saved(long start) {
-    savedStart = start;
-    answer();
+  private long lowWatermark() {
+    return state.lowWatermark(log.get().logStartOffset());
   }
 
   /** Answers the requests whose offset all live replicas have reached. */
   void answer() {
     if (!untilDeleted.isEmpty()) {
-      long low = Math.min(savedStart, lowWatermark.getAsLong());
+      long low = Math.min(log.savedStart(), lowWatermark());
       untilDeleted.reached(low, each -> answer(each, Errors.NONE, low));
     }
   }
@@ -64,8 +63,7 @@ final class RecordDeletions {
   }
 
   void expire(long nowNanos) {
-    untilDeleted.expire(
-        nowNanos, each -> answer(each, Errors.REQUEST_TIMED_OUT, lowWatermark.getAsLong()));
+    untilDeleted.expire(nowNanos, each -> answer(each, Errors.REQUEST_TIMED_OUT, lowWatermark()));
   }
 
   /** Ends the leader epoch: answers all requests with this error. */

@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.AbstractOnMessageBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import java.io.IOException;
-import java.util.List;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Command;
@@ -22,30 +21,36 @@ import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.Forced;
 import milena.broker.partition.PartitionReplica.InSyncAnswered;
 import milena.broker.partition.PartitionReplica.Reconfigure;
-import milena.broker.partition.PartitionReplica.RecordsDeleted;
 import milena.broker.partition.PartitionReplica.StartSaved;
 import milena.broker.partition.PartitionReplica.Stop;
 import milena.broker.partition.PartitionReplica.Stopped;
 import milena.broker.partition.PartitionReplica.TakeOver;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.TopicIdPartition;
+import milena.common.config.LogConfig;
+import milena.metadata.PartitionImage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Handles the messages of a {@link PartitionReplica}: {@link ReplicaProgress} those about new
- * records, {@link ReplicaFailures} what fails.
+ * Handles the messages of a {@link PartitionReplica}. It keeps the controller's last decision,
+ * changes the role, and restarts the replica after an error. The rest has three owners, and each
+ * calls only those after it: the {@link ReplicaRole}, the {@link ReplicaLog}, and the {@link
+ * ReplicaHandle} with what is published.
  *
  * <p>This is a node's busiest actor, so it dispatches by hand.
  */
 final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
-  private final TopicIdPartition id;
   private final ReplicaHost host;
-  private final LocalReplica replica;
-  private final ReplicaLog log;
-  private final ReplicaRole role;
   private final ReplicaTimers timers;
-  private final ReplicaProgress progress;
-  private final ReplicaFailures failures;
+  private final ReplicaHandle handle;
+  private final ReplicaLog log;
+  private final UnexpectedErrors errors = new UnexpectedErrors();
+  private ReplicaRole role;
+
+  /** The controller's newest decision; null before the first. */
+  private PartitionImage image;
+
+  private LogConfig config;
 
   /** A deletion that waits for other threads to leave the directory; null for none. */
   private Delete pendingDelete;
@@ -53,17 +58,12 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   ReplicaBehavior(ActorContext<Command> context, TopicIdPartition id, ReplicaHost host) {
     super(context);
     context.setLoggerName(PartitionReplica.class);
-    this.id = id;
+    ActorRef<Command> self = context.getSelf();
     this.host = host;
-    this.replica = new LocalReplica(context, id, host);
-    this.log = replica.log();
-    this.role = replica.role();
-    this.timers =
-        new ReplicaTimers(
-            context.getSelf(),
-            (delay, message) -> context.scheduleOnce(delay, context.getSelf(), message));
-    this.progress = new ReplicaProgress(host, replica, timers);
-    this.failures = new ReplicaFailures(context, host, replica);
+    this.timers = new ReplicaTimers(self, (delay, tick) -> context.scheduleOnce(delay, self, tick));
+    this.handle = new ReplicaHandle(id, self, host);
+    this.log = new ReplicaLog(context, host, handle, timers);
+    this.role = new ReplicaRole(host, log, handle, timers);
   }
 
   @Override
@@ -71,24 +71,26 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     try {
       return dispatch(message);
     } catch (IOException | RuntimeException | Error e) {
-      failures.on(e);
+      onFailure(e);
     }
     return pendingDelete == null ? this : onDelete(pendingDelete);
   }
 
   private Behavior<Command> dispatch(Command message) throws IOException {
     if (message instanceof Append append) {
-      progress.append(append);
+      role.append(append);
     } else if (message instanceof Tick tick) {
       onTick(tick);
     } else if (message instanceof FollowerFetched fetched) {
-      progress.onFollowerFetched(fetched);
+      role.onFollowerFetched(fetched);
     } else if (message instanceof Fetched fetched) {
       onFetched(fetched);
     } else if (message instanceof InSyncAnswered answered) {
-      progress.onInSyncAnswered(answered);
+      role.onInSyncAnswered(answered);
     } else if (message instanceof Expire expire) {
-      progress.expire(expire);
+      if (timers.expiryArrived(expire)) {
+        role.expire();
+      }
     } else if (message instanceof Forced forced) {
       return onForced(forced);
     } else if (message instanceof Compacted compacted) {
@@ -96,15 +98,15 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     } else if (message instanceof BecomeReplica become) {
       onBecome(become);
     } else if (message instanceof Reconfigure reconfigure) {
-      replica.reconfigure(reconfigure.config());
+      reconfigure(reconfigure.config());
     } else if (message instanceof DescribeFollowers asked) {
-      asked
-          .answer()
-          .complete(role.leads() ? role.leader().state().followers(host.nowMs()) : List.of());
+      asked.answer().complete(role.followers());
     } else if (message instanceof DeleteRecords delete) {
-      onDeleteRecords(delete);
+      role.deleteRecords(delete);
     } else if (message instanceof StartSaved saved) {
-      onStartSaved(saved);
+      if (log.startSaved(saved)) {
+        role.onStartSaved();
+      }
     } else if (message instanceof TakeOver offer) {
       onTakeOver(offer);
     } else if (message instanceof Delete delete) {
@@ -119,76 +121,38 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
 
   private void onTick(Tick tick) throws IOException {
     switch (tick) {
-      case WRITE:
+      case WRITE -> {
         timers.writeArrived();
-        progress.write();
-        break;
-      case FLUSH:
-        timers.flushArrived();
-        if (log.isOpen() && log.get().recoveryPoint() < log.get().logEndOffset()) {
-          log.startFlush();
-        }
-        break;
-      case RETENTION:
-        onRetention();
-        break;
-      case COMPACT:
-        onCompact();
-        break;
-      case PRODUCERS:
+        role.write();
+      }
+      case FLUSH -> log.onFlushTime();
+      case RETENTION -> onRetention();
+      case COMPACT -> onCompact();
+      case PRODUCERS -> {
         if (log.isOpen()) {
           log.get().expireProducers(host.nowMs(), host.producerIdExpirationMs());
-          replica.publish();
+          role.publish();
         }
-        break;
-      case LAG:
-        progress.propose();
-        break;
-      case FOLLOW:
-        role.tellFetchers();
-        break;
-      case DIRECTORY_FAILED:
-        if (log.isOpen() && !replica.decided().directory().isOnline()) {
-          replica.close(Errors.KAFKA_STORAGE_ERROR);
-          replica.stepDown(true);
+      }
+      case LAG -> role.propose();
+      case FOLLOW -> role.tellFetchers();
+      case DIRECTORY_FAILED -> {
+        if (log.isOpen() && !handle.directory().isOnline()) {
+          goOffline();
         }
-        break;
-      case REOPEN:
-        failures.reopening();
+      }
+      case REOPEN -> {
+        errors.pauseEnded();
         if (!log.isOpen()) {
-          onBecome(replica.decided());
-        }
-        break;
-    }
-  }
-
-  private Behavior<Command> onForced(Forced forced) throws IOException {
-    log.workEnded(false);
-    if (pendingDelete != null) {
-      return onDelete(pendingDelete);
-    }
-    if (log.isOpen() && log.upkeep().forced(forced)) {
-      replica.raiseRecoveryPoint();
-      if (role.leads()) {
-        role.leader().onLogEnd(host.nowMs());
-        progress.made();
-        if (role.leader().needsFlush()) {
-          log.startFlush();
+          takeRole();
         }
       }
     }
-    return this;
   }
 
   private void onFetched(Fetched fetched) throws IOException {
     try {
-      if (role.onFetched(fetched)) {
-        replica.lowerRecoveryPoint();
-        replica.followed(fetched.answer().highWatermark());
-        replica.publish();
-        log.upkeep().saveStart();
-        progress.written();
-      }
+      role.onFetched(fetched);
     } finally {
       fetched.memory().release();
     }
@@ -197,47 +161,71 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   // Decisions of the controller.
 
   private void onBecome(BecomeReplica become) throws IOException {
-    if (!replica.decide(become) || failures.staysClosed()) {
+    if (image == null) {
+      handle.begin(become);
+    } else if (become.image().partitionEpoch() < image.partitionEpoch()) {
+      return; // outdated
+    }
+    image = become.image();
+    config = become.config();
+    takeRole();
+  }
+
+  /** Takes the decided role and settings, and lets requests find the replica. */
+  private void takeRole() throws IOException {
+    if (!handle.directory().isOnline()) {
+      if (!handle.isOffline()) {
+        handle.stepDown(true);
+      }
+      return;
+    }
+    if (errors.keepClosed()) {
       return;
     }
     if (!log.isOpen()) {
-      replica.open();
+      log.open(image, config);
     }
-    progress.write(); // staged records belong to the epoch that ends now
-    replica.become();
-    if (role.leads()) {
-      progress.answer();
+    role.write(); // staged records belong to the epoch that ends now
+    if (!role.continueIn(image)) {
+      role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+      role =
+          image.leader() == host.brokerId()
+              ? new LeaderRole(role, image)
+              : new FollowerRole(role, image);
     }
-    progress.propose();
-    replica.enter();
+    log.lowerRecoveryPoint();
+    reconfigure(config);
+    role.publish();
+    role.propose();
+    handle.enter();
+  }
+
+  private void reconfigure(LogConfig changed) {
+    if (log.isOpen()) {
+      log.reconfigure(changed);
+      role.onReconfigured();
+      config = changed;
+    }
   }
 
   // Upkeep.
 
-  private void onDeleteRecords(DeleteRecords delete) throws IOException {
-    if (!role.leads()) {
-      delete.replyTo().tell(new RecordsDeleted(replica.whyNotLeading().code(), -1));
-      return;
+  private Behavior<Command> onForced(Forced forced) throws IOException {
+    log.flushEnded();
+    if (pendingDelete != null) {
+      return onDelete(pendingDelete);
     }
-    progress.write();
-    role.leader().deleteRecords(delete);
-    progress.made();
-    log.upkeep().saveStart();
-    role.leader().startSaved(log.upkeep().savedStart());
-  }
-
-  private void onStartSaved(StartSaved saved) {
-    if (log.isOpen() && log.upkeep().startSaved(saved) && role.leads()) {
-      role.leader().startSaved(log.upkeep().savedStart());
+    if (log.forced(forced)) {
+      role.onForced();
     }
+    return this;
   }
 
   private void onRetention() throws IOException {
     if (log.isOpen()) {
-      progress.write();
-      if (log.upkeep().applyRetention(role.highWatermark())) {
-        replica.publish();
-        replica.compacted();
+      role.write();
+      if (log.applyRetention(role.highWatermark())) {
+        role.publish();
         role.tellFetchers(); // the leader sends no consumer here for the deleted records
       }
     }
@@ -247,7 +235,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     boolean started = false;
     try {
       if (log.isOpen() && !log.isCompacting() && pendingDelete == null) {
-        progress.write();
+        role.write();
         started = log.startCompaction(role.highWatermark());
       }
     } finally {
@@ -258,18 +246,15 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   }
 
   private Behavior<Command> onCompacted(Compacted done) throws IOException {
-    log.workEnded(true);
+    log.compactionEnded();
     if (pendingDelete != null) {
       return onDelete(pendingDelete);
     }
-    if (log.isOpen()) {
-      if (log.upkeep().compacted(done)) {
-        replica.publish();
-      }
-      replica.compacted();
-      if (log.upkeep().retentionWaits()) {
-        onRetention();
-      }
+    if (log.compacted(done)) {
+      role.publish();
+    }
+    if (log.retentionWaits()) {
+      onRetention();
     }
     return this;
   }
@@ -277,14 +262,49 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   private void onTakeOver(TakeOver offer) throws IOException {
     if (!log.isOpen() || log.isBusy() || pendingDelete != null) {
       log.cancelCompaction(); // its result would stay behind
-      offer.replyTo().tell(ReplicaMove.TakeOverResult.NOT_YET);
+      offer.replyTo().tell(TakeOver.Result.NOT_YET);
       return;
     }
-    progress.write();
-    replica.takeOver(offer).ifPresent(offer.replyTo()::tell);
+    role.write();
+    log.takeOver(offer, role.highWatermark(), role::publish).ifPresent(offer.replyTo()::tell);
   }
 
-  // Stopping.
+  // Errors and stopping.
+
+  /**
+   * A failed disk takes the log directory and its replicas offline. Any other error concerns this
+   * replica alone. It closes the log as a crash would and opens it again, which recovers it:
+   * acknowledged records are on disk, other appends get an error.
+   */
+  private void onFailure(Throwable error) {
+    if (error instanceof IOException io && host.failIfDisk(handle.directory(), io)) {
+      goOffline();
+      return;
+    }
+    errors.add(handle, error, System.nanoTime());
+    try {
+      close(Errors.NOT_LEADER_OR_FOLLOWER);
+    } catch (RuntimeException e) {
+      error.addSuppressed(e);
+    }
+    if (image != null) {
+      handle.stepDown(errors.keepClosed());
+      errors
+          .beginPause(error)
+          .ifPresent(pause -> getContext().scheduleOnce(pause, handle.replica(), Tick.REOPEN));
+    }
+  }
+
+  private void goOffline() {
+    close(Errors.KAFKA_STORAGE_ERROR);
+    handle.stepDown(true);
+  }
+
+  /** Ends the role, and closes the log without a flush if it is open. */
+  private void close(Errors error) {
+    role = role.resign(error);
+    log.close();
+  }
 
   private Behavior<Command> onDelete(Delete delete) {
     if (log.isBusy()) {
@@ -292,29 +312,31 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       // name.
       pendingDelete = delete;
       log.cancelCompaction();
-      role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+      role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
       return this;
     }
-    return stopped(delete.replyTo(), replica.delete());
+    close(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    return stopped(delete.replyTo(), image == null || log.delete());
   }
 
   private Behavior<Command> onStop(Stop stop) {
     boolean safe = log.isOpen() || !stop.clean(); // a log that an error closed needs recovery
     if (log.isOpen() && stop.clean()) {
       try {
-        progress.write();
-        replica.closeCleanly();
+        role.write();
+        role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+        log.closeCleanly();
       } catch (IOException | RuntimeException e) {
         safe = false;
-        getContext().getLog().error("Could not close {} cleanly.", replica.label(), e);
+        getContext().getLog().error("Could not close {} cleanly.", handle, e);
       }
     }
-    replica.close(Errors.NOT_LEADER_OR_FOLLOWER);
-    return stopped(stop.replyTo(), safe && !replica.isOffline());
+    close(Errors.NOT_LEADER_OR_FOLLOWER);
+    return stopped(stop.replyTo(), safe && !handle.isOffline());
   }
 
   private Behavior<Command> stopped(ActorRef<Stopped> replyTo, boolean safe) {
-    replyTo.tell(new Stopped(id, safe));
+    replyTo.tell(new Stopped(handle.id(), safe));
     return Behaviors.stopped();
   }
 
@@ -322,8 +344,8 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   public Behavior<Command> onSignal(Signal signal) {
     if (signal instanceof PostStop) {
       host.compactions().withdraw(getContext().getSelf(), log.isCompacting());
-      replica.close(Errors.NOT_LEADER_OR_FOLLOWER);
-      replica.leave();
+      close(Errors.NOT_LEADER_OR_FOLLOWER);
+      handle.leave();
     }
     return this;
   }

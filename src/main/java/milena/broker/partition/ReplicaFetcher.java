@@ -10,6 +10,10 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Rejected;
+import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.common.OffsetAndEpoch;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerImage.Endpoint;
@@ -34,30 +38,15 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * closes the connection and sends a new request, so that a new leader's followers lose no time; not
  * too often, though.
  */
-final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
+final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   private static final long SHORTEST_PAUSE_MS = FetcherPartitions.SHORTEST_PAUSE_MS;
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
   private static final Duration MIN_BETWEEN_DISCONNECTS = Duration.ofMillis(100);
 
-  sealed interface Command {}
-
-  /** Adds a partition, or replaces its position. */
-  record Fetch(ReplicaFetchers.Follow follow) implements Command {}
-
-  /** Removes a partition. */
-  record Drop(TopicIdPartition id) implements Command {}
-
-  /** A replica has processed the fetched data; this is its new position. */
-  record Processed(TopicIdPartition id, int leaderEpoch, long offset, int lastEpoch, long logStart)
-      implements Command {}
-
-  /** A replica could not use the fetched data, so it has to be fetched again later. */
-  record Rejected(TopicIdPartition id, int leaderEpoch) implements Command {}
-
   private record Answered(FetcherConnection by, FetcherConnection.Answer answer, Throwable failure)
-      implements Command {}
+      implements FetcherCommand {}
 
-  private enum Due implements Command {
+  private enum Due implements FetcherCommand {
     FETCH,
     RESUME,
     RECONNECT,
@@ -66,7 +55,7 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
 
   private final int leader;
   private final ReplicaFetchers.Setup setup;
-  private final TimerScheduler<Command> timers;
+  private final TimerScheduler<FetcherCommand> timers;
   private final FetcherPartitions partitions;
   private FetcherConnection connection;
   private boolean requestPending;
@@ -75,8 +64,8 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
   private int failures;
 
   private ReplicaFetcher(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      ActorContext<FetcherCommand> context,
+      TimerScheduler<FetcherCommand> timers,
       int leader,
       ReplicaFetchers.Setup setup) {
     super(context);
@@ -88,27 +77,27 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
     this.partitions = new FetcherPartitions(setup.settings().backoffMs());
   }
 
-  static Behavior<Command> create(int leader, ReplicaFetchers.Setup setup) {
+  static Behavior<FetcherCommand> create(int leader, ReplicaFetchers.Setup setup) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(timers -> new ReplicaFetcher(context, timers, leader, setup)));
   }
 
   @Override
-  public Receive<Command> createReceive() {
+  public Receive<FetcherCommand> createReceive() {
     return newReceiveBuilder()
         .onMessage(Processed.class, this::onProcessed)
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Due.class, this::onDue)
-        .onMessage(Fetch.class, this::onFetch)
-        .onMessage(Drop.class, this::onDrop)
+        .onMessage(Follow.class, this::onFollow)
+        .onMessage(Unfollow.class, this::onUnfollow)
         .onMessage(Rejected.class, this::onRejected)
         .onSignal(PostStop.class, stop -> onPostStop())
         .build();
   }
 
-  private Behavior<Command> onFetch(Fetch fetch) {
-    partitions.add(fetch.follow());
+  private Behavior<FetcherCommand> onFollow(Follow follow) {
+    partitions.add(follow);
     if (requestPending && !timers.isTimerActive(Due.RECONNECT_EARLY)) {
       timers.startSingleTimer(
           Due.RECONNECT_EARLY, failures == 0 ? Duration.ofMillis(5) : MIN_BETWEEN_DISCONNECTS);
@@ -117,8 +106,8 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
     return this;
   }
 
-  private Behavior<Command> onDrop(Drop drop) {
-    partitions.remove(drop.id());
+  private Behavior<FetcherCommand> onUnfollow(Unfollow unfollow) {
+    partitions.remove(unfollow.id());
     if (partitions.isEmpty()) {
       disconnect();
     }
@@ -126,14 +115,14 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
     return this;
   }
 
-  private Behavior<Command> onProcessed(Processed processed) {
+  private Behavior<FetcherCommand> onProcessed(Processed processed) {
     if (partitions.processed(processed)) {
       fetchNow();
     }
     return this;
   }
 
-  private Behavior<Command> onRejected(Rejected rejected) {
+  private Behavior<FetcherCommand> onRejected(Rejected rejected) {
     if (partitions.rejected(rejected, System.nanoTime())) {
       resumeLater();
       fetchNow();
@@ -141,7 +130,7 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
     return this;
   }
 
-  private Behavior<Command> onDue(Due due) {
+  private Behavior<FetcherCommand> onDue(Due due) {
     switch (due) {
       case FETCH -> {
         fetchScheduled = false;
@@ -202,7 +191,7 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
         .pipeToSelf(by.fetch(request), (answer, failure) -> new Answered(by, answer, failure));
   }
 
-  private Behavior<Command> onAnswered(Answered answered) {
+  private Behavior<FetcherCommand> onAnswered(Answered answered) {
     if (answered.by() != connection) {
       return this; // from a closed connection
     }
@@ -306,7 +295,7 @@ final class ReplicaFetcher extends AbstractBehavior<ReplicaFetcher.Command> {
     }
   }
 
-  private Behavior<Command> onPostStop() {
+  private Behavior<FetcherCommand> onPostStop() {
     disconnect();
     return this;
   }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig.Fetching;
 import milena.metadata.BrokerImage;
@@ -24,29 +26,7 @@ import milena.metadata.ImageSource;
  * Runs a node's {@link ReplicaFetcher}s, one for each broker that leads partitions this node
  * follows, and assigns the followers to them.
  */
-public final class ReplicaFetchers extends AbstractBehavior<ReplicaFetchers.Command> {
-
-  public sealed interface Command {}
-
-  /**
-   * A replica has become a follower.
-   *
-   * @param offset the replica's log end
-   * @param lastEpoch the leader epoch of its last record; -1 for none
-   * @param logStart the replica's log start
-   */
-  record Follow(
-      TopicIdPartition id,
-      int leader,
-      int leaderEpoch,
-      long offset,
-      int lastEpoch,
-      long logStart,
-      ActorRef<PartitionReplica.Command> replica)
-      implements Command {}
-
-  /** A replica is no longer a follower. */
-  record Unfollow(TopicIdPartition id) implements Command {}
+public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
 
   /**
    * The fetchers' dependencies.
@@ -72,21 +52,21 @@ public final class ReplicaFetchers extends AbstractBehavior<ReplicaFetchers.Comm
   }
 
   private final Setup setup;
-  private final Map<Integer, ActorRef<ReplicaFetcher.Command>> fetchers = new HashMap<>();
+  private final Map<Integer, ActorRef<FetcherCommand>> fetchers = new HashMap<>();
   private final Map<TopicIdPartition, Follow> followed = new HashMap<>();
 
-  private ReplicaFetchers(ActorContext<Command> context, Setup setup) {
+  private ReplicaFetchers(ActorContext<FetcherCommand> context, Setup setup) {
     super(context);
     this.setup = setup;
   }
 
   /** Create one per node. */
-  public static Behavior<Command> create(Setup setup) {
+  public static Behavior<FetcherCommand> create(Setup setup) {
     return Behaviors.setup(context -> new ReplicaFetchers(context, setup));
   }
 
   @Override
-  public Receive<Command> createReceive() {
+  public Receive<FetcherCommand> createReceive() {
     return newReceiveBuilder()
         .onMessage(Follow.class, this::onFollow)
         .onMessage(Unfollow.class, this::onUnfollow)
@@ -94,16 +74,16 @@ public final class ReplicaFetchers extends AbstractBehavior<ReplicaFetchers.Comm
         .build();
   }
 
-  private Behavior<Command> onFollow(Follow follow) {
+  private Behavior<FetcherCommand> onFollow(Follow follow) {
     Follow before = followed.put(follow.id(), follow);
     if (before != null && before.leader() != follow.leader()) {
       drop(before);
     }
-    fetchers.computeIfAbsent(follow.leader(), this::start).tell(new ReplicaFetcher.Fetch(follow));
+    fetchers.computeIfAbsent(follow.leader(), this::start).tell(follow);
     return this;
   }
 
-  private Behavior<Command> onUnfollow(Unfollow unfollow) {
+  private Behavior<FetcherCommand> onUnfollow(Unfollow unfollow) {
     Follow before = followed.remove(unfollow.id());
     if (before != null) {
       drop(before);
@@ -112,14 +92,14 @@ public final class ReplicaFetchers extends AbstractBehavior<ReplicaFetchers.Comm
   }
 
   private void drop(Follow before) {
-    ActorRef<ReplicaFetcher.Command> fetcher = fetchers.get(before.leader());
+    ActorRef<FetcherCommand> fetcher = fetchers.get(before.leader());
     if (fetcher != null) {
-      fetcher.tell(new ReplicaFetcher.Drop(before.id()));
+      fetcher.tell(new Unfollow(before.id()));
     }
   }
 
-  private ActorRef<ReplicaFetcher.Command> start(int leader) {
-    ActorRef<ReplicaFetcher.Command> fetcher =
+  private ActorRef<FetcherCommand> start(int leader) {
+    ActorRef<FetcherCommand> fetcher =
         getContext()
             .spawnAnonymous(
                 ReplicaFetcher.create(leader, setup), DispatcherSelector.sameAsParent());
@@ -128,7 +108,7 @@ public final class ReplicaFetchers extends AbstractBehavior<ReplicaFetchers.Comm
   }
 
   /** A fetcher has failed: its followers report their positions again, which starts a new one. */
-  private Behavior<Command> onFetcherGone(Terminated gone) {
+  private Behavior<FetcherCommand> onFetcherGone(Terminated gone) {
     fetchers.values().removeIf(fetcher -> fetcher.equals(gone.getRef()));
     List<Follow> orphans = new ArrayList<>(followed.values());
     orphans.removeIf(follow -> fetchers.containsKey(follow.leader()));

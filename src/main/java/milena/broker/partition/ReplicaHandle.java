@@ -5,8 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.common.TopicIdPartition;
+import milena.log.PartitionLog;
+import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCounter;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +20,11 @@ final class ReplicaHandle implements PartitionHandle {
 
   private final TopicIdPartition id;
   private final ActorRef<PartitionReplica.Command> replica;
-  private final ReplicaCounter counter;
+  private final ReplicaHost host;
+
+  /** Set by the first decision, before other threads can find the replica. */
+  private ReplicaCounter counter;
+
   private volatile ReplicaDirectory directory;
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet(1);
   private volatile PartitionView view;
@@ -29,17 +37,44 @@ final class ReplicaHandle implements PartitionHandle {
   /** The log starts of the followers that have deleted more than this leader; usually none. */
   private volatile Map<Integer, Long> laterStarts = Map.of();
 
-  ReplicaHandle(
-      TopicIdPartition id,
-      ActorRef<PartitionReplica.Command> replica,
-      ReplicaCounter counter,
-      ReplicaDirectory directory,
-      PartitionView view) {
+  ReplicaHandle(TopicIdPartition id, ActorRef<PartitionReplica.Command> replica, ReplicaHost host) {
     this.id = id;
     this.replica = replica;
-    this.counter = counter;
-    this.directory = directory;
-    this.view = view;
+    this.host = host;
+  }
+
+  /** Takes the name and the directory from the controller's first decision. */
+  void begin(BecomeReplica first) {
+    PartitionImage image = first.image();
+    counter = host.counters().enter(first.topicName());
+    directory = first.directory();
+    view =
+        new PartitionView(
+            id,
+            new TopicPartition(first.topicName(), id.partition()),
+            false,
+            image.leader(),
+            image.leaderEpoch(),
+            image.partitionEpoch(),
+            0,
+            0,
+            UnopenedLog.INSTANCE,
+            false,
+            false);
+  }
+
+  /** Registers the replica, so that requests find it. */
+  void enter() {
+    host.registry().enter(this);
+  }
+
+  TopicPartition name() {
+    return view.name();
+  }
+
+  @Override
+  public boolean isOffline() {
+    return view != null && view.offline();
   }
 
   @Override
@@ -98,7 +133,33 @@ final class ReplicaHandle implements PartitionHandle {
     watchers.remove(watcher);
   }
 
-  void publish(PartitionView published) {
+  /**
+   * Publishes a view of the open log.
+   *
+   * @param awaited whether a client waits for the followers
+   */
+  void publish(
+      PartitionImage image,
+      PartitionLog log,
+      long highWatermark,
+      boolean leading,
+      boolean awaited) {
+    publish(
+        new PartitionView(
+            id,
+            log.name(),
+            leading,
+            image.leader(),
+            image.leaderEpoch(),
+            image.partitionEpoch(),
+            highWatermark,
+            log.lastStableOffset(highWatermark),
+            log.view(),
+            awaited,
+            false));
+  }
+
+  private void publish(PartitionView published) {
     view = published;
     if (!watchers.isEmpty()) {
       for (Watcher watcher : watchers) {
@@ -121,12 +182,24 @@ final class ReplicaHandle implements PartitionHandle {
     return false;
   }
 
-  /** Republishes the last view, without leadership. */
+  /**
+   * Republishes the last view, without leadership. An {@code offline} replica is also registered,
+   * so that requests get the right error.
+   */
   void stepDown(boolean offline) {
     publish(view.stepDown(offline));
+    if (offline) {
+      enter();
+    }
   }
 
-  void stopped() {
+  /** Unregisters the replica and tells its watchers. */
+  void leave() {
+    if (view == null) {
+      return;
+    }
+    host.registry().leave(this);
+    host.counters().leave(name().topic());
     for (Watcher watcher : watchers) {
       try {
         watcher.stopped();
@@ -178,5 +251,11 @@ final class ReplicaHandle implements PartitionHandle {
 
   void recoveryPoint(long offset) {
     recoveryPoint = offset;
+  }
+
+  /** The name in log lines; before the first decision, the id. */
+  @Override
+  public String toString() {
+    return String.valueOf(view == null ? id : name());
   }
 }

@@ -5,47 +5,73 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import milena.broker.partition.PartitionReplica.BecomeReplica;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import milena.broker.partition.PartitionReplica.Command;
-import milena.common.TopicIdPartition;
+import milena.broker.partition.PartitionReplica.Compacted;
+import milena.broker.partition.PartitionReplica.Forced;
+import milena.broker.partition.PartitionReplica.StartSaved;
+import milena.broker.partition.PartitionReplica.TakeOver;
+import milena.common.FileErrors;
+import milena.common.config.LogConfig;
+import milena.log.Compaction;
+import milena.log.CompactionLimits;
 import milena.log.DamagedLogException;
+import milena.log.DeletedSegments;
 import milena.log.LogDirectory.Checkpoint;
+import milena.log.LogFlush;
 import milena.log.PartitionLog;
+import milena.log.RetentionPlan;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
 
 /**
- * Holds a replica's log, which may be opened, reopened, moved to another directory, closed and
- * deleted. Counts the flushes and compactions that still work in its directory: it must not be
- * deleted or moved before they end. Owned by the replica's actor.
+ * A replica's log with its upkeep. It opens, moves, closes and deletes the log, and keeps its
+ * checkpoints. Flushes and compactions run on blocking threads while appends continue; the
+ * replica's actor owns this object and passes their results on.
+ *
+ * <p>The log's folder must not be deleted or moved while such a thread works in it. Retention waits
+ * for a running compaction, so that neither starves the other.
  */
 final class ReplicaLog {
   private final ActorContext<Command> context;
-  private final TopicIdPartition id;
   private final ReplicaHost host;
+  private final ReplicaHandle handle;
+  private final ReplicaTimers timers;
 
   /** The open log; null while it is closed. */
   private PartitionLog log;
 
-  private LogUpkeep upkeep;
-
-  private ReplicaDirectory directory;
-
   /** Whether an earlier attempt to open the log was made. */
   private boolean tried;
 
-  /** The high watermark at which an error closed the log. */
   private long committedEnd;
 
-  /** Running flushes and compactions, including those of earlier openings. */
-  private int running;
+  /** What other threads are doing in the folder, for this opening or for an earlier one. */
+  private int flushes;
 
   private boolean compacting;
 
-  ReplicaLog(ActorContext<Command> context, TopicIdPartition id, ReplicaHost host) {
+  /** What they are doing for the open log; null for nothing. */
+  private LogFlush flush;
+
+  private Compaction compaction;
+  private boolean retentionWaits;
+
+  /** The log start that is saved on disk, and the one being saved. */
+  private long savedStart;
+
+  private long savingStart;
+
+  ReplicaLog(
+      ActorContext<Command> context, ReplicaHost host, ReplicaHandle handle, ReplicaTimers timers) {
     this.context = context;
-    this.id = id;
     this.host = host;
+    this.handle = handle;
+    this.timers = timers;
   }
 
   boolean isOpen() {
@@ -57,53 +83,53 @@ final class ReplicaLog {
     return log;
   }
 
-  /** The maintenance of the open log; null while it is closed. */
-  LogUpkeep upkeep() {
-    return upkeep;
-  }
-
-  /** Whether other threads are working in the directory. */
+  /** Whether other threads are working in the folder. */
   boolean isBusy() {
-    return running > 0;
+    return flushes > 0 || compacting;
   }
 
   boolean isCompacting() {
     return compacting;
   }
 
-  /**
-   * Opens the log, and recovers it if it was not closed cleanly.
-   *
-   * @return the high watermark known on disk
-   */
-  long open(TopicPartition name, BecomeReplica decided) throws IOException {
-    directory = decided.directory();
+  /** The high watermark between two roles: as the last one left it, or as it was found on disk. */
+  long committedEnd() {
+    return committedEnd;
+  }
+
+  void committedEnd(long highWatermark) {
+    committedEnd = highWatermark;
+  }
+
+  /** Opens the log, and recovers it if it was not closed cleanly. */
+  void open(PartitionImage image, LogConfig config) throws IOException {
+    ReplicaDirectory directory = handle.directory();
+    TopicPartition name = handle.name();
+    Uuid topicId = handle.id().topicId();
     Path folder = directory.partitionPath(name);
     // Files may vanish while the node runs. A replica that has lost records must not lead.
-    boolean needsAll = committedEnd > 0 && mayLead(decided.image());
+    boolean needsAll = committedEnd > 0 && mayLead(image);
     if (needsAll && !Files.isDirectory(folder)) {
       throw new NoSuchFileException(folder.toString());
     }
     PartitionLog.OpenOptions options =
         tried
             ? directory.reopening(name, host.producerIdExpirationMs())
-            : directory.firstOpening(name, id.topicId(), host.producerIdExpirationMs());
+            : directory.firstOpening(name, topicId, host.producerIdExpirationMs());
     tried = true;
-    PartitionLog opened =
-        PartitionLog.open(folder, name, id.topicId(), decided.config(), options, host.nowMs());
+    PartitionLog opened = PartitionLog.open(folder, name, topicId, config, options, host.nowMs());
     if (needsAll && opened.logEndOffset() < committedEnd) {
       opened.closeWithoutFlush();
       throw new DamagedLogException(
           "its records from offset %d to %d are missing in %s"
               .formatted(opened.logEndOffset(), committedEnd - 1, folder));
     }
-    log = opened;
-    committedEnd = 0;
-
-    upkeep = new LogUpkeep(context, host, log, directory);
-    directory.note(Checkpoint.CLEANED_UP_TO, name, log.cleanup().cleanedUpTo());
-    return Math.min(
-        log.logEndOffset(), Math.max(log.logStartOffset(), directory.highWatermark(name)));
+    use(opened);
+    note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
+    committedEnd =
+        Math.min(log.logEndOffset(), Math.max(log.logStartOffset(), directory.highWatermark(name)));
+    // An error may have interrupted a truncation.
+    directory.lowerRecoveryPoint(name, log.recoveryPoint());
   }
 
   private boolean mayLead(PartitionImage image) {
@@ -111,45 +137,300 @@ final class ReplicaLog {
     return !image.hasLeader() || image.isr().contains(self) || image.elr().contains(self);
   }
 
+  /** Goes on with this log, and ignores the results of work on earlier ones. */
+  private void use(PartitionLog opened) {
+    log = opened;
+    flush = null;
+    compaction = null;
+    retentionWaits = false;
+    savedStart = log.logStartOffset();
+    savingStart = savedStart;
+    handle.recoveryPoint(log.recoveryPoint());
+    handle.uncompactable(false);
+  }
+
+  void reconfigure(LogConfig config) {
+    log.reconfigure(config);
+    handle.compacted(config.compaction().enabled());
+  }
+
   /**
-   * Replaces the log with a complete copy in another directory.
+   * Switches to the log's copy in another directory if the copy is complete. No other thread may be
+   * working in the folder.
    *
-   * @return closes and erases the old log; run it once readers see the copy
+   * @param publish shows the copy to readers, before the old log is erased
+   * @return the result; empty when the move was cancelled meanwhile
    */
-  Runnable moveTo(ReplicaDirectory target, PartitionLog copy) {
-    if (copy.latestEpoch() < log.latestEpoch()) {
-      copy.beginEpoch(log.latestEpoch()); // an epoch without records yet
+  Optional<TakeOver.Result> takeOver(TakeOver offer, long highWatermark, Runnable publish) {
+    try {
+      if (!offer.copy().step(log.view(), host.nowMs())) {
+        return Optional.of(TakeOver.Result.NOT_YET);
+      }
+    } catch (IOException e) {
+      return refuse(offer, e); // either disk may be the cause, so neither is judged
     }
-    PartitionLog closing = log;
-    ReplicaDirectory before = directory;
-    log = copy;
-    directory = target;
-    upkeep = new LogUpkeep(context, host, copy, target);
-    return () -> {
+    if (!offer.claimed().compareAndSet(false, true)) {
+      return Optional.empty();
+    }
+    PartitionLog old = log;
+    ReplicaDirectory source = handle.directory();
+    ReplicaDirectory target = offer.directory();
+    PartitionLog moved;
+    try {
+      moved =
+          target.adopt(
+              offer.copy().log(), old.config(), host.producerIdExpirationMs(), host.nowMs());
+    } catch (IOException e) {
+      offer.claimed().set(false); // the move deletes the copy
+      if (!host.failIfDisk(target, e)) {
+        deleteIn(target);
+      }
+      return refuse(offer, e);
+    }
+    context.getLog().info("Moved {} to {}.", handle, target);
+    if (moved.latestEpoch() < old.latestEpoch()) {
+      moved.beginEpoch(old.latestEpoch()); // an epoch without records yet
+    }
+    target.note(Checkpoint.HIGH_WATERMARK, log.name(), highWatermark);
+    handle.moved(target);
+    use(moved);
+    publish.run();
+    old.closeWithoutFlush();
+    deleteIn(source);
+    return Optional.of(TakeOver.Result.TAKEN);
+  }
+
+  private Optional<TakeOver.Result> refuse(TakeOver offer, IOException error) {
+    String why = FileErrors.describe(error);
+    context.getLog().warn("Can't use the copy of {} in {}: {}.", handle, offer.directory(), why);
+    return Optional.of(TakeOver.Result.REFUSED);
+  }
+
+  /** Flushes and closes the log, after the end of the role. */
+  void closeCleanly() throws IOException {
+    log.close();
+    closed(log.logEndOffset());
+  }
+
+  /** Closes the log without a flush if it is open, after the end of the role. */
+  void close() {
+    if (log != null) {
+      PartitionLog closing = log;
+      closed(log.recoveryPoint());
       closing.closeWithoutFlush();
-      delete(before, copy.name());
-    };
+    }
+  }
+
+  private void closed(long recoveryPoint) {
+    note(Checkpoint.HIGH_WATERMARK, committedEnd);
+    note(Checkpoint.LOG_START, log.logStartOffset());
+    note(Checkpoint.RECOVERY_POINT, recoveryPoint);
+    log = null;
+    flush = null;
+    compaction = null;
+  }
+
+  /**
+   * Deletes the closed log. What stays after an error is a stray at the next start.
+   *
+   * @return false after an error
+   */
+  boolean delete() {
+    return deleteIn(handle.directory());
+  }
+
+  private boolean deleteIn(ReplicaDirectory directory) {
+    return host.delete(directory, handle.name(), handle.id().topicId());
+  }
+
+  // Checkpoints.
+
+  private void note(Checkpoint checkpoint, long offset) {
+    handle.directory().note(checkpoint, handle.name(), offset);
+  }
+
+  /**
+   * Lowers the recovery point after a truncation. Must happen before new records are written there.
+   */
+  void lowerRecoveryPoint() throws IOException {
+    long safe = log.recoveryPoint();
+    if (safe < handle.recoveryPoint()) {
+      handle.recoveryPoint(safe);
+      handle.directory().lowerRecoveryPoint(log.name(), safe);
+    }
+  }
+
+  /**
+   * Saves the log start if it has changed, so that deleted records don't return after a crash. Call
+   * it after publishing the view that shows the change.
+   */
+  void saveStart() {
+    long start = log.logStartOffset();
+    if (start == savingStart) {
+      return;
+    }
+    savingStart = start;
+    // Noted here and not on the other thread: by then the name may be a new topic's.
+    note(Checkpoint.LOG_START, start);
+    PartitionLog saving = log;
+    ReplicaDirectory directory = handle.directory();
+    DiskWork write = () -> directory.writeCheckpoint(Checkpoint.LOG_START);
+    host.blocking()
+        .execute(
+            () -> {
+              boolean saved = directory.isOnline() && host.onDisk(directory, write);
+              handle.replica().tell(new StartSaved(saving, start, saved));
+            });
+  }
+
+  /** Records the saved log start; false if it wasn't saved or belongs to an earlier opening. */
+  boolean startSaved(StartSaved saved) {
+    if (saved.log() != log) {
+      return false;
+    }
+    if (saved.succeeded()) {
+      savedStart = saved.start();
+    } else {
+      savingStart = savedStart; // the next call tries again
+    }
+    return saved.succeeded();
+  }
+
+  /** The log start that is saved on disk. */
+  long savedStart() {
+    return savedStart;
+  }
+
+  // Flushes.
+
+  /** Flushes the records that were just written, now or later. */
+  void flushWhenDue() throws IOException {
+    if (log.flushDue(host.nowMs())) {
+      startFlush();
+    } else {
+      timers.flush(log.config().flush().ms());
+    }
+  }
+
+  /** {@code flush.ms} has passed since something was written. */
+  void onFlushTime() throws IOException {
+    timers.flushArrived();
+    if (log != null && log.recoveryPoint() < log.logEndOffset()) {
+      startFlush();
+    }
   }
 
   /** Starts a flush, unless one is running. */
   void startFlush() throws IOException {
-    if (upkeep.startFlush()) {
-      running++;
+    if (flush == null) {
+      LogFlush started = log.startFlush();
+      flush = started;
+      runBlocking(
+          started::force,
+          host.counters()::flushed,
+          failure -> handle.replica().tell(new Forced(started, failure)));
+      flushes++;
     }
   }
 
-  void workEnded(boolean wasCompaction) {
-    running--;
-    compacting &= !wasCompaction;
+  /**
+   * Runs work on a blocking thread.
+   *
+   * @param took is told the nanoseconds of work that succeeds
+   * @param ended is told the failure, or null
+   */
+  private void runBlocking(DiskWork work, LongConsumer took, Consumer<Throwable> ended) {
+    host.blocking()
+        .execute(
+            () -> {
+              Throwable failure = null;
+              long beganNanos = System.nanoTime();
+              try {
+                work.run();
+                took.accept(System.nanoTime() - beganNanos);
+              } catch (IOException | RuntimeException | Error e) {
+                failure = e;
+              }
+              ended.accept(failure);
+            });
   }
 
-  /** Starts a compaction; false when there is nothing to do. */
-  boolean startCompaction(long highWatermark) throws IOException {
-    if (compacting || !upkeep.startCompaction(highWatermark)) {
+  /** A flush of any opening has left the folder. */
+  void flushEnded() {
+    flushes--;
+  }
+
+  /** Records a finished flush; false if it belongs to an earlier opening. */
+  boolean forced(Forced forced) throws IOException {
+    if (forced.flush() != flush) {
       return false;
     }
+    flush = null;
+    if (forced.failure() instanceof IOException failure) {
+      throw failure;
+    }
+    if (forced.failure() != null) {
+      throw new IllegalStateException("The flush failed", forced.failure());
+    }
+    log.flushed(forced.flush(), host.nowMs());
+    handle.recoveryPoint(log.recoveryPoint());
+    return true;
+  }
+
+  // Retention and compaction.
+
+  /** Deletes expired segments; false when there are none, or a compaction must end first. */
+  boolean applyRetention(long highWatermark) throws IOException {
+    long nowMs = host.nowMs();
+    RetentionPlan plan = log.cleanup().planRetention(nowMs, highWatermark);
+    retentionWaits = compaction != null && !plan.isEmpty();
+    if (retentionWaits && plan.segmentCount() >= compaction.segmentCount()) {
+      log.cleanup().cancelCompaction(); // nothing of its result would stay
+    }
+    if (plan.isEmpty() || retentionWaits) {
+      return false;
+    }
+    DeletedSegments deleted = log.cleanup().delete(plan, nowMs);
+    handle.uncompactable(false); // what stopped compaction may be gone
+    context
+        .getLog()
+        .debug(
+            "Deleting the {} oldest segments of {}: {}.",
+            plan.segmentCount(),
+            log.name(),
+            plan.reason());
+    host.retention().deleted(plan.segmentCount());
+    eraseLater(deleted);
+    return true;
+  }
+
+  /** Whether retention was put off for a compaction. */
+  boolean retentionWaits() {
+    return retentionWaits;
+  }
+
+  /** Starts a compaction while none is running; false when there is too little to gain. */
+  boolean startCompaction(long highWatermark) throws IOException {
+    if (handle.isUncompactable()) {
+      return false;
+    }
+    host.compactions().began(host.nowMs());
+    Optional<Compaction> plan =
+        log.cleanup().planCompaction(host.nowMs(), log.lastStableOffset(highWatermark));
+    if (plan.isEmpty()) {
+      return false;
+    }
+    Compaction started = plan.get();
+    compaction = started;
+    CompactionLimits limits = host.compactionLimits(started);
+    runBlocking(
+        () -> started.run(limits),
+        host.compactions()::took,
+        failure -> {
+          host.compactions().done(handle.replica());
+          handle.replica().tell(new Compacted(started, failure));
+        });
     compacting = true;
-    running++;
     return true;
   }
 
@@ -160,39 +441,59 @@ final class ReplicaLog {
     }
   }
 
-  /** Flushes and closes the log. */
-  void closeCleanly(long highWatermark) throws IOException {
-    TopicPartition name = log.name();
-    long end = log.logEndOffset();
-    long start = log.logStartOffset();
-    log.close();
-    log = null;
-    upkeep = null;
-    directory.note(Checkpoint.HIGH_WATERMARK, name, highWatermark);
-    directory.note(Checkpoint.LOG_START, name, start);
-    directory.note(Checkpoint.RECOVERY_POINT, name, end);
-  }
-
-  /** Closes the log without a flush, if it is open. */
-  void close(long highWatermark) {
-    if (log != null) {
-      directory.note(Checkpoint.RECOVERY_POINT, log.name(), log.recoveryPoint());
-      directory.note(Checkpoint.HIGH_WATERMARK, log.name(), highWatermark);
-      directory.note(Checkpoint.LOG_START, log.name(), log.logStartOffset());
-      committedEnd = highWatermark;
-      PartitionLog closing = log;
-      log = null;
-      upkeep = null;
-      closing.closeWithoutFlush();
-    }
+  /** A compaction of any opening has left the folder. */
+  void compactionEnded() {
+    compacting = false;
   }
 
   /**
-   * Deletes the closed log. What stays after an error is a stray at the next start.
-   *
-   * @return false after an error
+   * Replaces segments with their compacted ones. False when the compaction failed, or belongs to an
+   * earlier opening; then the next opening removes its files.
    */
-  boolean delete(ReplicaDirectory from, TopicPartition name) {
-    return host.delete(from, name, id.topicId());
+  boolean compacted(Compacted done) throws IOException {
+    if (done.compaction() != compaction) {
+      return false;
+    }
+    compaction = null;
+    DeletedSegments replaced = log.cleanup().finishCompaction(done.compaction());
+    if (done.failure() != null) {
+      onCompactionFailed(done.failure());
+      return false;
+    }
+    note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
+    eraseLater(replaced);
+    return true;
+  }
+
+  /** A compaction that fails has changed nothing, so the replica goes on unless its disk failed. */
+  private void onCompactionFailed(Throwable failure) throws IOException {
+    Logger logger = context.getLog();
+    if (!(failure instanceof IOException error)) {
+      handle.uncompactable(true);
+      logger.error("Stopped compacting {} after an unexpected error.", handle, failure);
+      return;
+    }
+    if (host.failIfDisk(handle.directory(), error)) {
+      throw error;
+    }
+    String why = FileErrors.describe(error);
+    if (error instanceof DamagedLogException || error instanceof NoSuchFileException) {
+      handle.uncompactable(true);
+      logger.error("Stopped compacting {}, which can't be read: {}", handle, why);
+    } else {
+      logger.warn("Could not compact {}: {}. Trying again later.", handle, why);
+    }
+  }
+
+  /** Erases later, since readers of older views may still open the files. */
+  private void eraseLater(DeletedSegments segments) {
+    ReplicaDirectory directory = handle.directory();
+    context
+        .getSystem()
+        .scheduler()
+        .scheduleOnce(
+            ReplicaTimers.delay(log.config().segments().deleteDelayMs()),
+            () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)),
+            context.getSystem().executionContext());
   }
 }

@@ -1,5 +1,6 @@
 package milena.broker.partition;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import milena.broker.partition.PartitionReplica.TakeOver;
 import milena.common.config.LogConfig;
 import milena.log.LogClosedException;
 import milena.log.OffsetOutOfLogException;
@@ -33,15 +35,7 @@ final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
     COPY
   }
 
-  /** The replica's answer to {@link PartitionReplica.TakeOver}. */
-  enum TakeOverResult implements Command {
-    /** The replica uses the copy now. */
-    TAKEN,
-    /** The copy is behind or the replica is busy: offer it again. */
-    NOT_YET,
-    /** The copy can't be used. */
-    REFUSED
-  }
+  private record Answered(TakeOver.Result result) implements Command {}
 
   /**
    * A move's parameters.
@@ -88,7 +82,7 @@ final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Due.class, due -> onCopy())
-        .onMessage(TakeOverResult.class, this::onTakeOverResult)
+        .onMessage(Answered.class, answered -> onAnswer(answered.result()))
         .onSignal(PostStop.class, stop -> onPostStop())
         .build();
   }
@@ -121,9 +115,9 @@ final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
     } catch (IOException | RuntimeException e) {
       return failed(e.toString());
     }
-    plan.source()
-        .replica()
-        .tell(new PartitionReplica.TakeOver(copy, plan.target(), claimed, getContext().getSelf()));
+    ActorRef<TakeOver.Result> replyTo =
+        getContext().messageAdapter(TakeOver.Result.class, Answered::new);
+    plan.source().replica().tell(new TakeOver(copy, plan.target(), claimed, replyTo));
     return this;
   }
 
@@ -153,7 +147,7 @@ final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
                 plan.target(), copy.log().logEndOffset(), copy.log().view().sizeInBytes()));
   }
 
-  private Behavior<Command> onTakeOverResult(TakeOverResult answer) {
+  private Behavior<Command> onAnswer(TakeOver.Result answer) {
     switch (answer) {
       case NOT_YET -> timers.startSingleTimer(Due.COPY, PAUSE);
       case TAKEN -> {

@@ -9,13 +9,13 @@ import milena.replication.Brokers;
 import milena.replication.InSyncProposal;
 
 /**
- * Connects a node's replicas to replication: followers to the {@link ReplicaFetchers}, leaders to
- * the {@link LeaderProposals} and the brokers' states. Until {@link #connect}, replicas neither
- * fetch nor propose.
+ * Connects a node's replicas to replication: followers to the fetchers, leaders to the {@link
+ * LeaderProposals} and the brokers' states. Until {@link #connect}, replicas neither fetch nor
+ * propose.
  */
 public final class ReplicationServices implements Brokers {
   private final long lagMaxMs;
-  private volatile ActorRef<ReplicaFetchers.Command> fetchers;
+  private volatile ActorRef<FetcherCommand> fetchers;
   private volatile ActorRef<LeaderProposals.Command> proposals;
   private volatile Supplier<ClusterImage> images = () -> ClusterImage.EMPTY;
 
@@ -30,7 +30,7 @@ public final class ReplicationServices implements Brokers {
    * @param newestImage the newest cluster image on this node
    */
   public void connect(
-      ActorRef<ReplicaFetchers.Command> fetchersOfNode,
+      ActorRef<FetcherCommand> fetchersOfNode,
       ActorRef<LeaderProposals.Command> proposalsOfNode,
       Supplier<ClusterImage> newestImage) {
     fetchers = fetchersOfNode;
@@ -54,17 +54,10 @@ public final class ReplicationServices implements Brokers {
     return lagMaxMs;
   }
 
-  void follow(ReplicaFetchers.Follow follow) {
-    ActorRef<ReplicaFetchers.Command> to = fetchers;
+  void tellFetchers(FetcherCommand command) {
+    ActorRef<FetcherCommand> to = fetchers;
     if (to != null) {
-      to.tell(follow);
-    }
-  }
-
-  void unfollow(TopicIdPartition id) {
-    ActorRef<ReplicaFetchers.Command> to = fetchers;
-    if (to != null) {
-      to.tell(new ReplicaFetchers.Unfollow(id));
+      to.tell(command);
     }
   }
 

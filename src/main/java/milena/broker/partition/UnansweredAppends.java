@@ -52,7 +52,7 @@ final class UnansweredAppends {
     written = staged;
     staged = before;
     for (Unanswered each : written) {
-      AppendAnswers.written(each.append(), each.baseOffset());
+      each.append().written(each.baseOffset());
     }
   }
 
@@ -109,8 +109,7 @@ final class UnansweredAppends {
   /** Ends the leader epoch: answers all appends with this error. */
   void resign(Errors error) {
     for (Unanswered each : staged) {
-      AppendAnswers.released(each.append());
-      fail(each, error);
+      each.append().refuse(AppendResult.refused(error, null, logStart.getAsLong()));
     }
     staged.clear();
     written.forEach(each -> fail(each, error));
@@ -129,18 +128,18 @@ final class UnansweredAppends {
   }
 
   private void succeed(Unanswered each) {
-    AppendAnswers.completed(
-        each.append(),
-        new AppendResult(
-            Errors.NONE,
-            null,
-            each.baseOffset(),
-            each.appendTimeMs(),
-            logStart.getAsLong(),
-            List.of()));
+    each.append()
+        .complete(
+            new AppendResult(
+                Errors.NONE,
+                null,
+                each.baseOffset(),
+                each.appendTimeMs(),
+                logStart.getAsLong(),
+                List.of()));
   }
 
   private void fail(Unanswered each, Errors error) {
-    AppendAnswers.completed(each.append(), AppendResult.refused(error, null, logStart.getAsLong()));
+    each.append().complete(AppendResult.refused(error, null, logStart.getAsLong()));
   }
 }

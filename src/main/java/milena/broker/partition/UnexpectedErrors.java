@@ -2,12 +2,17 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import milena.common.FileErrors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Counts a replica's unexpected errors. A restart fixes most of them within milliseconds. After
- * several in a row the replica counts as failed and tries again only after a {@link #pause}.
+ * Counts and logs a replica's unexpected errors. A restart fixes most of them within milliseconds.
+ * After several in a row the replica counts as offline, and tries again only after a pause.
  */
 final class UnexpectedErrors {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
   private static final Duration PAUSE = Duration.ofMinutes(1);
   private static final int FILE_PAUSE_MAX_SECONDS = 10;
 
@@ -16,30 +21,46 @@ final class UnexpectedErrors {
 
   private int inRow;
   private long lastNanos;
+  private boolean keepClosed;
+  private boolean pausing;
 
-  /** Records an error; true when the replica has failed. */
-  boolean add(long nowNanos) {
+  void add(ReplicaHandle replica, Throwable error, long nowNanos) {
     boolean again = inRow > 0 && nowNanos - lastNanos < 2 * PAUSE.toNanos();
     inRow = again ? inRow + 1 : 1;
     lastNanos = nowNanos;
-    return inRow > TRIES_AT_ONCE;
+    keepClosed = inRow > TRIES_AT_ONCE;
+    // Only a mistake in the code needs a stack trace.
+    Throwable trace = error instanceof IOException ? null : error;
+    String why = error instanceof IOException io ? FileErrors.describe(io) : "an unexpected error";
+    if (!keepClosed) {
+      LOG.error("Restarting " + replica + ": " + why + ".", trace);
+    } else if (inRow == TRIES_AT_ONCE + 1) {
+      String line = "Replica %s is offline: it fails after each restart: %s. It keeps trying.";
+      LOG.error(line.formatted(replica, why), trace);
+    }
+  }
+
+  /** Whether the replica is offline, and its log stays closed until the pause has ended. */
+  boolean keepClosed() {
+    return keepClosed;
   }
 
   /**
-   * How long to wait after the last error. Trouble with files, such as too many open ones, often
-   * passes within seconds; a mistake in the code doesn't.
+   * How long to wait after this error; empty if a pause is under way. Trouble with files, such as
+   * too many open ones, often passes within seconds; a mistake in the code doesn't.
    */
-  Duration pause(Throwable error) {
-    if (inRow <= TRIES_AT_ONCE) {
-      return Duration.ZERO;
+  Optional<Duration> beginPause(Throwable error) {
+    if (pausing) {
+      return Optional.empty();
     }
-    return error instanceof IOException
-        ? Duration.ofSeconds(Math.min(inRow - TRIES_AT_ONCE, FILE_PAUSE_MAX_SECONDS))
-        : PAUSE;
+    pausing = true;
+    int seconds = Math.min(inRow - TRIES_AT_ONCE, FILE_PAUSE_MAX_SECONDS);
+    Duration pause = error instanceof IOException ? Duration.ofSeconds(seconds) : PAUSE;
+    return Optional.of(keepClosed ? pause : Duration.ZERO);
   }
 
-  /** Whether the last error made the replica fail. */
-  boolean hasJustFailed() {
-    return inRow == TRIES_AT_ONCE + 1;
+  void pauseEnded() {
+    keepClosed = false;
+    pausing = false;
   }
 }

@@ -9,6 +9,9 @@ import static org.junit.Assert.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Rejected;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.junit.Test;
@@ -22,8 +25,7 @@ public class FetcherPartitionsTest extends JUnitSuite {
   private final FetcherPartitions partitions = new FetcherPartitions(BACKOFF_MS);
 
   private void follow(int partition, long offset) {
-    partitions.add(
-        new ReplicaFetchers.Follow(Replicas.id(partition), LEADER, EPOCH, offset, EPOCH, 0, null));
+    partitions.add(new Follow(Replicas.id(partition), LEADER, EPOCH, offset, EPOCH, 0, null));
   }
 
   /** The next request, which is then answered. */
@@ -46,8 +48,7 @@ public class FetcherPartitionsTest extends JUnitSuite {
   }
 
   private boolean processed(int partition, int epoch, long offset) {
-    return partitions.processed(
-        new ReplicaFetcher.Processed(Replicas.id(partition), epoch, offset, EPOCH, 0));
+    return partitions.processed(new Processed(Replicas.id(partition), epoch, offset, EPOCH, 0));
   }
 
   private static long nanos(long ms) {
@@ -111,7 +112,7 @@ public class FetcherPartitionsTest extends JUnitSuite {
     assertFalse(partitions.isAnyPaused());
     assertEquals(List.of("0@10"), request());
     startProcessing(0); // the leader served it, but the replica can't use the data
-    assertTrue(partitions.rejected(new ReplicaFetcher.Rejected(Replicas.id(0), EPOCH), 0));
+    assertTrue(partitions.rejected(new Rejected(Replicas.id(0), EPOCH), 0));
     assertFalse(partitions.isAnyProcessing());
     partitions.resume(2 * shortest - 1);
     assertTrue("unusable data is no success", partitions.isAnyPaused());
@@ -119,8 +120,7 @@ public class FetcherPartitionsTest extends JUnitSuite {
     assertFalse(partitions.isAnyPaused());
     request();
     startProcessing(0);
-    assertTrue(
-        partitions.processed(new ReplicaFetcher.Processed(Replicas.id(0), EPOCH, 11, EPOCH, 0)));
+    assertTrue(partitions.processed(new Processed(Replicas.id(0), EPOCH, 11, EPOCH, 0)));
     for (int i = 0; i < 5; i++) {
       request();
       partitions.pause(partitions.awaiting(Replicas.id(0)), 0);

@@ -183,7 +183,8 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
             highWatermark,
             lastStableOffset,
             new View(logStart, logEnd, List.copyOf(batches), List.copyOf(aborted)),
-            awaited);
+            awaited,
+            false);
     watchers.forEach(watcher -> watcher.published(view));
     return this;
   }

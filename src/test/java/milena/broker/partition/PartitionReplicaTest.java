@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import milena.broker.partition.FetcherCommand.Processed;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
@@ -99,7 +100,7 @@ public class PartitionReplicaTest extends JUnitSuite {
     node.directory.note(Checkpoint.RECOVERY_POINT, name, 3);
     node.directory.writeCheckpoint(Checkpoint.RECOVERY_POINT);
     replica.tell(become(Replicas.image(1, 1, 2, 1, 2), DEFAULT));
-    var fetcher = node.kit.<ReplicaFetcher.Command>createTestProbe();
+    var fetcher = node.kit.<FetcherCommand>createTestProbe();
     replica.tell(
         new PartitionReplica.Fetched(
             1,
@@ -108,7 +109,7 @@ public class PartitionReplicaTest extends JUnitSuite {
             ByteBuffer.allocate(0),
             new ResponseMemory(() -> {}),
             fetcher.ref()));
-    assertEquals(1, fetcher.expectMessageClass(ReplicaFetcher.Processed.class).offset());
+    assertEquals(1, fetcher.expectMessageClass(Processed.class).offset());
     // The answer to another message shows that this one was handled.
     node.append(replica, 1, node.batch("refused")).await();
     assertEquals(1L, (long) node.files.readCheckpoint(Checkpoint.RECOVERY_POINT).get(name));

@@ -23,6 +23,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Rejected;
+import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
 import milena.common.TopicIdPartition;
 import milena.common.config.ConfigLayers;
@@ -36,6 +40,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
+import milena.replication.FollowerState.Answer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -67,7 +72,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   private final BlockingQueue<Link> links = new LinkedBlockingQueue<>();
   private final ReplicationThrottles throttles =
       new ReplicationThrottles(SELF, ThrottleConfig.of(ConfigLayers.of(Map.of())), () -> 0);
-  private final ActorRef<ReplicaFetcher.Command> fetcher =
+  private final ActorRef<FetcherCommand> fetcher =
       kit.spawn(
           ReplicaFetcher.create(
               LEADER,
@@ -124,9 +129,9 @@ public class ReplicaFetcherTest extends JUnitSuite {
     settled("0@0", "1@0").answer(data(0, 5), data(1, 7));
     assertEquals(5, replica.expectMessageClass(Fetched.class).answer().highWatermark());
     assertEquals(7, replica.expectMessageClass(Fetched.class).answer().highWatermark());
-    tell(new ReplicaFetcher.Processed(id(1), LEADER_EPOCH, 9, LEADER_EPOCH, 0));
+    tell(new Processed(id(1), LEADER_EPOCH, 9, LEADER_EPOCH, 0));
     assertNull("fetched too early", asked.poll(100, TimeUnit.MILLISECONDS));
-    tell(new ReplicaFetcher.Processed(id(0), LEADER_EPOCH, 8, LEADER_EPOCH, 0));
+    tell(new Processed(id(0), LEADER_EPOCH, 8, LEADER_EPOCH, 0));
     assertEquals(List.of("0@8", "1@9"), named(next()));
   }
 
@@ -139,8 +144,8 @@ public class ReplicaFetcherTest extends JUnitSuite {
     Fetched one = replica.expectMessageClass(Fetched.class);
     Fetched other = replica.expectMessageClass(Fetched.class);
     // The fetcher releases it before it handles the next message.
-    tell(new ReplicaFetcher.Processed(id(0), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
-    tell(new ReplicaFetcher.Processed(id(1), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
+    tell(new Processed(id(0), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
+    tell(new Processed(id(1), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
     next();
     one.memory().release();
     assertFalse(first.free.get());
@@ -212,7 +217,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
     follow(0, 0);
     settled("0@0").answer(data(0, 5));
     replica.expectMessageClass(Fetched.class);
-    tell(new ReplicaFetcher.Rejected(id(0), LEADER_EPOCH));
+    tell(new Rejected(id(0), LEADER_EPOCH));
     assertEquals(List.of("0@0"), named(next()));
   }
 
@@ -251,27 +256,24 @@ public class ReplicaFetcherTest extends JUnitSuite {
     settled("0@0", "1@0").answer(data(0, 5), data(1, 5));
     replica.expectMessageClass(Fetched.class);
     replica.expectMessageClass(Fetched.class);
-    tell(new ReplicaFetcher.Processed(id(0), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
-    tell(new ReplicaFetcher.Drop(id(1)));
+    tell(new Processed(id(0), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
+    tell(new Unfollow(id(1)));
     Asked second = next();
     assertEquals(List.of("0@1"), named(second));
     assertEquals(List.of(1), second.request.forgottenTopicsData().get(0).partitions());
   }
 
-  private void tell(ReplicaFetcher.Command command) {
+  private void tell(FetcherCommand command) {
     fetcher.tell(command);
   }
 
   private void follow(int partition, long offset) {
-    tell(
-        new ReplicaFetcher.Fetch(
-            new ReplicaFetchers.Follow(
-                id(partition), LEADER, LEADER_EPOCH, offset, -1, 0, replica.getRef())));
+    tell(new Follow(id(partition), LEADER, LEADER_EPOCH, offset, -1, 0, replica.getRef()));
   }
 
   private void processed(int partition, long offset) {
     assertEquals(LEADER_EPOCH, replica.expectMessageClass(Fetched.class).leaderEpoch());
-    tell(new ReplicaFetcher.Processed(id(partition), LEADER_EPOCH, offset, LEADER_EPOCH, 0));
+    tell(new Processed(id(partition), LEADER_EPOCH, offset, LEADER_EPOCH, 0));
   }
 
   /** The first request that names all of these; earlier ones were cancelled. */

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorRef;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import milena.broker.partition.FetcherCommand.Processed;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.common.config.BrokerConfig;
 import milena.common.config.LogConfig;
@@ -80,7 +81,7 @@ public class ReplicaGaugesTest extends JUnitSuite {
     follower.tell(
         new PartitionReplica.BecomeReplica(
             "t", Replicas.image(0, 0, 2, 1, 2), LogConfig.DEFAULT, node.directory));
-    var fetcher = node.kit.<ReplicaFetcher.Command>createTestProbe();
+    var fetcher = node.kit.<FetcherCommand>createTestProbe();
     follower.tell(
         new PartitionReplica.Fetched(
             0,
@@ -89,7 +90,7 @@ public class ReplicaGaugesTest extends JUnitSuite {
             node.batch("a", "b"),
             new ResponseMemory(() -> {}),
             fetcher.ref()));
-    assertEquals(2, fetcher.expectMessageClass(ReplicaFetcher.Processed.class).offset());
+    assertEquals(2, fetcher.expectMessageClass(Processed.class).offset());
     Map<String, Double> shown = shown();
     String labels = "{clientId=\"Replica\",topic=\"t\",partition=\"0\"}";
     assertEquals(3, shown.get("kafka_server_fetcherlagmetrics_consumerlag" + labels), 0);

@@ -196,6 +196,7 @@ final class AdminFixture {
         8,
         8,
         new TestLogView(10, 1234),
+        false,
         false);
   }
 
