@@ -9,7 +9,6 @@ import milena.broker.share.state.ShareStates;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.group.CoordinatorTopic;
-import milena.kafka.api.share.state.LocalShareStates;
 import milena.kafka.api.share.state.ShareStateClient;
 import milena.kafka.api.share.state.ShareStateHandler;
 import milena.kafka.client.BrokerConnections;
@@ -28,8 +27,6 @@ record ShareStateApis(List<ApiHandler<?>> handlers, ShareStates states) {
    * @param topic stores the states
    */
   static ShareStateApis of(NodeParts parts, BrokerConnections connections, CoordinatorTopic topic) {
-    LocalShareStates local =
-        new LocalShareStates(parts.images(), parts.coordinators().shareStates());
     List<RequestSender> senders =
         Stream.<RequestSender>generate(
                 () ->
@@ -47,8 +44,13 @@ record ShareStateApis(List<ApiHandler<?>> handlers, ShareStates states) {
                 Duration.ofMillis(parts.config().shareState().pruneMs())),
             "share-state-upkeep",
             Props.empty());
-    return new ShareStateApis(
-        ShareStateHandler.all(local),
-        new ShareStateClient(parts.config().nodeId(), parts.images(), topic, local, senders));
+    ShareStateClient client =
+        new ShareStateClient(
+            parts.config().nodeId(),
+            parts.images(),
+            topic,
+            parts.coordinators().shareStates(),
+            senders);
+    return new ShareStateApis(ShareStateHandler.all(client), client);
   }
 }

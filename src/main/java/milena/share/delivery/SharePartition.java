@@ -248,6 +248,11 @@ public final class SharePartition {
 
   // Storing ---------------------------------------------------------------------------------
 
+  /** Whether the outcome of the last write is still to come. */
+  public boolean isWriting() {
+    return writing;
+  }
+
   /** What must be stored now; null for nothing, or while another write is unfinished. */
   public ShareStateRequest.Write write() {
     if (writing) {

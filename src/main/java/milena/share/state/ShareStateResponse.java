@@ -6,6 +6,11 @@ import org.apache.kafka.common.protocol.Errors;
 /** The answer to a {@link ShareStateRequest}; any may be answered with {@link Refused}. */
 public sealed interface ShareStateResponse {
 
+  /** NONE unless the request was refused. */
+  default Errors error() {
+    return Errors.NONE;
+  }
+
   record Refused(Errors error) implements ShareStateResponse {}
 
   record Done() implements ShareStateResponse {}

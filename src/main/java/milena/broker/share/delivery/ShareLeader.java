@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -80,8 +81,12 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private final PartitionHandle.Watcher watcher;
   private final int leaderEpoch;
 
-  private final ShareWrites writes;
   private SharePartition state; // null until it has been read
+
+  /** The replies to acknowledgements that are in the unfinished write, and to later ones. */
+  private List<CompletableFuture<Errors>> inWrite = List.of();
+
+  private List<CompletableFuture<Errors>> forNextWrite = new ArrayList<>();
   private boolean isUnused;
   private long timerMs = Long.MAX_VALUE;
   private long endedLocks;
@@ -115,7 +120,6 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     this.handle = handle;
     this.timers = timers;
     this.replica = replica;
-    this.writes = new ShareWrites(setup.states(), key, answer -> self.tell(new Written(answer)));
     this.log = new ShareLog(replica, setup.wallMs());
     this.leaderEpoch = replica.view().leaderEpoch();
     this.watcher = new Leadership(leaderEpoch, () -> self.tell(Signal.DEPOSED));
@@ -192,20 +196,34 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   /** What consumers hear when the coordinator refuses a request. */
   private static Errors error(ShareStateResponse answer) {
-    Errors error =
-        answer instanceof ShareStateResponse.Refused refused ? refused.error() : Errors.NONE;
-    return switch (error) {
-      case NONE, COORDINATOR_NOT_AVAILABLE -> error;
+    return switch (answer.error()) {
+      case NONE, COORDINATOR_NOT_AVAILABLE -> answer.error();
       case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH -> Errors.NOT_LEADER_OR_FOLLOWER;
       default -> Errors.UNKNOWN_TOPIC_OR_PARTITION; // the group has no state for this partition
     };
+  }
+
+  /** Stores what has changed. There is one write at a time: later changes go into the next. */
+  private void write() {
+    if (state.isWriting()) {
+      return;
+    }
+    inWrite = forNextWrite;
+    forNextWrite = new ArrayList<>();
+    ShareStateRequest.Write write = state.write();
+    if (write == null) {
+      // Renewed locks, or records below the start offset.
+      inWrite.forEach(reply -> reply.complete(Errors.NONE));
+    } else {
+      setup.states().ask(key, write).thenAccept(answer -> self.tell(new Written(answer)));
+    }
   }
 
   private Behavior<Command> onWritten(Written written) {
     Errors error = error(written.answer());
     boolean goesOn = error == Errors.NONE || error == Errors.COORDINATOR_NOT_AVAILABLE;
     state.written(error == Errors.NONE);
-    List<CompletableFuture<Errors>> replies = writes.ended();
+    List<CompletableFuture<Errors>> replies = inWrite;
     // First, so that a client that hears of an end doesn't find this leader again.
     Behavior<Command> next = goesOn ? next() : end(error);
     replies.forEach(reply -> reply.complete(error));
@@ -270,7 +288,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       command.reply().complete(error);
       return this;
     }
-    writes.answerLater(command.reply());
+    forNextWrite.add(command.reply());
     return next();
   }
 
@@ -291,7 +309,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   /** Does what follows from a change of the state. */
   private Behavior<Command> next() {
-    writes.write(state);
+    write();
     handle.publish(
         new ShareView(
             state.nextOffset(), state.isFull(), state.records(), state.batches(), endedLocks));
@@ -301,7 +319,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       long delayMs = Math.max(1, timerMs - setup.steadyMs().getAsLong());
       timers.startSingleTimer(Signal.LOCK_ENDS, Duration.ofMillis(delayMs));
     }
-    boolean isIdle = !writes.isUnfinished() && lockEnd.isEmpty();
+    boolean isIdle = !state.isWriting() && lockEnd.isEmpty();
     return isUnused && isIdle && leaders.retire(key, handle) ? Behaviors.stopped() : this;
   }
 

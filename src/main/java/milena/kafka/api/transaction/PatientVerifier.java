@@ -2,11 +2,10 @@ package milena.kafka.api.transaction;
 
 import java.util.Collection;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.config.BrokerConfig;
+import milena.kafka.api.Backoff;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -18,11 +17,11 @@ public final class PatientVerifier implements TransactionVerifier {
   private static final int FIRST_PAUSE_MS = 1;
 
   private final TransactionVerifier verifier;
-  private final BrokerConfig.Transactions settings;
+  private final Backoff backoff;
 
   public PatientVerifier(TransactionVerifier verifier, BrokerConfig.Transactions settings) {
     this.verifier = verifier;
-    this.settings = settings;
+    this.backoff = new Backoff(FIRST_PAUSE_MS, settings.retryBackoffMs(), settings.retryMaxMs());
   }
 
   @Override
@@ -31,33 +30,8 @@ public final class PatientVerifier implements TransactionVerifier {
       ProducerIdAndEpoch producer,
       Collection<TopicPartition> partitions,
       Mode mode) {
-    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.retryMaxMs());
-    return ask(
+    return backoff.ask(
         () -> verifier.verify(transactionalId, producer, partitions, mode),
-        FIRST_PAUSE_MS,
-        deadlineNanos);
-  }
-
-  private interface Question {
-    CompletionStage<Map<TopicPartition, Errors>> ask();
-  }
-
-  private CompletionStage<Map<TopicPartition, Errors>> ask(
-      Question question, int pauseMs, long deadlineNanos) {
-    return question
-        .ask()
-        .thenCompose(
-            errors -> {
-              if (!errors.containsValue(Errors.CONCURRENT_TRANSACTIONS)
-                  || System.nanoTime() >= deadlineNanos) {
-                return CompletableFuture.completedFuture(errors);
-              }
-              int nextMs = Math.min(pauseMs, settings.retryBackoffMs());
-              return CompletableFuture.supplyAsync(
-                      () -> ask(question, 2 * nextMs, deadlineNanos),
-                      CompletableFuture.delayedExecutor(
-                          nextMs, TimeUnit.MILLISECONDS, Runnable::run))
-                  .thenCompose(answer -> answer);
-            });
+        errors -> errors.containsValue(Errors.CONCURRENT_TRANSACTIONS));
   }
 }

@@ -9,16 +9,11 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.kafka.api.RequestSender;
+import milena.kafka.api.share.state.ShareStateMessages.Question;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest;
-import milena.share.state.ShareStateRequest.Delete;
-import milena.share.state.ShareStateRequest.Initialize;
-import milena.share.state.ShareStateRequest.Read;
-import milena.share.state.ShareStateRequest.ReadSummary;
-import milena.share.state.ShareStateRequest.Write;
 import milena.share.state.ShareStateResponse;
 import milena.share.state.ShareStateResponse.Refused;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -27,14 +22,6 @@ import org.apache.kafka.common.protocol.Errors;
  * are spread over several connections, so that they don't wait for each other.
  */
 final class RemoteShareStates {
-  static final Map<Class<? extends ShareStateRequest>, StateApi<?, ?>> APIS =
-      Map.of(
-          Initialize.class, new InitializeStateApi(),
-          Read.class, new ReadStateApi(),
-          Write.class, new WriteStateApi(),
-          Delete.class, new DeleteStateApi(),
-          ReadSummary.class, new SummaryApi());
-
   private final List<RequestSender> senders;
 
   /** What waits for each connection that is in use. Guarded by this object. */
@@ -45,7 +32,7 @@ final class RemoteShareStates {
   private record Asked(Question question, CompletableFuture<ShareStateResponse> answer) {
     boolean fits(Asked other) {
       return question.key().groupId().equals(other.question.key().groupId())
-          && question.request().getClass() == other.question.request().getClass();
+          && question.api() == other.question.api();
     }
   }
 
@@ -74,18 +61,14 @@ final class RemoteShareStates {
   }
 
   private void send(Line line, List<Asked> asked) {
-    send(line, asked, APIS.get(asked.get(0).question().request().getClass()));
-  }
-
-  @SuppressWarnings("unchecked") // a response has its API's type
-  private <Q extends ApiMessage, R extends ApiMessage> void send(
-      Line line, List<Asked> asked, StateApi<Q, R> api) {
-    String groupId = asked.get(0).question().key().groupId();
     List<Question> questions = asked.stream().map(Asked::question).toList();
     senders
         .get(line.sender())
-        .send(line.broker(), api.request(groupId, questions), api.api().latestVersion())
-        .thenApply(response -> api.answers((R) response))
+        .send(
+            line.broker(),
+            ShareStateMessages.request(questions),
+            questions.get(0).api().latestVersion())
+        .thenApply(ShareStateMessages::answers)
         .whenComplete(
             (answers, failure) -> {
               if (failure == null) {

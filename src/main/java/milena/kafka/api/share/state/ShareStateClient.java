@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import milena.broker.coordinator.Coordinators;
+import milena.broker.share.state.ShareStateCoordinators;
 import milena.broker.share.state.ShareStates;
+import milena.common.TopicIdPartition;
+import milena.kafka.api.Backoff;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.group.CoordinatorTopic;
 import milena.metadata.ImageSource;
@@ -28,11 +30,8 @@ import org.apache.kafka.common.protocol.Errors;
  * reached: its node may have died a moment ago.
  */
 public final class ShareStateClient implements ShareStates {
-  /** Shorter than the time after which consumers give up. */
-  private static final long GIVE_UP_NANOS = Duration.ofSeconds(15).toNanos();
-
-  private static final int FIRST_PAUSE_MS = 20;
-  private static final int LONGEST_PAUSE_MS = 500;
+  /** Gives up before consumers do. */
+  private static final Backoff BACKOFF = new Backoff(20, 500, Duration.ofSeconds(15).toMillis());
 
   private static final Set<Errors> UNREACHABLE =
       EnumSet.of(
@@ -44,7 +43,7 @@ public final class ShareStateClient implements ShareStates {
   private final int nodeId;
   private final ImageSource images;
   private final CoordinatorTopic topic;
-  private final LocalShareStates local;
+  private final ShareStateCoordinators local;
   private final RemoteShareStates remote;
 
   /**
@@ -55,7 +54,7 @@ public final class ShareStateClient implements ShareStates {
       int nodeId,
       ImageSource images,
       CoordinatorTopic topic,
-      LocalShareStates local,
+      ShareStateCoordinators local,
       List<RequestSender> senders) {
     this.nodeId = nodeId;
     this.images = images;
@@ -66,34 +65,19 @@ public final class ShareStateClient implements ShareStates {
 
   @Override
   public CompletionStage<ShareStateResponse> ask(SharePartitionKey key, ShareStateRequest request) {
-    return ask(key, request, FIRST_PAUSE_MS, System.nanoTime() + GIVE_UP_NANOS);
-  }
-
-  private CompletionStage<ShareStateResponse> ask(
-      SharePartitionKey key, ShareStateRequest request, int pauseMs, long deadlineNanos) {
-    return askOnce(key, request)
-        .thenCompose(
-            answer -> {
-              if (!(answer instanceof Refused refused) || !isPassing(key, refused.error())) {
-                return CompletableFuture.completedFuture(answer);
-              }
-              if (System.nanoTime() >= deadlineNanos) {
-                return CompletableFuture.completedFuture(
-                    new Refused(Errors.COORDINATOR_NOT_AVAILABLE));
-              }
-              return CompletableFuture.supplyAsync(
-                      () ->
-                          ask(key, request, Math.min(2 * pauseMs, LONGEST_PAUSE_MS), deadlineNanos),
-                      CompletableFuture.delayedExecutor(
-                          pauseMs, TimeUnit.MILLISECONDS, Runnable::run))
-                  .thenCompose(next -> next);
-            });
+    return BACKOFF
+        .ask(() -> askOnce(key, request), answer -> isPassing(key, answer.error()))
+        .thenApply(
+            last ->
+                isPassing(key, last.error())
+                    ? new Refused(Errors.COORDINATOR_NOT_AVAILABLE)
+                    : last);
   }
 
   /** Another node may learn later than this one that the partition exists. */
   private boolean isPassing(SharePartitionKey key, Errors error) {
     return UNREACHABLE.contains(error)
-        || error == Errors.UNKNOWN_TOPIC_OR_PARTITION && local.exists(key.partition());
+        || error == Errors.UNKNOWN_TOPIC_OR_PARTITION && exists(key.partition());
   }
 
   private CompletionStage<ShareStateResponse> askOnce(
@@ -109,6 +93,18 @@ public final class ShareStateClient implements ShareStates {
     if (broker == PartitionImage.NO_LEADER) {
       return CompletableFuture.completedFuture(new Refused(Errors.COORDINATOR_NOT_AVAILABLE));
     }
-    return broker == nodeId ? local.ask(key, request) : remote.ask(broker, key, request);
+    return broker == nodeId ? askHere(key, request) : remote.ask(broker, key, request);
+  }
+
+  /** Asks a coordinator on this node, once. Refuses requests about partitions that don't exist. */
+  CompletionStage<ShareStateResponse> askHere(SharePartitionKey key, ShareStateRequest request) {
+    return exists(key.partition())
+        ? local.ask(key.coordinatorKey(), request)
+        : CompletableFuture.completedFuture(new Refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+  }
+
+  private boolean exists(TopicIdPartition partition) {
+    TopicImage topic = images.current().topics().get(partition.topicId());
+    return topic != null && topic.partition(partition.partition()) != null;
   }
 }

@@ -5,46 +5,32 @@ import java.util.concurrent.CompletionStage;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.share.state.ShareStateMessages.Question;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Serves one of the share coordinator's APIs, for the states that this node coordinates. */
-public final class ShareStateHandler<Q extends ApiMessage, R extends ApiMessage>
-    implements ApiHandler<Q> {
-  private final StateApi<Q, R> api;
-  private final LocalShareStates states;
-
-  private ShareStateHandler(StateApi<Q, R> api, LocalShareStates states) {
-    this.api = api;
-    this.states = states;
-  }
+/** Serves the share coordinator's five APIs, for the states that this node coordinates. */
+public record ShareStateHandler(ApiKeys api, ShareStateClient states)
+    implements ApiHandler<ApiMessage> {
 
   /** The handlers of all five APIs. */
-  public static List<ApiHandler<?>> all(LocalShareStates states) {
-    return List.of(
-        new ShareStateHandler<>(new InitializeStateApi(), states),
-        new ShareStateHandler<>(new ReadStateApi(), states),
-        new ShareStateHandler<>(new WriteStateApi(), states),
-        new ShareStateHandler<>(new DeleteStateApi(), states),
-        new ShareStateHandler<>(new SummaryApi(), states));
+  public static List<ApiHandler<?>> all(ShareStateClient states) {
+    return ShareStateMessages.APIS.values().stream()
+        .<ApiHandler<?>>map(api -> new ShareStateHandler(api, states))
+        .toList();
   }
 
   @Override
-  public ApiKeys api() {
-    return api.api();
-  }
-
-  @Override
-  public CompletionStage<R> handle(RequestContext context, Q request) {
+  public CompletionStage<ApiMessage> handle(RequestContext context, ApiMessage request) {
     List<Question> questions;
     try {
-      questions = api.questions(request);
+      questions = ShareStateMessages.questions(request);
     } catch (IllegalArgumentException e) {
       throw new InvalidRequestException(e.getMessage(), e);
     }
     return Answers.all(
-            questions.stream().map(each -> states.ask(each.key(), each.request())).toList())
-        .thenApply(answers -> api.response(questions, answers));
+            questions.stream().map(each -> states.askHere(each.key(), each.request())).toList())
+        .thenApply(answers -> ShareStateMessages.response(api, questions, answers));
   }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.RequestSender;
+import milena.kafka.api.share.state.ShareStateMessages.Question;
 import milena.share.state.DeliveryState;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareState;
@@ -28,6 +29,7 @@ import milena.share.state.ShareStateResponse.State;
 import milena.share.state.ShareStateResponse.Summary;
 import milena.share.state.StateBatch;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
@@ -109,18 +111,16 @@ public class RemoteShareStatesTest extends JUnitSuite {
       while (!requests.isEmpty()) {
         Sent sent = requests.remove(0);
         answered++;
-        RemoteShareStates.APIS.values().stream()
-            .filter(api -> api.api().id == sent.request().apiKey())
-            .forEach(api -> sent.answer().complete(serve(api, sent.request())));
+        sent.answer().complete(serve(sent.request()));
       }
     }
 
-    @SuppressWarnings("unchecked") // the API has this request
-    private <Q extends ApiMessage, R extends ApiMessage> R serve(
-        StateApi<Q, R> api, ApiMessage request) {
-      List<Question> questions = api.questions((Q) request);
-      return api.response(
-          questions, questions.stream().map(each -> decide(each.key(), each.request())).toList());
+    private ApiMessage serve(ApiMessage request) {
+      List<Question> questions = ShareStateMessages.questions(request);
+      return ShareStateMessages.response(
+          ApiKeys.forId(request.apiKey()),
+          questions,
+          questions.stream().map(each -> decide(each.key(), each.request())).toList());
     }
 
     private ShareStateResponse decide(SharePartitionKey key, ShareStateRequest request) {

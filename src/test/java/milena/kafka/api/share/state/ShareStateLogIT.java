@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import milena.common.TopicIdPartition;
+import milena.kafka.api.share.state.ShareStateMessages.Question;
 import milena.node.MilenaNode;
 import milena.share.state.DeliveryState;
 import milena.share.state.SharePartitionKey;
@@ -123,8 +124,7 @@ public class ShareStateLogIT extends JUnitSuite {
   private static ShareStateResponse ask(
       WireClient client, SharePartitionKey key, ShareStateRequest request) throws Exception {
     while (true) {
-      ShareStateResponse answer =
-          ask(client, key, request, RemoteShareStates.APIS.get(request.getClass()));
+      ShareStateResponse answer = askOnce(client, key, request);
       if (!answer.equals(new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS))
           && !answer.equals(new Refused(Errors.NOT_COORDINATOR))) {
         return answer;
@@ -132,15 +132,14 @@ public class ShareStateLogIT extends JUnitSuite {
     }
   }
 
-  @SuppressWarnings("unchecked") // the API has this response
-  private static <Q extends ApiMessage, R extends ApiMessage> ShareStateResponse ask(
-      WireClient client, SharePartitionKey key, ShareStateRequest request, StateApi<Q, R> api)
-      throws Exception {
-    Q message = api.request(key.groupId(), List.of(new Question(key, request)));
-    short version = api.api().latestVersion();
-    Class<R> kind =
-        (Class<R>)
-            Class.forName(message.getClass().getName().replace("RequestData", "ResponseData"));
-    return api.answers(client.call(kind, message, version)).get(0);
+  private static ShareStateResponse askOnce(
+      WireClient client, SharePartitionKey key, ShareStateRequest request) throws Exception {
+    Question question = new Question(key, request);
+    ApiMessage response =
+        client.call(
+            question.api().messageType.newResponse().getClass(),
+            ShareStateMessages.request(List.of(question)),
+            question.api().latestVersion());
+    return ShareStateMessages.answers(response).get(0);
   }
 }

@@ -1,0 +1,46 @@
+package milena.kafka.api;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Repeats a question after pauses that double.
+ *
+ * @param giveUpMs after this time, the last answer counts
+ */
+public record Backoff(int firstPauseMs, int longestPauseMs, long giveUpMs) {
+
+  /**
+   * Asks until the answer is final or time is up. Completes on any thread.
+   *
+   * @param isPassing whether a later answer may be better than this one
+   */
+  public <T> CompletionStage<T> ask(Supplier<CompletionStage<T>> question, Predicate<T> isPassing) {
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(giveUpMs);
+    return ask(question, isPassing, firstPauseMs, deadlineNanos);
+  }
+
+  private <T> CompletionStage<T> ask(
+      Supplier<CompletionStage<T>> question,
+      Predicate<T> isPassing,
+      int pauseMs,
+      long deadlineNanos) {
+    return question
+        .get()
+        .thenCompose(
+            answer -> {
+              if (!isPassing.test(answer) || System.nanoTime() >= deadlineNanos) {
+                return CompletableFuture.completedFuture(answer);
+              }
+              int nextMs = Math.min(pauseMs, longestPauseMs);
+              return CompletableFuture.supplyAsync(
+                      () -> ask(question, isPassing, 2 * nextMs, deadlineNanos),
+                      CompletableFuture.delayedExecutor(
+                          nextMs, TimeUnit.MILLISECONDS, Runnable::run))
+                  .thenCompose(next -> next);
+            });
+  }
+}
