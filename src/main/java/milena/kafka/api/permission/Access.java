@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -34,7 +35,7 @@ public record Access(Authorizer authorizer, RequestContext context) {
   }
 
   /** Whether there can be a resource of this type to which the sender may do this. */
-  public boolean allowsAny(AclOperation operation, ResourceType type) {
+  boolean allowsAny(AclOperation operation, ResourceType type) {
     return authorizer.authorizeByResourceType(context, operation, type)
         == AuthorizationResult.ALLOWED;
   }
@@ -67,6 +68,19 @@ public record Access(Authorizer authorizer, RequestContext context) {
   /** The same for resources that the sender didn't name: a refusal is no event for the log. */
   public Set<String> visible(AclOperation operation, ResourceType type, Collection<String> names) {
     return ask(operation, type, names, false);
+  }
+
+  /** Removes the items whose resources the sender may not describe. */
+  <T> void hide(ResourceType type, Collection<T> items, Function<T, String> name) {
+    Set<String> visible = visible(AclOperation.DESCRIBE, type, items.stream().map(name).toList());
+    items.removeIf(item -> !visible.contains(name.apply(item)));
+  }
+
+  /** Returns the others, for a list that may be immutable. */
+  <T> List<T> shown(ResourceType type, List<T> items, Function<T, String> name) {
+    List<T> shown = new ArrayList<>(items);
+    hide(type, shown, name);
+    return shown;
   }
 
   /** Returns those operations, given as a bit field, that the sender may do to a resource. */

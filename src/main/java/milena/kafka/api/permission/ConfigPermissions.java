@@ -1,13 +1,7 @@
 package milena.kafka.api.permission;
 
-import static milena.kafka.api.permission.PermissionCheck.joined;
-
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import milena.kafka.api.permission.PermissionCheck.Refused;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -18,6 +12,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -32,37 +27,33 @@ public final class ConfigPermissions {
       describe() {
     return each(
         AclOperation.DESCRIBE_CONFIGS,
-        DescribeConfigsRequestData::resources,
-        resource -> resource(resource.resourceType(), resource.resourceName()),
-        (response, forbidden) ->
-            response.setResults(
-                joined(
-                    response.results(),
-                    forbidden,
-                    (resource, error) ->
-                        new DescribeConfigsResult()
-                            .setResourceType(resource.type().id())
-                            .setResourceName(resource.name())
-                            .setErrorCode(error.code())
-                            .setErrorMessage(error.message()))));
+        ItemList.plain(
+            DescribeConfigsRequestData::resources,
+            DescribeConfigsResponseData::results,
+            DescribeConfigsResponseData::setResults),
+        item -> resource(item.resourceType(), item.resourceName()),
+        (resource, error) ->
+            new DescribeConfigsResult()
+                .setResourceType(resource.type().id())
+                .setResourceName(resource.name())
+                .setErrorCode(error.code())
+                .setErrorMessage(error.message()));
   }
 
   public static PermissionCheck<AlterConfigsRequestData, AlterConfigsResponseData> alter() {
     return each(
         AclOperation.ALTER_CONFIGS,
-        AlterConfigsRequestData::resources,
-        resource -> resource(resource.resourceType(), resource.resourceName()),
-        (response, forbidden) ->
-            response.setResponses(
-                joined(
-                    response.responses(),
-                    forbidden,
-                    (resource, error) ->
-                        new AlterConfigsResponseData.AlterConfigsResourceResponse()
-                            .setResourceType(resource.type().id())
-                            .setResourceName(resource.name())
-                            .setErrorCode(error.code())
-                            .setErrorMessage(error.message()))));
+        ItemList.plain(
+            AlterConfigsRequestData::resources,
+            AlterConfigsResponseData::responses,
+            AlterConfigsResponseData::setResponses),
+        item -> resource(item.resourceType(), item.resourceName()),
+        (resource, error) ->
+            new AlterConfigsResponseData.AlterConfigsResourceResponse()
+                .setResourceType(resource.type().id())
+                .setResourceName(resource.name())
+                .setErrorCode(error.code())
+                .setErrorMessage(error.message()));
   }
 
   public static PermissionCheck<
@@ -70,41 +61,33 @@ public final class ConfigPermissions {
       alterIncrementally() {
     return each(
         AclOperation.ALTER_CONFIGS,
-        IncrementalAlterConfigsRequestData::resources,
-        resource -> resource(resource.resourceType(), resource.resourceName()),
-        (response, forbidden) ->
-            response.setResponses(
-                joined(
-                    response.responses(),
-                    forbidden,
-                    (resource, error) ->
-                        new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
-                            .setResourceType(resource.type().id())
-                            .setResourceName(resource.name())
-                            .setErrorCode(error.code())
-                            .setErrorMessage(error.message()))));
+        ItemList.plain(
+            IncrementalAlterConfigsRequestData::resources,
+            IncrementalAlterConfigsResponseData::responses,
+            IncrementalAlterConfigsResponseData::setResponses),
+        item -> resource(item.resourceType(), item.resourceName()),
+        (resource, error) ->
+            new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
+                .setResourceType(resource.type().id())
+                .setResourceName(resource.name())
+                .setErrorCode(error.code())
+                .setErrorMessage(error.message()));
   }
 
-  private static <Q extends ApiMessage, R extends ApiMessage, I> PermissionCheck<Q, R> each(
+  private static <Q extends ApiMessage, R extends ApiMessage, I, A> PermissionCheck<Q, R> each(
       AclOperation operation,
-      Function<Q, ? extends Collection<I>> items,
+      ItemList<Q, R, I, A> list,
       Function<I, ConfigResource> resource,
-      BiConsumer<R, List<Refused<ConfigResource>>> refuse) {
-    return (access, request, handler) -> {
-      List<Refused<ConfigResource>> forbidden = new ArrayList<>();
-      for (ResourceType type :
-          List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER)) {
-        PermissionCheck.takeForbidden(
-                access,
-                operation,
-                type,
-                items.apply(request),
-                item -> owner(resource.apply(item)) == type ? name(resource.apply(item)) : null)
-            .forEach(
-                each -> forbidden.add(new Refused<>(resource.apply(each.item()), each.error())));
-      }
-      return PermissionCheck.withRefused(handler.apply(request), forbidden, refuse);
-    };
+      BiFunction<ConfigResource, Errors, A> answer) {
+    Function<ResourceType, ItemRule<I>> of =
+        type ->
+            ItemRule.need(
+                operation, type, resource.andThen(its -> owner(its) == type ? name(its) : null));
+    ItemRule<I> rule =
+        of.apply(ResourceType.TOPIC)
+            .and(of.apply(ResourceType.GROUP))
+            .and(of.apply(ResourceType.CLUSTER));
+    return list.refuseWith(rule, (item, error) -> answer.apply(resource.apply(item), error));
   }
 
   private static ConfigResource resource(byte type, String name) {

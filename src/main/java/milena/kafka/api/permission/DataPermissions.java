@@ -1,35 +1,28 @@
 package milena.kafka.api.permission;
 
-import static milena.kafka.api.permission.PermissionCheck.joined;
+import static milena.kafka.api.permission.ItemRule.need;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import milena.kafka.api.ConnectionClosing;
-import milena.kafka.api.permission.PermissionCheck.Refused;
+import milena.kafka.api.permission.ItemRule.Refused;
 import milena.metadata.ImageSource;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
-import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
-import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
-import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
-import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
-import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
-import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -37,6 +30,10 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.AbstractRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.DeleteRecordsRequest;
+import org.apache.kafka.common.requests.DescribeProducersRequest;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Permissions for the APIs that read and write records, but for Fetch, which asks by itself. */
@@ -45,6 +42,12 @@ public final class DataPermissions {
 
   public static PermissionCheck<ProduceRequestData, ProduceResponseData> produce(
       ImageSource images) {
+    ItemRule<TopicProduceData> writable =
+        ItemRule.needOnTopic(
+            AclOperation.WRITE, images, TopicProduceData::name, TopicProduceData::topicId);
+    PermissionCheck<ProduceRequestData, ProduceResponseData> answered =
+        ItemList.keyed(ProduceRequestData::topicData, ProduceResponseData::responses)
+            .refuseWith(writable, DataPermissions::refused);
     return (access, request, handler) -> {
       if (isTransactional(request)) {
         String id = request.transactionalId();
@@ -57,17 +60,18 @@ public final class DataPermissions {
             ResourceType.TRANSACTIONAL_ID,
             id);
       }
-      List<Refused<TopicProduceData>> refused =
-          new TopicsById<>(images.current(), TopicProduceData::name, TopicProduceData::topicId)
-              .takeForbidden(access, AclOperation.WRITE, request.topicData());
-      CompletionStage<ProduceResponseData> answer = handler.apply(request);
-      if (request.acks() == 0 && !refused.isEmpty()) {
-        return answer.thenApply(
-            none -> {
-              throw new ConnectionClosing("Produce with acks=0 failed: " + refused.get(0).error());
-            });
+      if (request.acks() != 0) {
+        return answered.serve(access, request, handler);
       }
-      return PermissionCheck.withRefused(answer, refused, DataPermissions::refuseProduce);
+      List<Refused<TopicProduceData>> refused = writable.take(access, request.topicData());
+      CompletionStage<ProduceResponseData> served = handler.apply(request);
+      return refused.isEmpty()
+          ? served
+          : served.thenApply(
+              none -> {
+                throw new ConnectionClosing(
+                    "Produce with acks=0 failed: " + refused.get(0).error());
+              });
     };
   }
 
@@ -88,130 +92,62 @@ public final class DataPermissions {
     return false;
   }
 
-  private static void refuseProduce(
-      ProduceResponseData response, List<Refused<TopicProduceData>> refused) {
-    for (Refused<TopicProduceData> each : refused) {
-      TopicProduceData topic = each.item();
-      response
-          .responses()
+  /** The library's answer would shuffle the partitions, and fail on one without records. */
+  private static TopicProduceResponse refused(TopicProduceData topic, Errors error) {
+    TopicProduceResponse answer =
+        new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
+    for (PartitionProduceData partition : topic.partitionData()) {
+      answer
+          .partitionResponses()
           .add(
-              new TopicProduceResponse()
-                  .setName(topic.name())
-                  .setTopicId(topic.topicId())
-                  .setPartitionResponses(
-                      topic.partitionData().stream()
-                          .map(
-                              partition ->
-                                  new PartitionProduceResponse()
-                                      .setIndex(partition.index())
-                                      .setErrorCode(each.error().code())
-                                      .setBaseOffset(-1)
-                                      .setLogAppendTimeMs(-1)
-                                      .setLogStartOffset(-1))
-                          .toList()));
+              new PartitionProduceResponse()
+                  .setIndex(partition.index())
+                  .setErrorCode(error.code())
+                  .setBaseOffset(-1));
     }
+    return answer;
   }
 
   public static PermissionCheck<ListOffsetsRequestData, ListOffsetsResponseData> listOffsets() {
-    return PermissionCheck.each(
-        AclOperation.DESCRIBE,
-        ResourceType.TOPIC,
-        ListOffsetsRequestData::topics,
-        ListOffsetsTopic::name,
-        (response, forbidden) ->
-            response.setTopics(
-                joined(
-                    response.topics(),
-                    forbidden,
-                    (topic, error) ->
-                        new ListOffsetsTopicResponse()
-                            .setName(topic.name())
-                            .setPartitions(
-                                topic.partitions().stream()
-                                    .map(
-                                        partition ->
-                                            new ListOffsetsPartitionResponse()
-                                                .setPartitionIndex(partition.partitionIndex())
-                                                .setErrorCode(error.code()))
-                                    .toList()))));
+    return ItemList.plain(
+            ListOffsetsRequestData::topics,
+            ListOffsetsResponseData::topics,
+            ListOffsetsResponseData::setTopics)
+        .refuse(
+            need(AclOperation.DESCRIBE, ResourceType.TOPIC, ListOffsetsTopic::name),
+            data ->
+                ListOffsetsRequest.Builder.forConsumer(false, IsolationLevel.READ_UNCOMMITTED)
+                    .setTargetTimes(data.topics())
+                    .build());
   }
 
   public static PermissionCheck<DeleteRecordsRequestData, DeleteRecordsResponseData>
       deleteRecords() {
-    return PermissionCheck.each(
-        AclOperation.DELETE,
-        ResourceType.TOPIC,
-        DeleteRecordsRequestData::topics,
-        DeleteRecordsTopic::name,
-        (response, forbidden) -> {
-          for (Refused<DeleteRecordsTopic> each : forbidden) {
-            DeleteRecordsTopic topic = each.item();
-            DeleteRecordsTopicResult result = new DeleteRecordsTopicResult().setName(topic.name());
-            topic
-                .partitions()
-                .forEach(
-                    partition ->
-                        result
-                            .partitions()
-                            .add(
-                                new DeleteRecordsPartitionResult()
-                                    .setPartitionIndex(partition.partitionIndex())
-                                    .setLowWatermark(-1)
-                                    .setErrorCode(each.error().code())));
-            response.topics().add(result);
-          }
-        });
+    return ItemList.keyed(DeleteRecordsRequestData::topics, DeleteRecordsResponseData::topics)
+        .refuse(
+            need(AclOperation.DELETE, ResourceType.TOPIC, DeleteRecordsTopic::name),
+            data -> new DeleteRecordsRequest.Builder(data).build());
   }
 
   public static PermissionCheck<DescribeProducersRequestData, DescribeProducersResponseData>
       describeProducers() {
-    return PermissionCheck.each(
-        AclOperation.READ,
-        ResourceType.TOPIC,
-        DescribeProducersRequestData::topics,
-        TopicRequest::name,
-        (response, forbidden) ->
-            response.setTopics(
-                joined(
-                    response.topics(),
-                    forbidden,
-                    (topic, error) ->
-                        new TopicResponse()
-                            .setName(topic.name())
-                            .setPartitions(
-                                topic.partitionIndexes().stream()
-                                    .map(
-                                        index ->
-                                            new PartitionResponse()
-                                                .setPartitionIndex(index)
-                                                .setErrorCode(error.code()))
-                                    .toList()))));
+    return ItemList.plain(
+            DescribeProducersRequestData::topics,
+            DescribeProducersResponseData::topics,
+            DescribeProducersResponseData::setTopics)
+        .refuse(
+            need(AclOperation.READ, ResourceType.TOPIC, TopicRequest::name),
+            data -> new DescribeProducersRequest.Builder(data).build());
   }
 
   /** Followers ask for any topic. */
   public static PermissionCheck<OffsetForLeaderEpochRequestData, OffsetForLeaderEpochResponseData>
       offsetForLeaderEpoch() {
-    PermissionCheck<OffsetForLeaderEpochRequestData, OffsetForLeaderEpochResponseData> ofClients =
-        PermissionCheck.each(
-            AclOperation.DESCRIBE,
-            ResourceType.TOPIC,
-            OffsetForLeaderEpochRequestData::topics,
-            OffsetForLeaderTopic::topic,
-            (response, forbidden) ->
-                forbidden.forEach(
-                    topic -> response.topics().add(refused(topic.item(), topic.error()))));
-    return (access, request, handler) ->
-        access.allowsOnCluster(AclOperation.CLUSTER_ACTION)
-            ? handler.apply(request)
-            : ofClients.serve(access, request, handler);
-  }
-
-  private static OffsetForLeaderTopicResult refused(OffsetForLeaderTopic topic, Errors error) {
-    Function<Integer, EpochEndOffset> partition =
-        index -> new EpochEndOffset().setPartition(index).setErrorCode(error.code());
-    return new OffsetForLeaderTopicResult()
-        .setTopic(topic.topic())
-        .setPartitions(
-            topic.partitions().stream().map(each -> partition.apply(each.partition())).toList());
+    return ItemList.keyed(
+            OffsetForLeaderEpochRequestData::topics, OffsetForLeaderEpochResponseData::topics)
+        .refuse(
+            need(AclOperation.DESCRIBE, ResourceType.TOPIC, OffsetForLeaderTopic::topic),
+            data -> OffsetsForLeaderEpochRequest.Builder.forConsumer(data.topics()).build())
+        .unlessOnCluster(AclOperation.CLUSTER_ACTION);
   }
 }

@@ -1,53 +1,53 @@
 package milena.kafka.api.permission;
 
-import static milena.kafka.api.permission.PermissionCheck.joined;
-import static milena.kafka.api.permission.PermissionCheck.takeForbidden;
+import static milena.kafka.api.permission.ItemRule.need;
 
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.kafka.api.AuthorizedOperations;
-import milena.kafka.api.permission.PermissionCheck.Refused;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
-import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
-import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
-import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
-import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DeleteGroupsRequest;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Permissions for the APIs of consumer groups; for OffsetFetch see {@link OffsetFetchCheck}. */
 public final class GroupPermissions {
-  private static final short WITH_COORDINATOR_KEYS = 4;
-
   private GroupPermissions() {}
 
   public static PermissionCheck<FindCoordinatorRequestData, FindCoordinatorResponseData>
@@ -59,66 +59,72 @@ public final class GroupPermissions {
               : ResourceType.GROUP;
       if (request.keyType() == CoordinatorType.SHARE.id()) {
         access.requireOnCluster(AclOperation.CLUSTER_ACTION);
-      } else if (access.context().apiVersion() < WITH_COORDINATOR_KEYS) {
+      } else if (access.context().apiVersion() < FindCoordinatorRequest.MIN_BATCHED_VERSION) {
         access.require(PermissionCheck.error(type), AclOperation.DESCRIBE, type, request.key());
       } else {
-        List<Refused<String>> forbidden =
-            takeForbidden(
-                access, AclOperation.DESCRIBE, type, request.coordinatorKeys(), key -> key);
-        return PermissionCheck.withRefused(
-            handler.apply(request),
-            forbidden,
-            (response, keys) ->
-                response.setCoordinators(
-                    joined(
-                        response.coordinators(),
-                        keys,
-                        (key, error) ->
-                            new Coordinator()
-                                .setKey(key)
-                                .setNodeId(-1)
-                                .setHost("")
-                                .setPort(-1)
-                                .setErrorCode(error.code())
-                                .setErrorMessage(error.message()))));
+        return ItemList.plain(
+                FindCoordinatorRequestData::coordinatorKeys,
+                FindCoordinatorResponseData::coordinators,
+                FindCoordinatorResponseData::setCoordinators)
+            .refuse(
+                need(AclOperation.DESCRIBE, type, key -> key),
+                data -> new FindCoordinatorRequest.Builder(data).build())
+            .serve(access, request, handler);
       }
       return handler.apply(request);
     };
   }
 
+  /**
+   * For the APIs that describe groups of one kind.
+   *
+   * @param shown limits a group's description to what the sender may see
+   */
+  static <Q extends ApiMessage, R extends ApiMessage, G> PermissionCheck<Q, R> describe(
+      Function<Q, Collection<String>> ids,
+      Function<R, Collection<G>> groups,
+      BiConsumer<R, List<G>> setGroups,
+      BiFunction<String, Errors, G> refused,
+      BiFunction<Access, G, G> shown) {
+    return ItemList.plain(ids, groups, setGroups)
+        .refuseWith(need(AclOperation.DESCRIBE, ResourceType.GROUP, id -> id), refused)
+        .then(
+            PermissionCheck.hiding(
+                (access, response) ->
+                    setGroups.accept(
+                        response,
+                        groups.apply(response).stream()
+                            .map(group -> shown.apply(access, group))
+                            .toList())));
+  }
+
+  /**
+   * The operations that the sender may do to a group.
+   *
+   * @param answered the handler's, which are unknown unless the sender has asked for them
+   */
+  static int operations(Access access, String groupId, int answered) {
+    return answered == AuthorizedOperations.UNKNOWN
+        ? answered
+        : access.operations(AuthorizedOperations.GROUP, ResourceType.GROUP, groupId);
+  }
+
+  /** Whether the sender may see all topics of a group. Otherwise the whole group is hidden. */
+  static boolean seesAll(Access access, Stream<String> topics) {
+    Set<String> names = topics.collect(Collectors.toSet());
+    return access.visible(AclOperation.DESCRIBE, ResourceType.TOPIC, names).containsAll(names);
+  }
+
   public static PermissionCheck<DescribeGroupsRequestData, DescribeGroupsResponseData>
       describeGroups() {
-    PermissionCheck<DescribeGroupsRequestData, DescribeGroupsResponseData> groups =
-        PermissionCheck.each(
-            AclOperation.DESCRIBE,
-            ResourceType.GROUP,
-            DescribeGroupsRequestData::groups,
-            group -> group,
-            (response, forbidden) ->
-                response.setGroups(
-                    joined(
-                        response.groups(),
-                        forbidden,
-                        (group, error) ->
-                            new DescribedGroup()
-                                .setGroupId(group)
-                                .setErrorCode(error.code())
-                                .setErrorMessage(error.message()))));
-    return (access, request, handler) ->
-        groups
-            .serve(access, request, handler)
-            .thenApply(
-                response -> {
-                  for (DescribedGroup group : response.groups()) {
-                    // Present in the answer if the sender has asked for the operations.
-                    if (group.authorizedOperations() != AuthorizedOperations.UNKNOWN) {
-                      group.setAuthorizedOperations(
-                          access.operations(
-                              AuthorizedOperations.GROUP, ResourceType.GROUP, group.groupId()));
-                    }
-                  }
-                  return response;
-                });
+    return describe(
+        DescribeGroupsRequestData::groups,
+        DescribeGroupsResponseData::groups,
+        DescribeGroupsResponseData::setGroups,
+        (id, error) -> DescribeGroupsResponse.groupError(id, error, error.message()),
+        (access, group) ->
+            group.setAuthorizedOperations(
+                operations(access, group.groupId(), group.authorizedOperations())));
   }
 
   public static PermissionCheck<
@@ -136,163 +142,118 @@ public final class GroupPermissions {
    */
   static <Q extends ApiMessage, R extends ApiMessage> PermissionCheck<Q, R> member(
       Function<Q, String> group, Function<Q, Collection<String>> topics) {
-    return PermissionCheck.<Q, R>whole(AclOperation.READ, ResourceType.GROUP, group)
-        .then(
-            (access, request, handler) -> {
-              Collection<String> named = topics.apply(request);
-              if (named != null
-                  && !access
-                      .allowed(AclOperation.DESCRIBE, ResourceType.TOPIC, named)
-                      .containsAll(named)) {
-                throw Errors.TOPIC_AUTHORIZATION_FAILED.exception();
-              }
-              return handler.apply(request);
-            });
+    return (access, request, handler) -> {
+      access.require(
+          Errors.GROUP_AUTHORIZATION_FAILED,
+          AclOperation.READ,
+          ResourceType.GROUP,
+          group.apply(request));
+      Collection<String> named = topics.apply(request);
+      if (named != null
+          && !access.allowed(AclOperation.DESCRIBE, ResourceType.TOPIC, named).containsAll(named)) {
+        throw Errors.TOPIC_AUTHORIZATION_FAILED.exception();
+      }
+      return handler.apply(request);
+    };
   }
 
-  /** Hides a whole group if one of its topics is hidden from the sender. */
   public static PermissionCheck<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData>
       describeConsumerGroups() {
-    PermissionCheck<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> groups =
-        PermissionCheck.each(
-            AclOperation.DESCRIBE,
-            ResourceType.GROUP,
-            ConsumerGroupDescribeRequestData::groupIds,
-            group -> group,
-            (response, forbidden) ->
-                response.setGroups(joined(response.groups(), forbidden, GroupPermissions::hidden)));
-    return (access, request, handler) ->
-        groups
-            .serve(access, request, handler)
-            .thenApply(
-                response ->
-                    response.setGroups(
-                        response.groups().stream().map(group -> shown(access, group)).toList()));
+    return describe(
+        ConsumerGroupDescribeRequestData::groupIds,
+        ConsumerGroupDescribeResponseData::groups,
+        ConsumerGroupDescribeResponseData::setGroups,
+        GroupPermissions::hidden,
+        GroupPermissions::shown);
   }
 
-  private static ConsumerGroupDescribeResponseData.DescribedGroup shown(
-      Access access, ConsumerGroupDescribeResponseData.DescribedGroup group) {
-    Set<String> topics =
+  private static DescribedGroup shown(Access access, DescribedGroup group) {
+    Stream<String> topics =
         group.members().stream()
             .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
             .flatMap(assignment -> assignment.topicPartitions().stream())
-            .map(ConsumerGroupDescribeResponseData.TopicPartitions::topicName)
-            .collect(Collectors.toSet());
-    if (!access.visible(AclOperation.DESCRIBE, ResourceType.TOPIC, topics).containsAll(topics)) {
-      return hidden(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED);
-    }
-    return group.authorizedOperations() == AuthorizedOperations.UNKNOWN
-        ? group
-        : group.setAuthorizedOperations(
-            access.operations(AuthorizedOperations.GROUP, ResourceType.GROUP, group.groupId()));
+            .map(ConsumerGroupDescribeResponseData.TopicPartitions::topicName);
+    return seesAll(access, topics)
+        ? group.setAuthorizedOperations(
+            operations(access, group.groupId(), group.authorizedOperations()))
+        : hidden(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED);
   }
 
-  private static ConsumerGroupDescribeResponseData.DescribedGroup hidden(
-      String groupId, Errors error) {
-    return new ConsumerGroupDescribeResponseData.DescribedGroup()
+  private static DescribedGroup hidden(String groupId, Errors error) {
+    return new DescribedGroup()
         .setGroupId(groupId)
         .setErrorCode(error.code())
         .setErrorMessage(error.message());
   }
 
   public static PermissionCheck<ListGroupsRequestData, ListGroupsResponseData> listGroups() {
-    return (access, request, handler) ->
-        access.allowsOnCluster(AclOperation.DESCRIBE)
-            ? handler.apply(request)
-            : handler
-                .apply(request)
-                .thenApply(
-                    response -> {
-                      Set<String> visible =
-                          access.visible(
-                              AclOperation.DESCRIBE,
-                              ResourceType.GROUP,
-                              response.groups().stream().map(ListedGroup::groupId).toList());
-                      return response.setGroups(
-                          response.groups().stream()
-                              .filter(group -> visible.contains(group.groupId()))
-                              .toList());
-                    });
+    PermissionCheck<ListGroupsRequestData, ListGroupsResponseData> visible =
+        PermissionCheck.hiding(
+            (access, response) ->
+                response.setGroups(
+                    access.shown(ResourceType.GROUP, response.groups(), ListedGroup::groupId)));
+    return visible.unlessOnCluster(AclOperation.DESCRIBE);
   }
 
   public static PermissionCheck<DeleteGroupsRequestData, DeleteGroupsResponseData> deleteGroups() {
-    return PermissionCheck.each(
-        AclOperation.DELETE,
-        ResourceType.GROUP,
-        DeleteGroupsRequestData::groupsNames,
-        group -> group,
-        (response, forbidden) ->
-            forbidden.forEach(
-                group ->
-                    response
-                        .results()
-                        .add(
-                            new DeletableGroupResult()
-                                .setGroupId(group.item())
-                                .setErrorCode(group.error().code()))));
+    return ItemList.keyed(DeleteGroupsRequestData::groupsNames, DeleteGroupsResponseData::results)
+        .refuse(
+            need(AclOperation.DELETE, ResourceType.GROUP, id -> id),
+            data -> new DeleteGroupsRequest.Builder(data).build());
   }
 
   public static PermissionCheck<OffsetCommitRequestData, OffsetCommitResponseData> offsetCommit(
       ImageSource images) {
-    return PermissionCheck.<OffsetCommitRequestData, OffsetCommitResponseData>whole(
-            AclOperation.READ, ResourceType.GROUP, OffsetCommitRequestData::groupId)
-        .then(
-            (access, request, handler) -> {
-              List<Refused<OffsetCommitRequestTopic>> refused =
-                  new TopicsById<>(
-                          images.current(),
-                          OffsetCommitRequestTopic::name,
-                          OffsetCommitRequestTopic::topicId)
-                      .takeForbidden(access, AclOperation.READ, request.topics());
-              return PermissionCheck.withRefused(
-                  handler.apply(request),
-                  refused,
-                  (response, topics) ->
-                      response.setTopics(
-                          joined(response.topics(), topics, GroupPermissions::refused)));
-            });
+    return ItemList.plain(
+            OffsetCommitRequestData::topics,
+            OffsetCommitResponseData::topics,
+            OffsetCommitResponseData::setTopics)
+        .refuse(
+            ItemRule.needOnTopic(
+                AclOperation.READ,
+                images,
+                OffsetCommitRequestTopic::name,
+                OffsetCommitRequestTopic::topicId),
+            data -> new OffsetCommitRequest(data, ApiKeys.OFFSET_COMMIT.latestVersion()))
+        .after(AclOperation.READ, ResourceType.GROUP, OffsetCommitRequestData::groupId);
   }
 
-  private static OffsetCommitResponseTopic refused(OffsetCommitRequestTopic topic, Errors error) {
-    return new OffsetCommitResponseTopic()
-        .setName(topic.name())
-        .setTopicId(topic.topicId())
-        .setPartitions(
-            topic.partitions().stream()
-                .map(
-                    partition ->
-                        new OffsetCommitResponsePartition()
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setErrorCode(error.code()))
-                .toList());
+  /**
+   * For requests with several groups, each with its own topics. Handlers answer groups in order; a
+   * request may name one twice.
+   *
+   * @param check takes the refused topics out of a group, and returns how to complete its answer
+   */
+  static <Q extends ApiMessage, R extends ApiMessage, G, A> PermissionCheck<Q, R> inEachGroup(
+      Function<Q, List<G>> groups,
+      Function<R, List<A>> answers,
+      BiFunction<Access, G, Consumer<A>> check) {
+    return (access, request, handler) -> {
+      List<Consumer<A>> completions =
+          groups.apply(request).stream().map(group -> check.apply(access, group)).toList();
+      return handler
+          .apply(request)
+          .thenApply(
+              response -> {
+                for (int i = 0; i < completions.size(); i++) {
+                  completions.get(i).accept(answers.apply(response).get(i));
+                }
+                return response;
+              });
+    };
   }
 
   public static PermissionCheck<OffsetDeleteRequestData, OffsetDeleteResponseData> offsetDelete() {
-    return PermissionCheck.<OffsetDeleteRequestData, OffsetDeleteResponseData>whole(
-            AclOperation.DELETE, ResourceType.GROUP, OffsetDeleteRequestData::groupId)
-        .then(
-            PermissionCheck.each(
-                AclOperation.READ,
-                ResourceType.TOPIC,
-                OffsetDeleteRequestData::topics,
-                OffsetDeleteRequestTopic::name,
-                (response, forbidden) ->
-                    forbidden.forEach(
-                        topic -> response.topics().add(refused(topic.item(), topic.error())))));
+    return ItemList.keyed(OffsetDeleteRequestData::topics, OffsetDeleteResponseData::topics)
+        .refuseWith(
+            need(AclOperation.READ, ResourceType.TOPIC, OffsetDeleteRequestTopic::name),
+            GroupPermissions::refused)
+        .after(AclOperation.DELETE, ResourceType.GROUP, OffsetDeleteRequestData::groupId);
   }
 
   private static OffsetDeleteResponseTopic refused(OffsetDeleteRequestTopic topic, Errors error) {
-    OffsetDeleteResponseTopic answer = new OffsetDeleteResponseTopic().setName(topic.name());
-    topic
-        .partitions()
-        .forEach(
-            partition ->
-                answer
-                    .partitions()
-                    .add(
-                        new OffsetDeleteResponsePartition()
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setErrorCode(error.code())));
-    return answer;
+    OffsetDeleteResponse.Builder answer = new OffsetDeleteResponse.Builder();
+    answer.addPartitions(topic.name(), topic.partitions(), each -> each.partitionIndex(), error);
+    return ItemList.takeFirst(answer.build().data().topics());
   }
 }

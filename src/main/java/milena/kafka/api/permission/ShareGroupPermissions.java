@@ -1,14 +1,10 @@
 package milena.kafka.api.permission;
 
-import static java.util.stream.Collectors.toSet;
-import static milena.kafka.api.permission.PermissionCheck.joined;
-import static milena.kafka.api.permission.PermissionCheck.takeForbidden;
+import static milena.kafka.api.permission.ItemRule.need;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import milena.kafka.api.AuthorizedOperations;
-import milena.kafka.api.permission.PermissionCheck.Refused;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
@@ -16,7 +12,6 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -33,6 +28,8 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicParti
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Permissions for the members of share groups and for their offsets. */
@@ -46,47 +43,29 @@ public final class ShareGroupPermissions {
         ShareGroupHeartbeatRequestData::subscribedTopicNames);
   }
 
-  /** Hides a whole group if one of its topics is hidden from the sender. */
   public static PermissionCheck<ShareGroupDescribeRequestData, ShareGroupDescribeResponseData>
       describe() {
-    PermissionCheck<ShareGroupDescribeRequestData, ShareGroupDescribeResponseData> groups =
-        PermissionCheck.each(
-            AclOperation.DESCRIBE,
-            ResourceType.GROUP,
-            ShareGroupDescribeRequestData::groupIds,
-            group -> group,
-            (response, forbidden) ->
-                response.setGroups(
-                    joined(response.groups(), forbidden, ShareGroupPermissions::hidden)));
-    return (access, request, handler) ->
-        groups
-            .serve(access, request, handler)
-            .thenApply(
-                response ->
-                    response.setGroups(
-                        response.groups().stream().map(group -> shown(access, group)).toList()));
+    return GroupPermissions.describe(
+        ShareGroupDescribeRequestData::groupIds,
+        ShareGroupDescribeResponseData::groups,
+        ShareGroupDescribeResponseData::setGroups,
+        ShareGroupPermissions::hidden,
+        ShareGroupPermissions::shown);
   }
 
   private static DescribedGroup shown(Access access, DescribedGroup group) {
-    Set<String> topics =
+    Stream<String> topics =
         group.members().stream()
             .flatMap(member -> member.assignment().topicPartitions().stream())
-            .map(TopicPartitions::topicName)
-            .collect(toSet());
-    if (!access.visible(AclOperation.DESCRIBE, ResourceType.TOPIC, topics).containsAll(topics)) {
-      return hidden(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED);
-    }
-    return group.authorizedOperations() == AuthorizedOperations.UNKNOWN
-        ? group
-        : group.setAuthorizedOperations(
-            access.operations(AuthorizedOperations.GROUP, ResourceType.GROUP, group.groupId()));
+            .map(TopicPartitions::topicName);
+    return GroupPermissions.seesAll(access, topics)
+        ? group.setAuthorizedOperations(
+            GroupPermissions.operations(access, group.groupId(), group.authorizedOperations()))
+        : hidden(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED);
   }
 
   private static DescribedGroup hidden(String groupId, Errors error) {
-    return new DescribedGroup()
-        .setGroupId(groupId)
-        .setErrorCode(error.code())
-        .setErrorMessage(error.message());
+    return ShareGroupDescribeRequest.getErrorDescribedGroupList(List.of(groupId), error).get(0);
   }
 
   // Offsets ---------------------------------------------------------------------------------
@@ -94,59 +73,33 @@ public final class ShareGroupPermissions {
   public static PermissionCheck<
           DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData>
       describeOffsets() {
-    return (access, request, handler) -> {
-      List<Refused<DescribeShareGroupOffsetsRequestGroup>> groups =
-          takeForbidden(
-              access,
-              AclOperation.DESCRIBE,
-              ResourceType.GROUP,
-              request.groups(),
-              DescribeShareGroupOffsetsRequestGroup::groupId);
-      // In the order of the groups; null where all topics are asked for.
-      List<List<Refused<DescribeShareGroupOffsetsRequestTopic>>> topics = new ArrayList<>();
-      for (DescribeShareGroupOffsetsRequestGroup group : request.groups()) {
-        topics.add(
-            group.topics() == null
-                ? null
-                : takeForbidden(
-                    access,
-                    AclOperation.DESCRIBE,
-                    ResourceType.TOPIC,
-                    group.topics(),
-                    DescribeShareGroupOffsetsRequestTopic::topicName));
-      }
-      return handler
-          .apply(request)
-          .thenApply(
-              response -> {
-                for (int k = 0; k < topics.size(); k++) {
-                  DescribeShareGroupOffsetsResponseGroup group = response.groups().get(k);
-                  group.setTopics(
-                      topics.get(k) == null
-                          ? visible(access, group.topics())
-                          : joined(group.topics(), topics.get(k), ShareGroupPermissions::refused));
-                }
-                return response.setGroups(
-                    joined(
-                        response.groups(),
-                        groups,
-                        (group, error) ->
-                            new DescribeShareGroupOffsetsResponseGroup()
-                                .setGroupId(group.groupId())
-                                .setErrorCode(error.code())
-                                .setErrorMessage(error.message())));
-              });
-    };
+    return ItemList.plain(
+            DescribeShareGroupOffsetsRequestData::groups,
+            DescribeShareGroupOffsetsResponseData::groups,
+            DescribeShareGroupOffsetsResponseData::setGroups)
+        .refuseWith(
+            need(AclOperation.DESCRIBE, ResourceType.GROUP, group -> group.groupId()),
+            (group, error) ->
+                DescribeShareGroupOffsetsRequest.getErrorDescribedGroup(group.groupId(), error))
+        .then(
+            GroupPermissions.inEachGroup(
+                DescribeShareGroupOffsetsRequestData::groups,
+                DescribeShareGroupOffsetsResponseData::groups,
+                ShareGroupPermissions::checkTopics));
   }
 
-  private static List<DescribeShareGroupOffsetsResponseTopic> visible(
-      Access access, List<DescribeShareGroupOffsetsResponseTopic> topics) {
-    Set<String> visible =
-        access.visible(
-            AclOperation.DESCRIBE,
-            ResourceType.TOPIC,
-            topics.stream().map(DescribeShareGroupOffsetsResponseTopic::topicName).toList());
-    return topics.stream().filter(topic -> visible.contains(topic.topicName())).toList();
+  private static Consumer<DescribeShareGroupOffsetsResponseGroup> checkTopics(
+      Access access, DescribeShareGroupOffsetsRequestGroup group) {
+    if (group.topics() == null) {
+      return answer ->
+          answer.setTopics(
+              access.shown(ResourceType.TOPIC, answer.topics(), topic -> topic.topicName()));
+    }
+    ItemRule<DescribeShareGroupOffsetsRequestTopic> rule =
+        need(AclOperation.DESCRIBE, ResourceType.TOPIC, topic -> topic.topicName());
+    List<DescribeShareGroupOffsetsResponseTopic> refused =
+        ItemList.answersTo(rule.take(access, group.topics()), ShareGroupPermissions::refused);
+    return answer -> answer.setTopics(ItemList.joined(answer.topics(), refused));
   }
 
   private static DescribeShareGroupOffsetsResponseTopic refused(
@@ -168,18 +121,13 @@ public final class ShareGroupPermissions {
   public static PermissionCheck<
           AlterShareGroupOffsetsRequestData, AlterShareGroupOffsetsResponseData>
       alterOffsets() {
-    return PermissionCheck
-        .<AlterShareGroupOffsetsRequestData, AlterShareGroupOffsetsResponseData>whole(
-            AclOperation.READ, ResourceType.GROUP, AlterShareGroupOffsetsRequestData::groupId)
-        .then(
-            PermissionCheck.each(
-                AclOperation.READ,
-                ResourceType.TOPIC,
-                AlterShareGroupOffsetsRequestData::topics,
-                AlterShareGroupOffsetsRequestTopic::topicName,
-                (response, forbidden) ->
-                    forbidden.forEach(
-                        topic -> response.responses().add(refused(topic.item(), topic.error())))));
+    return ItemList.keyed(
+            AlterShareGroupOffsetsRequestData::topics,
+            AlterShareGroupOffsetsResponseData::responses)
+        .refuseWith(
+            need(AclOperation.READ, ResourceType.TOPIC, topic -> topic.topicName()),
+            ShareGroupPermissions::refused)
+        .after(AclOperation.READ, ResourceType.GROUP, AlterShareGroupOffsetsRequestData::groupId);
   }
 
   private static AlterShareGroupOffsetsResponseTopic refused(
@@ -200,24 +148,18 @@ public final class ShareGroupPermissions {
   public static PermissionCheck<
           DeleteShareGroupOffsetsRequestData, DeleteShareGroupOffsetsResponseData>
       deleteOffsets() {
-    return PermissionCheck
-        .<DeleteShareGroupOffsetsRequestData, DeleteShareGroupOffsetsResponseData>whole(
-            AclOperation.DELETE, ResourceType.GROUP, DeleteShareGroupOffsetsRequestData::groupId)
-        .then(
-            PermissionCheck.each(
-                AclOperation.READ,
-                ResourceType.TOPIC,
-                DeleteShareGroupOffsetsRequestData::topics,
-                DeleteShareGroupOffsetsRequestTopic::topicName,
-                (response, forbidden) ->
-                    forbidden.forEach(
-                        topic ->
-                            response
-                                .responses()
-                                .add(
-                                    new DeleteShareGroupOffsetsResponseTopic()
-                                        .setTopicName(topic.item().topicName())
-                                        .setErrorCode(topic.error().code())
-                                        .setErrorMessage(topic.error().message())))));
+    return ItemList.plain(
+            DeleteShareGroupOffsetsRequestData::topics,
+            DeleteShareGroupOffsetsResponseData::responses,
+            DeleteShareGroupOffsetsResponseData::setResponses)
+        .refuseWith(
+            need(AclOperation.READ, ResourceType.TOPIC, topic -> topic.topicName()),
+            (topic, error) ->
+                new DeleteShareGroupOffsetsResponseTopic()
+                    .setTopicName(topic.topicName())
+                    .setErrorCode(error.code())
+                    .setErrorMessage(error.message()))
+        .after(
+            AclOperation.DELETE, ResourceType.GROUP, DeleteShareGroupOffsetsRequestData::groupId);
   }
 }

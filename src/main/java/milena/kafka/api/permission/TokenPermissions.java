@@ -46,10 +46,8 @@ public final class TokenPermissions {
   public static PermissionCheck<
           DescribeDelegationTokenRequestData, DescribeDelegationTokenResponseData>
       describe() {
-    return (access, request, handler) ->
-        handler
-            .apply(request)
-            .thenApply(response -> response.setTokens(visible(access, response.tokens())));
+    return PermissionCheck.hiding(
+        (access, response) -> response.setTokens(visible(access, response.tokens())));
   }
 
   private static List<DescribedDelegationToken> visible(

@@ -1,19 +1,21 @@
 package milena.kafka.api.permission;
 
-import static milena.kafka.api.permission.PermissionCheck.joined;
-import static milena.kafka.api.permission.PermissionCheck.takeForbidden;
+import static milena.kafka.api.permission.ItemList.answersTo;
+import static milena.kafka.api.permission.ItemRule.need;
+import static milena.kafka.api.permission.ItemRule.needOnTopic;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import milena.common.ClientText;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.UnknownTopics;
-import milena.kafka.api.permission.PermissionCheck.Refused;
+import milena.kafka.api.permission.ItemRule.Refused;
+import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -58,18 +60,8 @@ public final class TopicPermissions {
       boolean wantsAll =
           request.topics() == null
               || access.context().apiVersion() == 0 && request.topics().isEmpty();
-      List<Refused<MetadataRequestTopic>> refused = new ArrayList<>();
-      if (!wantsAll) {
-        UnknownTopics.requireFew(request, images.current());
-        refused.addAll(takeTooLong(request.topics()));
-        refused.addAll(
-            new TopicsById<>(
-                    images.current(), MetadataRequestTopic::name, MetadataRequestTopic::topicId)
-                .takeForbidden(access, AclOperation.DESCRIBE, request.topics()));
-        if (request.allowAutoTopicCreation() && autoCreates.getAsBoolean()) {
-          refused.addAll(takeUncreatable(access, images, request.topics()));
-        }
-      }
+      List<Refused<MetadataRequestTopic>> refused =
+          wantsAll ? List.of() : takeRefused(access, images, request, autoCreates);
       boolean isNothingLeft = !wantsAll && request.topics().isEmpty();
       return handler
           .apply(request)
@@ -78,10 +70,9 @@ public final class TopicPermissions {
                 if (isNothingLeft) {
                   response.topics().clear(); // version 0 lists all topics if it gets no names
                 } else if (wantsAll) {
-                  hide(access, response);
+                  access.hide(ResourceType.TOPIC, response.topics(), MetadataResponseTopic::name);
                 }
-                refused.forEach(
-                    topic -> response.topics().add(refused(topic.item(), topic.error())));
+                response.topics().addAll(answersTo(refused, TopicPermissions::refused));
                 limitOperations(access, request, response);
                 return response;
               });
@@ -89,52 +80,44 @@ public final class TopicPermissions {
   }
 
   /**
-   * Removes the topics whose names are beyond the limit. The authorizer is not asked about them.
+   * Removes the topics that the sender may not describe, and the missing ones that it may not
+   * create. The authorizer is not asked about names beyond the limit.
    */
-  private static List<Refused<MetadataRequestTopic>> takeTooLong(
-      List<MetadataRequestTopic> topics) {
-    Predicate<MetadataRequestTopic> isTooLong =
-        topic -> topic.name() != null && topic.name().length() > ClientText.NAME_CHARS_MAX;
+  private static List<Refused<MetadataRequestTopic>> takeRefused(
+      Access access, ImageSource images, MetadataRequestData request, BooleanSupplier autoCreates) {
+    UnknownTopics.requireFew(request, images.current());
+    List<MetadataRequestTopic> topics = request.topics();
     List<Refused<MetadataRequestTopic>> refused =
-        topics.stream()
-            .filter(isTooLong)
-            .map(topic -> new Refused<>(topic, Errors.INVALID_TOPIC_EXCEPTION))
-            .toList();
-    if (!refused.isEmpty()) {
-      topics.removeIf(isTooLong);
+        ItemRule.takeIf(
+            topics,
+            topic -> topic.name() != null && topic.name().length() > ClientText.NAME_CHARS_MAX,
+            Errors.INVALID_TOPIC_EXCEPTION);
+    refused.addAll(
+        needOnTopic(
+                AclOperation.DESCRIBE,
+                images,
+                MetadataRequestTopic::name,
+                MetadataRequestTopic::topicId)
+            .take(access, topics));
+    ClusterImage image = images.current();
+    Function<MetadataRequestTopic, String> missing =
+        topic -> isMissing(image, topic) ? topic.name() : null;
+    if (request.allowAutoTopicCreation()
+        && autoCreates.getAsBoolean()
+        && topics.stream().anyMatch(topic -> isMissing(image, topic))
+        && !access.allowsOnCluster(AclOperation.CREATE)) {
+      refused.addAll(need(AclOperation.CREATE, ResourceType.TOPIC, missing).take(access, topics));
     }
     return refused;
   }
 
-  /** Removes the topics that don't exist and that the sender may not create. */
-  private static List<Refused<MetadataRequestTopic>> takeUncreatable(
-      Access access, ImageSource images, List<MetadataRequestTopic> topics) {
-    boolean isAnyMissing = topics.stream().anyMatch(topic -> isMissing(images, topic));
-    return !isAnyMissing || access.allowsOnCluster(AclOperation.CREATE)
-        ? List.of()
-        : takeForbidden(
-            access,
-            AclOperation.CREATE,
-            ResourceType.TOPIC,
-            topics,
-            topic -> isMissing(images, topic) ? topic.name() : null);
-  }
-
-  private static boolean isMissing(ImageSource images, MetadataRequestTopic topic) {
+  private static boolean isMissing(ClusterImage image, MetadataRequestTopic topic) {
     return topic.name() != null
         && topic.topicId().equals(Uuid.ZERO_UUID)
-        && images.current().topic(topic.name()) == null;
+        && image.topic(topic.name()) == null;
   }
 
-  private static void hide(Access access, MetadataResponseData response) {
-    Set<String> visible =
-        access.visible(
-            AclOperation.DESCRIBE,
-            ResourceType.TOPIC,
-            response.topics().stream().map(MetadataResponseTopic::name).toList());
-    response.topics().removeIf(topic -> !visible.contains(topic.name()));
-  }
-
+  /** The library's answer would have an empty name for an id, and call no topic internal. */
   private static MetadataResponseTopic refused(MetadataRequestTopic topic, Errors error) {
     boolean isById = !topic.topicId().equals(Uuid.ZERO_UUID);
     return new MetadataResponseTopic()
@@ -184,28 +167,34 @@ public final class TopicPermissions {
   public static PermissionCheck<
           DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData>
       describeTopicPartitions(ImageSource images) {
+    PermissionCheck<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> named =
+        ItemList.keyed(
+                DescribeTopicPartitionsRequestData::topics,
+                DescribeTopicPartitionsResponseData::topics)
+            .refuseWith(
+                need(AclOperation.DESCRIBE, ResourceType.TOPIC, TopicRequest::name),
+                TopicPermissions::refused)
+            .then(TopicPermissions::describe);
     return (access, request, handler) -> {
-      List<Refused<TopicRequest>> forbidden = List.of();
       if (request.topics().isEmpty()) {
         nameVisible(access, images, request);
-      } else {
-        UnknownTopics.requireFew(request, images.current());
-        forbidden =
-            takeForbidden(
-                access,
-                AclOperation.DESCRIBE,
-                ResourceType.TOPIC,
-                request.topics(),
-                TopicRequest::name);
+        return describe(access, request, handler);
       }
-      return PermissionCheck.withRefused(
-          request.topics().isEmpty() // which the handler would take for all
-              ? CompletableFuture.completedFuture(new DescribeTopicPartitionsResponseData())
-              : handler.apply(request).thenApply(response -> limitOperations(access, response)),
-          forbidden,
-          (response, topics) ->
-              topics.forEach(topic -> response.topics().add(refused(topic.item(), topic.error()))));
+      UnknownTopics.requireFew(request, images.current());
+      return named.serve(access, request, handler);
     };
+  }
+
+  private static CompletionStage<DescribeTopicPartitionsResponseData> describe(
+      Access access,
+      DescribeTopicPartitionsRequestData request,
+      Function<
+              DescribeTopicPartitionsRequestData,
+              CompletionStage<DescribeTopicPartitionsResponseData>>
+          handler) {
+    return request.topics().isEmpty() // which the handler would take for all
+        ? CompletableFuture.completedFuture(new DescribeTopicPartitionsResponseData())
+        : handler.apply(request).thenApply(response -> limitOperations(access, response));
   }
 
   private static void nameVisible(
@@ -240,34 +229,19 @@ public final class TopicPermissions {
   }
 
   public static PermissionCheck<CreateTopicsRequestData, CreateTopicsResponseData> createTopics() {
-    return (access, request, handler) -> {
-      List<Refused<CreatableTopic>> forbidden =
-          access.allowsOnCluster(AclOperation.CREATE)
-              ? List.of()
-              : takeForbidden(
-                  access,
-                  AclOperation.CREATE,
-                  ResourceType.TOPIC,
-                  request.topics(),
-                  CreatableTopic::name);
-      return PermissionCheck.withRefused(
-          handler.apply(request).thenApply(response -> hideSettings(access, response)),
-          forbidden,
-          (response, topics) ->
-              topics.forEach(
-                  topic ->
-                      response
-                          .topics()
-                          .add(
-                              new CreatableTopicResult()
-                                  .setName(topic.item().name())
-                                  .setErrorCode(topic.error().code())
-                                  .setErrorMessage("Authorization failed."))));
-    };
+    return ItemList.keyed(CreateTopicsRequestData::topics, CreateTopicsResponseData::topics)
+        .refuseWith(
+            need(AclOperation.CREATE, ResourceType.TOPIC, CreatableTopic::name),
+            (topic, error) ->
+                new CreatableTopicResult()
+                    .setName(topic.name())
+                    .setErrorCode(error.code())
+                    .setErrorMessage("Authorization failed."))
+        .unlessOnCluster(AclOperation.CREATE)
+        .then(PermissionCheck.hiding(TopicPermissions::hideSettings));
   }
 
-  private static CreateTopicsResponseData hideSettings(
-      Access access, CreateTopicsResponseData response) {
+  private static void hideSettings(Access access, CreateTopicsResponseData response) {
     List<CreatableTopicResult> created =
         response.topics().stream().filter(topic -> topic.errorCode() == 0).toList();
     Set<String> visible =
@@ -284,36 +258,36 @@ public final class TopicPermissions {
             .setConfigs(List.of());
       }
     }
-    return response;
   }
 
   public static PermissionCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> deleteTopics(
       ImageSource images) {
-    return (access, request, handler) -> {
-      if (access.allowsOnCluster(AclOperation.DELETE)) {
-        return handler.apply(request);
-      }
-      TopicsById<DeleteTopicState> names =
-          new TopicsById<>(images.current(), DeleteTopicState::name, DeleteTopicState::topicId);
-      List<DeletableTopicResult> refused = new ArrayList<>();
-      for (AclOperation operation : List.of(AclOperation.DESCRIBE, AclOperation.DELETE)) {
-        for (Refused<DeleteTopicState> each :
-            names.takeForbidden(access, operation, request.topics())) {
-          // The answer to an id names the topic only if the sender may see it.
-          DeleteTopicState topic = each.item();
-          boolean maySee = operation == AclOperation.DELETE;
-          refused.add(
-              refused(maySee ? names.nameOf(topic) : topic.name(), each.error())
-                  .setTopicId(topic.topicId()));
-        }
-        takeForbidden(access, operation, ResourceType.TOPIC, request.topicNames(), name -> name)
-            .forEach(name -> refused.add(refused(name.item(), name.error())));
-      }
-      return PermissionCheck.withRefused(
-          handler.apply(request),
-          refused,
-          (response, topics) -> topics.forEach(response.responses()::add));
-    };
+    Function<AclOperation, ItemRule<DeleteTopicState>> rule =
+        operation ->
+            needOnTopic(operation, images, DeleteTopicState::name, DeleteTopicState::topicId);
+    ItemRule<DeleteTopicState> deletable =
+        (access, topics) -> {
+          List<Refused<DeleteTopicState>> refused =
+              rule.apply(AclOperation.DESCRIBE).take(access, topics);
+          for (Refused<DeleteTopicState> each :
+              rule.apply(AclOperation.DELETE).take(access, topics)) {
+            // The answer to an id names the topic only if the sender may see it.
+            DeleteTopicState topic = each.item();
+            topic.setName(ItemRule.topicName(images.current(), topic.name(), topic.topicId()));
+            refused.add(each);
+          }
+          return refused;
+        };
+    ItemRule<String> deletableName =
+        need(AclOperation.DESCRIBE, ResourceType.TOPIC, String::toString)
+            .and(need(AclOperation.DELETE, ResourceType.TOPIC, name -> name));
+    return ItemList.keyed(DeleteTopicsRequestData::topics, DeleteTopicsResponseData::responses)
+        .refuseWith(
+            deletable, (topic, error) -> refused(topic.name(), error).setTopicId(topic.topicId()))
+        .then(
+            ItemList.keyed(DeleteTopicsRequestData::topicNames, DeleteTopicsResponseData::responses)
+                .refuseWith(deletableName, TopicPermissions::refused))
+        .unlessOnCluster(AclOperation.DELETE);
   }
 
   private static DeletableTopicResult refused(String name, Errors error) {
@@ -325,20 +299,16 @@ public final class TopicPermissions {
 
   public static PermissionCheck<CreatePartitionsRequestData, CreatePartitionsResponseData>
       createPartitions() {
-    return PermissionCheck.each(
-        AclOperation.ALTER,
-        ResourceType.TOPIC,
-        CreatePartitionsRequestData::topics,
-        CreatePartitionsTopic::name,
-        (response, forbidden) ->
-            response.setResults(
-                joined(
-                    response.results(),
-                    forbidden,
-                    (topic, error) ->
-                        new CreatePartitionsTopicResult()
-                            .setName(topic.name())
-                            .setErrorCode(error.code())
-                            .setErrorMessage(error.message()))));
+    return ItemList.plain(
+            CreatePartitionsRequestData::topics,
+            CreatePartitionsResponseData::results,
+            CreatePartitionsResponseData::setResults)
+        .refuseWith(
+            need(AclOperation.ALTER, ResourceType.TOPIC, CreatePartitionsTopic::name),
+            (topic, error) ->
+                new CreatePartitionsTopicResult()
+                    .setName(topic.name())
+                    .setErrorCode(error.code())
+                    .setErrorMessage(error.message()));
   }
 }

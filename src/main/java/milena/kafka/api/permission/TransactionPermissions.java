@@ -1,6 +1,6 @@
 package milena.kafka.api.permission;
 
-import static milena.kafka.api.permission.PermissionCheck.joined;
+import static milena.kafka.api.permission.ItemRule.need;
 
 import java.util.List;
 import java.util.Set;
@@ -12,8 +12,6 @@ import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
@@ -25,11 +23,13 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
-import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
-import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
+import org.apache.kafka.common.requests.DescribeTransactionsRequest;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Permissions for the APIs of producer ids and transactions. */
@@ -71,7 +71,8 @@ public final class TransactionPermissions {
   public static PermissionCheck<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData>
       addPartitions() {
     return (access, request, handler) -> {
-      if (access.context().apiVersion() >= FROM_BROKERS) {
+      short version = access.context().apiVersion();
+      if (version >= FROM_BROKERS) {
         access.requireOnCluster(AclOperation.CLUSTER_ACTION);
         return handler.apply(request);
       }
@@ -82,32 +83,20 @@ public final class TransactionPermissions {
       allowed.removeIf(Topic::isInternal);
       return allowed.containsAll(names)
           ? handler.apply(request)
-          : CompletableFuture.completedFuture(refused(request, allowed));
+          : CompletableFuture.completedFuture(refused(request, version, allowed));
     };
   }
 
   private static AddPartitionsToTxnResponseData refused(
-      AddPartitionsToTxnRequestData request, Set<String> allowed) {
-    AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
-    for (AddPartitionsToTxnTopic topic : request.v3AndBelowTopics()) {
-      Errors error =
-          allowed.contains(topic.name())
-              ? Errors.OPERATION_NOT_ATTEMPTED
-              : Errors.TOPIC_AUTHORIZATION_FAILED;
-      AddPartitionsToTxnTopicResult result =
-          new AddPartitionsToTxnTopicResult().setName(topic.name());
-      topic
-          .partitions()
-          .forEach(
-              index ->
-                  result
-                      .resultsByPartition()
-                      .add(
-                          new AddPartitionsToTxnPartitionResult()
-                              .setPartitionIndex(index)
-                              .setPartitionErrorCode(error.code())));
-      response.resultsByTopicV3AndBelow().add(result);
-    }
+      AddPartitionsToTxnRequestData request, short version, Set<String> allowed) {
+    AddPartitionsToTxnResponseData response =
+        new AddPartitionsToTxnRequest(request, version)
+            .getErrorResponse(0, Errors.OPERATION_NOT_ATTEMPTED.exception())
+            .data();
+    response.resultsByTopicV3AndBelow().stream()
+        .filter(topic -> !allowed.contains(topic.name()))
+        .flatMap(topic -> topic.resultsByPartition().stream())
+        .forEach(each -> each.setPartitionErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
     return response;
   }
 
@@ -124,100 +113,52 @@ public final class TransactionPermissions {
 
   public static PermissionCheck<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData>
       writeMarkers() {
-    return (access, request, handler) -> {
-      if (!access.allowsOnCluster(AclOperation.ALTER)) {
-        access.requireOnCluster(AclOperation.CLUSTER_ACTION);
-      }
-      return handler.apply(request);
-    };
+    return PermissionCheck.<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData>cluster(
+            AclOperation.CLUSTER_ACTION)
+        .unlessOnCluster(AclOperation.ALTER);
   }
 
   public static PermissionCheck<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData>
       commitOffsets() {
-    return PermissionCheck.<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData>whole(
+    return ItemList.plain(
+            TxnOffsetCommitRequestData::topics,
+            TxnOffsetCommitResponseData::topics,
+            TxnOffsetCommitResponseData::setTopics)
+        .refuse(
+            need(AclOperation.READ, ResourceType.TOPIC, TxnOffsetCommitRequestTopic::name),
+            data -> new TxnOffsetCommitRequest(data, ApiKeys.TXN_OFFSET_COMMIT.latestVersion()))
+        .after(AclOperation.READ, ResourceType.GROUP, TxnOffsetCommitRequestData::groupId)
+        .after(
             AclOperation.WRITE,
             ResourceType.TRANSACTIONAL_ID,
-            TxnOffsetCommitRequestData::transactionalId)
-        .then(
-            PermissionCheck.whole(
-                AclOperation.READ, ResourceType.GROUP, TxnOffsetCommitRequestData::groupId))
-        .then(
-            PermissionCheck.each(
-                AclOperation.READ,
-                ResourceType.TOPIC,
-                TxnOffsetCommitRequestData::topics,
-                TxnOffsetCommitRequestTopic::name,
-                (response, forbidden) ->
-                    response.setTopics(
-                        joined(response.topics(), forbidden, TransactionPermissions::refused))));
-  }
-
-  private static TxnOffsetCommitResponseTopic refused(
-      TxnOffsetCommitRequestTopic topic, Errors error) {
-    return new TxnOffsetCommitResponseTopic()
-        .setName(topic.name())
-        .setPartitions(
-            topic.partitions().stream()
-                .map(
-                    partition ->
-                        new TxnOffsetCommitResponsePartition()
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setErrorCode(error.code()))
-                .toList());
+            TxnOffsetCommitRequestData::transactionalId);
   }
 
   public static PermissionCheck<DescribeTransactionsRequestData, DescribeTransactionsResponseData>
       describe() {
-    PermissionCheck<DescribeTransactionsRequestData, DescribeTransactionsResponseData> ids =
-        PermissionCheck.each(
-            AclOperation.DESCRIBE,
-            ResourceType.TRANSACTIONAL_ID,
+    return ItemList.plain(
             DescribeTransactionsRequestData::transactionalIds,
-            id -> id,
-            (response, forbidden) ->
-                response.setTransactionStates(
-                    joined(
-                        response.transactionStates(),
-                        forbidden,
-                        (id, error) ->
-                            new TransactionState()
-                                .setTransactionalId(id)
-                                .setErrorCode(error.code()))));
-    return (access, request, handler) ->
-        ids.serve(access, request, handler)
-            .thenApply(
-                response -> {
-                  response.transactionStates().forEach(state -> hideTopics(access, state));
-                  return response;
-                });
+            DescribeTransactionsResponseData::transactionStates,
+            DescribeTransactionsResponseData::setTransactionStates)
+        .refuse(
+            need(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id -> id),
+            data -> new DescribeTransactionsRequest.Builder(data).build())
+        .then(PermissionCheck.hiding(TransactionPermissions::hideTopics));
   }
 
-  private static void hideTopics(Access access, TransactionState state) {
-    Set<String> visible =
-        access.visible(
-            AclOperation.DESCRIBE,
-            ResourceType.TOPIC,
-            state.topics().stream().map(TopicData::topic).toList());
-    state.topics().removeIf(topic -> !visible.contains(topic.topic()));
+  private static void hideTopics(Access access, DescribeTransactionsResponseData response) {
+    for (TransactionState state : response.transactionStates()) {
+      access.hide(ResourceType.TOPIC, state.topics(), TopicData::topic);
+    }
   }
 
   public static PermissionCheck<ListTransactionsRequestData, ListTransactionsResponseData> list() {
-    return (access, request, handler) ->
-        handler
-            .apply(request)
-            .thenApply(
-                response -> {
-                  Set<String> visible =
-                      access.visible(
-                          AclOperation.DESCRIBE,
-                          ResourceType.TRANSACTIONAL_ID,
-                          response.transactionStates().stream()
-                              .map(ListTransactionsResponseData.TransactionState::transactionalId)
-                              .toList());
-                  return response.setTransactionStates(
-                      response.transactionStates().stream()
-                          .filter(state -> visible.contains(state.transactionalId()))
-                          .toList());
-                });
+    return PermissionCheck.hiding(
+        (access, response) ->
+            response.setTransactionStates(
+                access.shown(
+                    ResourceType.TRANSACTIONAL_ID,
+                    response.transactionStates(),
+                    state -> state.transactionalId())));
   }
 }

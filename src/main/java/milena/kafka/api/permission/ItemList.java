@@ -1,0 +1,100 @@
+package milena.kafka.api.permission;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import milena.kafka.api.permission.ItemRule.Refused;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+
+/**
+ * A list in a request whose items can be refused one by one, and the list in the response that
+ * answers them. The handler gets the allowed items; the answers to the others follow its own.
+ *
+ * @param append adds answers to a response
+ * @param <Q> the request
+ * @param <R> the response
+ * @param <I> an item of the request
+ * @param <A> the answer to an item
+ */
+record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
+    Function<Q, Collection<I>> items,
+    Function<R, Collection<A>> answers,
+    BiConsumer<R, List<A>> append) {
+
+  /** For a response with a plain list, which its handler may have made immutable. */
+  static <Q extends ApiMessage, R extends ApiMessage, I, A> ItemList<Q, R, I, A> plain(
+      Function<Q, Collection<I>> items,
+      Function<R, Collection<A>> answers,
+      BiConsumer<R, List<A>> setAnswers) {
+    return new ItemList<>(
+        items,
+        answers,
+        (response, more) -> setAnswers.accept(response, joined(answers.apply(response), more)));
+  }
+
+  /** For a response with one of Kafka's keyed collections. */
+  static <Q extends ApiMessage, R extends ApiMessage, I, A> ItemList<Q, R, I, A> keyed(
+      Function<Q, Collection<I>> items, Function<R, Collection<A>> answers) {
+    return new ItemList<>(items, answers, (response, more) -> answers.apply(response).addAll(more));
+  }
+
+  /**
+   * Answers each refused item as kafka-clients answers a failed request with only that item.
+   *
+   * @param wrap makes the library's request
+   */
+  PermissionCheck<Q, R> refuse(ItemRule<I> rule, Function<Q, AbstractRequest> wrap) {
+    return (access, request, handler) ->
+        refuseWith(rule, (item, error) -> errorAnswer(access.context().api(), wrap, item, error))
+            .serve(access, request, handler);
+  }
+
+  /** For an API whose {@code getErrorResponse} leaves out the items or their messages. */
+  PermissionCheck<Q, R> refuseWith(ItemRule<I> rule, BiFunction<I, Errors, A> answer) {
+    return (access, request, handler) -> {
+      List<Refused<I>> refused = rule.take(access, items.apply(request));
+      CompletionStage<R> served = handler.apply(request);
+      return refused.isEmpty()
+          ? served
+          : served.thenApply(
+              response -> {
+                append.accept(response, answersTo(refused, answer));
+                return response;
+              });
+    };
+  }
+
+  @SuppressWarnings("unchecked") // An API has one type of request, and one of response.
+  private A errorAnswer(ApiKeys api, Function<Q, AbstractRequest> wrap, I item, Errors error) {
+    Q request = (Q) api.messageType.newRequest();
+    items.apply(request).add(item);
+    return takeFirst(
+        answers.apply((R) wrap.apply(request).getErrorResponse(error.exception()).data()));
+  }
+
+  /** An element can be in only one of Kafka's keyed collections, so it must leave the old one. */
+  static <A> A takeFirst(Collection<A> answers) {
+    Iterator<A> rest = answers.iterator();
+    A first = rest.next();
+    rest.remove();
+    return first;
+  }
+
+  static <I, A> List<A> answersTo(List<Refused<I>> refused, BiFunction<I, Errors, A> answer) {
+    return refused.stream().map(each -> answer.apply(each.item(), each.error())).toList();
+  }
+
+  static <A> List<A> joined(Collection<A> first, Collection<A> second) {
+    List<A> all = new ArrayList<>(first);
+    all.addAll(second);
+    return all;
+  }
+}
