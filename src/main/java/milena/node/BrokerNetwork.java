@@ -1,6 +1,7 @@
 package milena.node;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,10 +14,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import milena.access.Requester;
 import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestSender;
+import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.authentication.ClientSecurity;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.client.BrokerConnections;
@@ -28,6 +31,7 @@ import milena.kafka.server.KafkaServer;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
 import milena.streams.link.BrokerLink;
+import milena.streams.link.LocalBroker;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
@@ -59,6 +63,7 @@ final class BrokerNetwork {
   private boolean acceptsClients;
   private volatile Map<String, Endpoint> advertised = Map.of();
   private volatile Optional<Authorizer> started = Optional.empty();
+  private volatile ApiTable apis;
 
   /**
    * Starts to bind the ports on another thread.
@@ -73,7 +78,10 @@ final class BrokerNetwork {
     this.telemetry = NodeTelemetry.load(config, showsClients);
     this.server =
         StartupThread.run(
-            "bind", () -> KafkaListeners.bind(config, Apis.served(telemetry), open, images));
+            "bind",
+            () ->
+                KafkaListeners.bind(
+                    config, BrokerWiring.announced(telemetry.isTaken()), open, images));
     this.server.thenAcceptAsync(
         this::refuseClients,
         CompletableFuture.delayedExecutor(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
@@ -130,22 +138,45 @@ final class BrokerNetwork {
   /**
    * Serves an unfenced broker's clients when the replicas that it leads are open.
    *
-   * @return the APIs for streams in this JVM, which need no permission
+   * @return this broker for streams in this JVM, which need no permission
    */
-  ApiRegistry open(NodeParts parts) throws ExecutionException, InterruptedException {
+  LocalBroker open(NodeParts parts) throws ExecutionException, InterruptedException {
     acceptClients();
     images.complete(parts.images());
     OpenReplicas.of(config.nodeId(), parts.images().current(), parts.registry(), OPEN_TIMEOUT)
         .get();
     started = authorizer.start(parts, advertised, ownPrincipal());
-    ApiRegistry apis =
-        Apis.of(parts, connections, started, telemetry, new ServerCertificates(server.get()));
-    ApiRegistry forClients = Apis.forClients(apis, parts, started);
+    BrokerWiring wiring = new BrokerWiring(parts, connections, started);
+    apis = wiring.table(telemetry, new ServerCertificates(server.get()));
+    wiring.startActors();
+    ApiRegistry forClients = apis.forClients();
     quotas.start(server.get(), parts.images());
     server.get().show(parts.metrics());
     server.get().serve(forClients);
     open.complete(forClients);
     DynamicListeners.follow(server.get(), parts, images);
+    return localBroker(parts);
+  }
+
+  private LocalBroker localBroker(NodeParts parts) {
+    ApiRegistry handlers = apis.unchecked();
+    InProcessConnection streams =
+        connection("streams", Requester.anonymous(InetAddress.getLoopbackAddress()));
+    return new LocalBroker(
+        config.nodeId(),
+        parts.registry(),
+        (clientId, version, request) -> streams.send(handlers::find, clientId, version, request),
+        config.network().fetchMaxBytes(),
+        parts.forRequests());
+  }
+
+  /** A connection for requests from inside this JVM. */
+  InProcessConnection connection(String id, Requester requester) {
+    return new InProcessConnection(id, config.listeners().interBroker(), requester, eventLoop());
+  }
+
+  /** What this broker serves; null before it is open. */
+  ApiTable apis() {
     return apis;
   }
 
@@ -193,7 +224,7 @@ final class BrokerNetwork {
   }
 
   /** An event loop for in-process requests, which have no connection. */
-  ScheduledExecutorService eventLoop() {
+  private ScheduledExecutorService eventLoop() {
     return server.join().eventLoops().iterator().next();
   }
 

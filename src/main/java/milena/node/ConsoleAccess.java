@@ -6,7 +6,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.Problem;
 import milena.common.TopicIdPartition;
@@ -14,13 +13,10 @@ import milena.common.config.LogConfig;
 import milena.http.console.ClusterAccess;
 import milena.http.console.ReachableImage;
 import milena.kafka.api.ApiHandler;
-import milena.kafka.api.Connection;
-import milena.kafka.api.RequestBody;
-import milena.kafka.api.RequestContext;
-import milena.kafka.api.changes.ChangeLog;
 import milena.kafka.api.permission.Access;
-import milena.kafka.api.security.Permissions;
+import milena.kafka.api.wiring.ApiTable;
 import milena.metadata.ClusterImage;
+import milena.streams.core.Chunk;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;
 import org.apache.kafka.common.acl.AclOperation;
@@ -39,8 +35,9 @@ final class ConsoleAccess implements ClusterAccess {
   private final NodeParts parts;
   private final ReachableImage images;
   private final BrokerLink link;
+  private final ApiTable apis;
   private final Optional<Authorizer> authorizer;
-  private final Connection connection;
+  private final InProcessConnection connection;
   private final String listener;
 
   /**
@@ -52,13 +49,15 @@ final class ConsoleAccess implements ClusterAccess {
       NodeParts parts,
       ReachableImage images,
       BrokerLink link,
+      ApiTable apis,
       Optional<Authorizer> authorizer,
-      Connection connection,
+      InProcessConnection connection,
       String listener) {
     this.listener = listener;
     this.parts = parts;
     this.images = images;
     this.link = link;
+    this.apis = apis;
     this.authorizer = authorizer;
     this.connection = connection;
   }
@@ -81,7 +80,9 @@ final class ConsoleAccess implements ClusterAccess {
   @Override
   public Set<String> allowed(AclOperation operation, ResourceType type, Collection<String> names) {
     return authorizer
-        .map(each -> new Access(each, context(ApiKeys.METADATA, (short) 0)))
+        .map(
+            each ->
+                new Access(each, connection.context(ApiKeys.METADATA, (short) 0, connection.id())))
         .map(access -> access.visible(operation, type, names))
         .orElseGet(() -> new LinkedHashSet<>(names));
   }
@@ -93,31 +94,11 @@ final class ConsoleAccess implements ClusterAccess {
 
   @Override
   public CompletionStage<ApiMessage> ask(int broker, ApiMessage request, short version) {
-    ApiKeys api = ApiKeys.forId(request.apiKey());
-    ApiHandler<ApiMessage> remote = ChangeLog.around(new Forwarded(api, broker, link));
-    try {
-      return serve(
-          authorizer.<ApiHandler<?>>map(each -> guarded(each, remote)).orElse(remote),
-          context(api, version),
-          request);
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  private ApiHandler<?> guarded(Authorizer by, ApiHandler<ApiMessage> handler) {
-    return new Permissions(by, parts.images(), () -> false).around(List.of(handler)).get(0);
-  }
-
-  @SuppressWarnings("unchecked") // The handler was made for this message.
-  private static CompletionStage<ApiMessage> serve(
-      ApiHandler<?> handler, RequestContext context, ApiMessage request) {
-    return ((ApiHandler<ApiMessage>) handler).handle(context, request).thenApply(answer -> answer);
-  }
-
-  private RequestContext context(ApiKeys api, short version) {
-    return new RequestContext(
-        connection, api, version, 0, connection.id(), System.nanoTime(), RequestBody.NONE);
+    ApiHandler<ApiMessage> remote =
+        (context, passed) -> link.call(broker, passed, version, TIMEOUT);
+    return connection
+        .send(api -> apis.inFrontOf(api, remote, authorizer), connection.id(), version, request)
+        .thenApply(answer -> answer);
   }
 
   @Override
@@ -125,14 +106,5 @@ final class ConsoleAccess implements ClusterAccess {
       int leader, TopicIdPartition partition, long offset, int maxBytes) {
     return link.read(leader, new ReadRequest(partition, offset, maxBytes, 0, false))
         .thenApply(answer -> new Chunk(answer.error(), answer.highWatermark(), answer.records()));
-  }
-
-  /** An API of another broker, or of this one. */
-  private record Forwarded(ApiKeys api, int broker, BrokerLink link)
-      implements ApiHandler<ApiMessage> {
-    @Override
-    public CompletionStage<ApiMessage> handle(RequestContext context, ApiMessage request) {
-      return link.call(broker, request, context.apiVersion(), TIMEOUT);
-    }
   }
 }

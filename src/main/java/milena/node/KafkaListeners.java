@@ -19,7 +19,6 @@ import milena.common.config.SettingsException;
 import milena.common.config.SimilarNames;
 import milena.common.config.ThrottleConfig;
 import milena.kafka.api.ApiRegistry;
-import milena.kafka.api.StartupApis;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.KafkaServer;
 import milena.kafka.server.ServerConfig;
@@ -39,7 +38,7 @@ final class KafkaListeners {
   private KafkaListeners() {}
 
   /**
-   * Binds the listeners; {@link StartupApis} serve clients until the node is up.
+   * Binds the listeners; {@link ApiRegistry#atStart} serves clients until the node is up.
    *
    * @param served the APIs that clients will find
    * @param open completed with the node's APIs when it is up
@@ -53,7 +52,7 @@ final class KafkaListeners {
       CompletableFuture<ImageSource> images) {
     try {
       KafkaServer server = KafkaServer.bind(settings(config, images));
-      server.serve(StartupApis.of(served, open));
+      server.serve(ApiRegistry.atStart(served, open));
       return server;
     } catch (IOException e) {
       throw new CannotStart(e.getMessage(), e);

@@ -49,9 +49,9 @@ final class NodeConsole {
                 parts,
                 images,
                 link,
+                network.apis(),
                 rules,
-                new InProcessConnection(
-                    "console", parts.config().listeners().interBroker(), user, network.eventLoop()),
+                network.connection("console", user),
                 listener);
     return new Console(
         parts.config().nodeId(),

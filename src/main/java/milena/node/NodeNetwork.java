@@ -66,7 +66,7 @@ final class NodeNetwork implements AutoCloseable {
             () -> {
               Optional<Authorizer> judge =
                   broker.isPresent() ? broker.get().authorizer() : startAuthorizer(core);
-              port.orElseThrow().serve(ControllerApis.of(core, peers, port.orElseThrow(), judge));
+              port.orElseThrow().serve(ControllerWiring.of(core, peers, port.orElseThrow(), judge));
               return null;
             })
         .whenComplete(

@@ -94,7 +94,7 @@ final class NodePort implements NodeConnections, AutoCloseable {
 
   private KafkaServer bind(ServerConfig settings) throws IOException {
     KafkaServer bound = KafkaServer.bind(settings);
-    bound.serve(ControllerApis.atStart(config.broker(), tools));
+    bound.serve(ControllerWiring.atStart(config.broker(), tools));
     return bound;
   }
 

@@ -6,9 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import milena.common.config.BrokerConfig;
-import milena.kafka.api.ApiHandler;
 import milena.kafka.api.telemetry.ClientMetrics;
-import milena.kafka.api.telemetry.TelemetryApis;
+import milena.kafka.api.telemetry.TelemetryWiring;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.metrics.Metrics;
 import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.metrics.JmxReporter;
@@ -83,13 +85,16 @@ final class NodeTelemetry implements AutoCloseable {
     return shown.isPresent() || !plugins.isEmpty();
   }
 
-  /** Starts the plug-ins and makes the handlers of {@link Apis#TELEMETRY}. */
-  List<ApiHandler<?>> start(NodeParts parts) {
+  /** Starts the plug-ins and returns the APIs that feed them; none if nothing takes metrics. */
+  List<Api<?>> start(ApiParts parts, Metrics metrics) {
+    if (!isTaken()) {
+      return List.of();
+    }
     List<ClientTelemetryExporter> receivers = new ArrayList<>();
     shown.ifPresent(
         own -> {
           receivers.add(own);
-          parts.metrics().add(own);
+          metrics.add(own);
         });
     Map<String, String> labels =
         Map.of(
@@ -103,13 +108,7 @@ final class NodeTelemetry implements AutoCloseable {
       }
       receivers.add(exporter(plugin));
     }
-    return new TelemetryApis(
-            parts.images(),
-            receivers,
-            config.network().requests().telemetryMaxBytes(),
-            NodeTelemetry::nowMs,
-            parts.forRequests())
-        .handlers();
+    return TelemetryWiring.apis(parts, receivers, NodeTelemetry::nowMs);
   }
 
   private static ClientTelemetryExporter exporter(MetricsReporter plugin) {

@@ -20,7 +20,6 @@ import milena.broker.raft.RaftSettings;
 import milena.common.Problem;
 import milena.common.config.BrokerConfig;
 import milena.http.HttpHandler;
-import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ControllerClient;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.LaterReleaseException;
@@ -152,8 +151,7 @@ final class RunningNode {
     core = parts.core();
     broker = parts.broker();
     if (network.isPresent()) {
-      ApiRegistry apis = network.get().open(broker.orElseThrow());
-      LocalBroker own = InProcessApis.of(broker.orElseThrow(), apis, network.get().eventLoop());
+      LocalBroker own = network.get().open(broker.orElseThrow());
       system.tell(new NodeGuardian.ServeStreams(own, streams));
       streams.thenAccept(link -> network.get().showLag(broker.orElseThrow(), link));
     }

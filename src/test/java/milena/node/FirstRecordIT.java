@@ -82,7 +82,7 @@ public class FirstRecordIT extends JUnitSuite {
               .map(api -> ApiKeys.forId(api.apiKey()))
               .filter(api -> api != ApiKeys.API_VERSIONS)
               .collect(Collectors.toSet());
-      assertEquals("Apis.SERVED and the handlers there differ", Apis.SERVED, served);
+      assertEquals(BrokerWiring.announced(false), served);
     }
   }
 

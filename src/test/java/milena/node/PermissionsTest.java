@@ -16,10 +16,10 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import milena.access.AclDecisions;
 import milena.access.Requester;
@@ -29,8 +29,7 @@ import milena.kafka.api.ImageWaits;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.security.AclAuthorizer;
-import milena.kafka.api.security.Permissions;
-import milena.kafka.api.share.delivery.ShareApi;
+import milena.kafka.api.wiring.ApiTable;
 import milena.metadata.PartitionImage;
 import milena.metadata.SecurityEvent;
 import milena.metadata.TopicEvent;
@@ -41,7 +40,6 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
@@ -64,8 +62,6 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
-import org.apache.kafka.common.message.ShareFetchRequestData;
-import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -83,7 +79,6 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
-import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 import org.slf4j.LoggerFactory;
@@ -195,6 +190,8 @@ public class PermissionsTest extends JUnitSuite {
       new AclAuthorizer(
           new AclDecisions(Set.of("User:admin"), false), images, new ImageWaits(images), null);
 
+  private final ApiTable apis = IdleApis.of(images);
+
   /** What the handler was asked; null if it wasn't. */
   private ApiMessage seen;
 
@@ -225,9 +222,7 @@ public class PermissionsTest extends JUnitSuite {
   public void everyServedApiIsInTheTable() {
     Set<ApiKeys> all = EnumSet.copyOf(FOR_ALL);
     table().forEach(line -> all.add(line.api()));
-    Set<ApiKeys> served = EnumSet.copyOf(Apis.SERVED);
-    served.addAll(Apis.TELEMETRY);
-    assertEquals(served, all);
+    assertEquals(BrokerWiring.announced(true), all);
   }
 
   @Test
@@ -365,43 +360,6 @@ public class PermissionsTest extends JUnitSuite {
               .toString();
       assertTrue(text, text.contains("'its-id'") && text.contains("'its-host'"));
     }
-  }
-
-  /** The handler asks for the topics, since a request in a session names only what changes. */
-  @Test
-  public void shareConsumersNeedTheirGroupAndEachTopic() {
-    List<String> read = new ArrayList<>();
-    ShareApi<ShareFetchRequestData> handler =
-        new ShareApi<>() {
-          @Override
-          public ApiKeys api() {
-            return ApiKeys.SHARE_FETCH;
-          }
-
-          @Override
-          public String groupId(ShareFetchRequestData request) {
-            return request.groupId();
-          }
-
-          @Override
-          public CompletionStage<ApiMessage> handle(
-              RequestContext context, ShareFetchRequestData request, Predicate<String> mayRead) {
-            Stream.of("mine", "theirs").filter(mayRead).forEach(read::add);
-            return CompletableFuture.completedFuture(new ShareFetchResponseData());
-          }
-        };
-    @SuppressWarnings("unchecked") // it is the handler above with a check in front of it
-    ApiHandler<ShareFetchRequestData> checked =
-        (ApiHandler<ShareFetchRequestData>)
-            new Permissions(authorizer, images, () -> true).around(List.of(handler)).get(0);
-    RequestContext context = RequestContexts.of(ApiKeys.SHARE_FETCH, 2);
-    images.apply(new SecurityEvent.AclCreated(rule("READ", "TOPIC", "mine")));
-    images.apply(new SecurityEvent.AclCreated(rule("READ", "GROUP", "mine")));
-    checked.handle(context, new ShareFetchRequestData().setGroupId("mine"));
-    assertEquals(List.of("mine"), read);
-    Assert.assertThrows(
-        GroupAuthorizationException.class,
-        () -> checked.handle(context, new ShareFetchRequestData().setGroupId("theirs")));
   }
 
   /** Addresses are compared as Java writes them. */
@@ -542,24 +500,13 @@ public class PermissionsTest extends JUnitSuite {
   private CompletionStage<? extends ApiMessage> serve(
       ApiKeys api, short version, ApiMessage request, ApiMessage response) {
     ApiHandler<ApiMessage> handler =
-        new ApiHandler<>() {
-          @Override
-          public ApiKeys api() {
-            return api;
-          }
-
-          @Override
-          public CompletionStage<ApiMessage> handle(RequestContext context, ApiMessage asked) {
-            seen = asked;
-            return CompletableFuture.completedFuture(
-                response == null ? emptyResponse(asked) : response);
-          }
+        (context, asked) -> {
+          seen = asked;
+          return CompletableFuture.completedFuture(
+              response == null ? emptyResponse(asked) : response);
         };
-    @SuppressWarnings("unchecked") // a check has the type of its handler
-    ApiHandler<ApiMessage> checked =
-        (ApiHandler<ApiMessage>)
-            new Permissions(authorizer, images, () -> true).around(List.of(handler)).get(0);
-    return checked.handle(RequestContexts.of(api, version), request);
+    return apis.inFrontOf(api, handler, Optional.of(authorizer))
+        .handle(RequestContexts.of(api, version), request);
   }
 
   private static ApiMessage emptyResponse(ApiMessage request) {

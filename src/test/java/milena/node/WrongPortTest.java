@@ -36,7 +36,7 @@ public class WrongPortTest extends JUnitSuite {
     try (KafkaServer server =
         KafkaListeners.bind(
             NodeConfig.of(Settings.of(settings)).broker(),
-            Apis.SERVED,
+            BrokerWiring.announced(false),
             new CompletableFuture<>(),
             new CompletableFuture<>())) {
       refuses(

@@ -1,7 +1,6 @@
 package milena.kafka.api;
 
 import java.util.concurrent.CompletionStage;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -10,19 +9,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  *
  * @param <Q> the generated request message
  */
+@FunctionalInterface
 public interface ApiHandler<Q extends ApiMessage> {
-  ApiKeys api();
-
-  /** The lowest version served, which ApiVersions advertises. */
-  default short minVersion() {
-    return api().oldestVersion();
-  }
-
-  /** The highest version served, which ApiVersions advertises. */
-  default short maxVersion() {
-    return api().latestVersion(false);
-  }
-
   /**
    * Whether the connection's next request may start before this one is answered. Clients expect
    * requests to take effect in order, so this is only for APIs that keep their order anyway.

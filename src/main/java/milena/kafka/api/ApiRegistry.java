@@ -1,56 +1,67 @@
 package milena.kafka.api;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The APIs that a node serves, by key. Immutable. */
+/**
+ * The handlers that a listener serves, by key. Each serves all stable versions that kafka-clients
+ * has of its API. Immutable.
+ */
 public final class ApiRegistry {
-  private final ApiHandler<?>[] byKey;
-  private final List<ApiHandler<?>> handlers;
+  private final Map<ApiKeys, ApiHandler<?>> handlers = new EnumMap<>(ApiKeys.class);
 
-  public ApiRegistry(List<ApiHandler<?>> handlers) {
-    this.handlers = List.copyOf(handlers);
-    int keys = 0;
-    for (ApiHandler<?> handler : handlers) {
-      keys = Math.max(keys, handler.api().id + 1);
-    }
-    byKey = new ApiHandler<?>[keys];
-    for (ApiHandler<?> handler : handlers) {
-      int key = handler.api().id;
-      if (byKey[key] != null) {
-        throw new IllegalArgumentException("Two handlers for " + handler.api());
-      }
-      byKey[key] = handler;
-    }
+  /**
+   * @param handlers each must take the request of its key
+   */
+  public ApiRegistry(Map<ApiKeys, ? extends ApiHandler<?>> handlers) {
+    this.handlers.putAll(handlers);
+  }
+
+  /**
+   * Serves clients while a node starts. ApiVersions is answered at once, so clients can connect.
+   * Other requests wait, in order, until the node is up. If that takes long, the node closes their
+   * connections.
+   *
+   * @param announced the APIs that the node will serve, without ApiVersions
+   * @param open completed, on any thread, with their handlers
+   */
+  public static ApiRegistry atStart(Set<ApiKeys> announced, CompletionStage<ApiRegistry> open) {
+    WaitingHandler waiting = new WaitingHandler(open);
+    Map<ApiKeys, WaitingHandler> handlers = new EnumMap<>(ApiKeys.class);
+    announced.forEach(api -> handlers.put(api, waiting));
+    return new ApiRegistry(handlers).withApiVersions(ServedFeatures::ofStartingNode);
   }
 
   /** Adds the ApiVersions handler, which lists these APIs and itself. */
   public ApiRegistry withApiVersions(Supplier<ServedFeatures> features) {
-    List<ApiHandler<?>> all = new ArrayList<>(handlers);
-    all.add(new ApiVersionsHandler(this, features));
-    return new ApiRegistry(all);
+    ApiRegistry all = new ApiRegistry(handlers);
+    all.handlers.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(handlers.keySet(), features));
+    return all;
   }
 
-  /** Returns all handlers in the given order. */
-  public List<ApiHandler<?>> handlers() {
-    return handlers;
+  /** The handler for requests of this API, or null when it is not served. */
+  @SuppressWarnings("unchecked") // The key names the type of the request.
+  public ApiHandler<ApiMessage> find(ApiKeys api) {
+    return (ApiHandler<ApiMessage>) handlers.get(api);
   }
 
-  /** The handler of this API, or null when it is not served. */
-  public ApiHandler<?> find(short apiKey) {
-    return apiKey >= 0 && apiKey < byKey.length ? byKey[apiKey] : null;
+  /** The ApiVersions handler, or null when there is none. */
+  public ApiVersionsHandler versions() {
+    return (ApiVersionsHandler) handlers.get(ApiKeys.API_VERSIONS);
   }
 
-  /** The handler of this API, or null when it is not served. */
-  public ApiHandler<?> find(ApiKeys api) {
-    return find(api.id);
+  /** The highest version of an API that is served. */
+  public static short maxVersion(ApiKeys api) {
+    return api.latestVersion(false);
   }
 
   /** Whether this version of a served API is served. */
-  static boolean serves(ApiHandler<? extends ApiMessage> handler, short version) {
-    return version >= handler.minVersion() && version <= handler.maxVersion();
+  public static boolean serves(ApiKeys api, short version) {
+    return version >= api.oldestVersion() && version <= maxVersion(api);
   }
 }

@@ -1,5 +1,6 @@
 package milena.kafka.api;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -18,17 +19,12 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestDa
   private static final Pattern SOFTWARE =
       Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
-  private final ApiRegistry registry;
+  private final Set<ApiKeys> others;
   private final Supplier<ServedFeatures> features;
 
-  ApiVersionsHandler(ApiRegistry registry, Supplier<ServedFeatures> features) {
-    this.registry = registry;
+  ApiVersionsHandler(Set<ApiKeys> others, Supplier<ServedFeatures> features) {
+    this.others = others;
     this.features = features;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.API_VERSIONS;
   }
 
   @Override
@@ -83,26 +79,24 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestDa
 
   private ApiVersionsResponseData apis() {
     ApiVersionsResponseData response = new ApiVersionsResponseData();
-    for (ApiHandler<?> handler : registry.handlers()) {
-      add(response, handler);
-    }
-    add(response, this);
+    others.forEach(api -> add(response, api));
+    add(response, ApiKeys.API_VERSIONS);
     return response;
   }
 
-  private static void add(ApiVersionsResponseData response, ApiHandler<?> handler) {
+  private static void add(ApiVersionsResponseData response, ApiKeys api) {
     // librdkafka looks for Produce v0 to tell an old broker from a new one (KAFKA-18659).
     short min =
-        handler.api() == ApiKeys.PRODUCE
+        api == ApiKeys.PRODUCE
             ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION
-            : handler.minVersion();
+            : api.oldestVersion();
     response
         .apiKeys()
         .add(
             new ApiVersion()
-                .setApiKey(handler.api().id)
+                .setApiKey(api.id)
                 .setMinVersion(min)
-                .setMaxVersion(handler.maxVersion()));
+                .setMaxVersion(ApiRegistry.maxVersion(api)));
   }
 
   private static boolean valid(String software) {

@@ -1,27 +1,11 @@
 package milena.kafka.api;
 
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** A handler that stands in front of another, and serves the same API in the same way. */
 public interface HandlerInFront<Q extends ApiMessage> extends ApiHandler<Q> {
   /** The handler behind this one. */
   ApiHandler<Q> handler();
-
-  @Override
-  default ApiKeys api() {
-    return handler().api();
-  }
-
-  @Override
-  default short minVersion() {
-    return handler().minVersion();
-  }
-
-  @Override
-  default short maxVersion() {
-    return handler().maxVersion();
-  }
 
   @Override
   default boolean overlaps() {

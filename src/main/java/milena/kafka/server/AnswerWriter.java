@@ -64,7 +64,7 @@ final class AnswerWriter {
             ResponseEncoder.write(
                 context,
                 context.alloc(),
-                request.handler.api(),
+                request.api,
                 reply.version(),
                 request.correlationId(),
                 reply.message(),

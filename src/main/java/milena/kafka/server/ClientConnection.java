@@ -258,7 +258,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       return false;
     }
     SaslRenewal renewal = client.renewal();
-    if (renewal != null && next.handler != null && !renewal.admits(next.handler.api())) {
+    if (renewal != null && next.handler != null && !renewal.admits(next.api)) {
       requests.abandonAll();
       server().loginCounters().add(client.listenerName(), LoginCounters.End.EXPIRED);
       close("its login has expired");

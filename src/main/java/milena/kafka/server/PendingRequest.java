@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.Connection;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestBody;
@@ -39,8 +40,11 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   private final long receivedNanos;
   private final RequestTiming timing;
 
-  /** The handler of its API; null when it has none or the frame is too short to name one. */
-  final ApiHandler<?> handler;
+  /** Null when the key is unknown, or the frame is too short to name one. */
+  final ApiKeys api;
+
+  /** The handler of its API; null when it has none. */
+  final ApiHandler<ApiMessage> handler;
 
   private int messageIndex;
   private long wantedHeapBytes;
@@ -72,7 +76,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     this.bytes = bytes;
     this.receivedNanos = receivedNanos;
     this.timing = new RequestTiming(receivedNanos);
-    this.handler = bytes < HEADER_BYTES_MIN ? null : connection.server().registry().find(apiKey());
+    this.api =
+        bytes >= HEADER_BYTES_MIN && ApiKeys.hasId(apiKey()) ? ApiKeys.forId(apiKey()) : null;
+    this.handler = api == null ? null : connection.server().registry().find(api);
     budget.take(bytes);
   }
 
@@ -93,8 +99,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     if (bytes < HEADER_BYTES_MIN) {
       return "a frame of " + bytes + " bytes";
     }
-    String api = ApiKeys.hasId(apiKey()) ? ApiKeys.forId(apiKey()).name : "API key " + apiKey();
-    return api + " version " + version();
+    return (api == null ? "API key " + apiKey() : api.name) + " version " + version();
   }
 
   boolean overlaps() {
@@ -112,8 +117,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   }
 
   boolean unsupportedVersion() {
-    return handler != null
-        && (version() < handler.minVersion() || version() > handler.maxVersion());
+    return handler != null && !ApiRegistry.serves(api, version());
   }
 
   /**
@@ -128,9 +132,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       fail(
           new ConnectionClosing(
               "%s is not served, only %d to %d, which clients speak from Kafka 2.1 on"
-                  .formatted(describe(), handler.minVersion(), handler.maxVersion())));
+                  .formatted(describe(), api.oldestVersion(), ApiRegistry.maxVersion(api))));
     } else if (wantedHeapBytes == 0 || takeHeap()) {
-      return parse(client, handler);
+      return parse(client);
     } else if (connection.server().nowMs() - waitsSinceMs < HEAP_WAIT_MS) {
       return false;
     } else {
@@ -144,7 +148,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   private boolean takeHeap() {
     if (takenHeapBytes == 0) {
       RequestHeap heap = connection.server().heap();
-      boolean isFetch = handler.api() == ApiKeys.FETCH || handler.api() == ApiKeys.SHARE_FETCH;
+      boolean isFetch = api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH;
       if (!heap.take(wantedHeapBytes, isFetch && !isFollowers)) {
         tookReserve = isFollowers && heap.takeReserve(wantedHeapBytes);
         if (!tookReserve) {
@@ -162,15 +166,14 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   }
 
   /** A request that must wait drops its objects, and is parsed again. */
-  private <Q extends ApiMessage> boolean parse(Connection client, ApiHandler<Q> served) {
+  private boolean parse(Connection client) {
     RequestHeap heap = connection.server().heap();
     RequestReader reader =
         new RequestReader(buffer.nioBuffer(index, bytes), heap.requestMaxBytes());
-    @SuppressWarnings("unchecked") // the handler declares its request's type with its API
-    Q message = (Q) served.api().messageType.newRequest();
+    ApiMessage message = api.messageType.newRequest();
     RequestHeaderData header;
     try {
-      header = reader.header(served.api(), version());
+      header = reader.header(api, version());
       messageIndex = index + reader.buffer().position();
       message.read(reader, version());
       reader.count(LargeAnswers.heapBytes(message));
@@ -188,26 +191,22 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       return false;
     }
     answeredFirst = heap.isFull();
-    serve(client, served, header, message, reader.hasLongText());
+    serve(client, header, message, reader.hasLongText());
     return true;
   }
 
-  private <Q extends ApiMessage> void serve(
-      Connection client,
-      ApiHandler<Q> served,
-      RequestHeaderData header,
-      Q message,
-      boolean hasLongText) {
+  private void serve(
+      Connection client, RequestHeaderData header, ApiMessage message, boolean hasLongText) {
     timing.started(meter());
     try {
       quota =
           Throttling.quota(
               connection.server().quotas(), client, header.clientId(), message, version());
       if (hasLongText) {
-        LongNames.check(served.api(), message);
+        LongNames.check(api, message);
       }
-      LargeAnswers.dropRepetitions(served.api(), message);
-      answer = served.handle(context(client, header), message).toCompletableFuture();
+      LargeAnswers.dropRepetitions(api, message);
+      answer = handler.handle(context(client, header), message).toCompletableFuture();
       answer.whenComplete(this);
     } catch (Throwable e) { // an Error too, such as that of a plug-in: it fails only this request
       fail(e);
@@ -220,14 +219,14 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
 
   private RequestMeter meter() {
     RequestMeters meters = connection.server().meters();
-    return isFollowers ? meters.fetchOfFollowers() : meters.of(handler.api());
+    return isFollowers ? meters.fetchOfFollowers() : meters.of(api);
   }
 
   private RequestContext context(Connection client, RequestHeaderData header) {
     return new RequestContext(
         client,
         client.requester(),
-        handler.api(),
+        api,
         version(),
         header.correlationId(),
         header.clientId(),
@@ -246,7 +245,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     if (quota == RequestQuota.NONE) {
       return 0;
     }
-    if (handler.api() == ApiKeys.PRODUCE) {
+    if (api == ApiKeys.PRODUCE) {
       quota.produced(bytes, nowMs);
     }
     if (isAnswered) {
@@ -262,8 +261,8 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
    * @return times how long the response takes to leave
    */
   RequestTiming count(Reply reply, int pauseMs) {
-    RequestMeter api = connection.server().meters().of(handler.api());
-    timing.count(api, reply.version(), bytes, reply.message(), pauseMs);
+    RequestMeter meter = connection.server().meters().of(api);
+    timing.count(meter, reply.version(), bytes, reply.message(), pauseMs);
     return timing;
   }
 

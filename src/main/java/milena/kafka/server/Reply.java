@@ -2,6 +2,7 @@ package milena.kafka.server;
 
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiVersionsHandler;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RateLimitedLog;
@@ -31,8 +32,9 @@ record Reply(short version, ApiMessage message) {
     }
     Throwable failure = unwrap(request.failure());
     if (failure instanceof ConnectionClosing) {
-      if (request.handler instanceof ApiVersionsHandler && request.unsupportedVersion()) {
-        return new Reply((short) 0, ((ApiVersionsHandler) request.handler).unsupportedVersion());
+      ApiHandler<?> handler = request.handler;
+      if (handler instanceof ApiVersionsHandler versions && request.unsupportedVersion()) {
+        return new Reply((short) 0, versions.unsupportedVersion());
       }
       throw (ConnectionClosing) failure;
     }
@@ -53,9 +55,7 @@ record Reply(short version, ApiMessage message) {
     try {
       AbstractRequest parsed =
           AbstractRequest.parseRequest(
-                  request.handler.api(),
-                  request.version(),
-                  new ByteBufferAccessor(request.message()))
+                  request.api, request.version(), new ByteBufferAccessor(request.message()))
               .request;
       AbstractResponse response = parsed.getErrorResponse(failure);
       return response == null ? null : response.data();

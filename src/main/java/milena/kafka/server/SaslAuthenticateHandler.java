@@ -6,17 +6,11 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** SaslAuthenticate of a client that renews its session, see {@link SaslHandshakeHandler}. */
 public final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.SASL_AUTHENTICATE;
-  }
-
   @Override
   public CompletionStage<ApiMessage> handle(
       RequestContext context, SaslAuthenticateRequestData request) {

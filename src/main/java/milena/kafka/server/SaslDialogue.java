@@ -89,7 +89,7 @@ final class SaslDialogue {
   }
 
   private ApiVersionsHandler versions() {
-    return (ApiVersionsHandler) server.registry().find(ApiKeys.API_VERSIONS);
+    return server.registry().versions();
   }
 
   private void tellVersions(LoginRequest request, ApiVersionsRequestData asked) {

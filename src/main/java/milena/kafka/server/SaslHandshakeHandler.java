@@ -6,7 +6,6 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -15,11 +14,6 @@ import org.apache.kafka.common.protocol.Errors;
  * never come here, see {@link LoginHandler}.
  */
 public final class SaslHandshakeHandler implements ApiHandler<SaslHandshakeRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.SASL_HANDSHAKE;
-  }
-
   @Override
   public CompletionStage<ApiMessage> handle(
       RequestContext context, SaslHandshakeRequestData request) {

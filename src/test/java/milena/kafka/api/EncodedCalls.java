@@ -4,6 +4,7 @@ import static org.junit.Assert.assertNotNull;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -35,7 +36,7 @@ public final class EncodedCalls {
       response.read(new ByteBufferAccessor(answered), version);
       return response;
     } catch (Exception e) {
-      throw new AssertionError(handler.api() + " version " + version, e);
+      throw new AssertionError(ApiKeys.forId(request.apiKey()) + " version " + version, e);
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FetcherConnection;
@@ -17,6 +18,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Before;
@@ -37,7 +39,7 @@ public class BrokerConnectionsTest extends JUnitSuite {
     server =
         KafkaServer.bind(
             ServerConfigs.of(List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0))));
-    server.serve(new ApiRegistry(List.of(topics.fetchHandler(1))));
+    server.serve(new ApiRegistry(Map.of(ApiKeys.FETCH, topics.fetchHandler(1))));
     int port = server.addresses().get("PLAINTEXT").getPort();
     connection = connections.dial(new Endpoint("127.0.0.1", port, "PLAINTEXT"));
   }

@@ -109,7 +109,7 @@ public class BrokerRequestsTest extends JUnitSuite {
     KafkaServer bound =
         KafkaServer.bind(
             ServerConfigs.of(List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", port))));
-    bound.serve(new ApiRegistry(List.of(new Answers())));
+    bound.serve(new ApiRegistry(Map.of(ApiKeys.ADD_PARTITIONS_TO_TXN, new Answers())));
     return bound;
   }
 
@@ -138,11 +138,6 @@ public class BrokerRequestsTest extends JUnitSuite {
   }
 
   private final class Answers implements ApiHandler<AddPartitionsToTxnRequestData> {
-    @Override
-    public ApiKeys api() {
-      return ApiKeys.ADD_PARTITIONS_TO_TXN;
-    }
-
     @Override
     public CompletionStage<AddPartitionsToTxnResponseData> handle(
         RequestContext context, AddPartitionsToTxnRequestData request) {

@@ -8,6 +8,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.BeforeClass;
@@ -76,9 +78,12 @@ public class SecureConnectionTest extends JUnitSuite {
                 List.of(new ServerConfig.Listener("IT", "127.0.0.1", 0, listener(serves)))));
     server.serve(
         new ApiRegistry(
-            List.of(
+            Map.of(
+                ApiKeys.SASL_HANDSHAKE,
                 new SaslHandshakeHandler(),
+                ApiKeys.SASL_AUTHENTICATE,
                 new SaslAuthenticateHandler(),
+                ApiKeys.FETCH,
                 topics.fetchHandler(1))));
     SecureListener own = listener(connects);
     connections = new BrokerConnections(1, 10_000, 10_000, -1, own::client);

@@ -21,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -61,18 +62,24 @@ public class ClientConnectionTest extends JUnitSuite {
   private final AtomicLong nowNanos = new AtomicLong();
 
   /** Overlapping (heartbeats here) and not (list groups), answered when the test says so. */
-  private final Asked<HeartbeatRequestData> heartbeats = new Asked<>(ApiKeys.HEARTBEAT, true);
+  private final Asked<HeartbeatRequestData> heartbeats = new Asked<>(true);
 
-  private final Asked<ListGroupsRequestData> lists = new Asked<>(ApiKeys.LIST_GROUPS, false);
-  private final Asked<FindCoordinatorRequestData> finds =
-      new Asked<>(ApiKeys.FIND_COORDINATOR, true);
+  private final Asked<ListGroupsRequestData> lists = new Asked<>(false);
+  private final Asked<FindCoordinatorRequestData> finds = new Asked<>(true);
   private final ServerContext server =
       ServerContext.of(
           new ServerConfigs(List.of())
               .requests(FRAME_BYTES_MAX, 500, REQUESTS_MAX)
               .idleMs(IDLE_MS)
               .build(),
-          new ApiRegistry(List.of(heartbeats, lists, finds))
+          new ApiRegistry(
+                  Map.of(
+                      ApiKeys.HEARTBEAT,
+                      heartbeats,
+                      ApiKeys.LIST_GROUPS,
+                      lists,
+                      ApiKeys.FIND_COORDINATOR,
+                      finds))
               .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(7))),
           nowNanos::get);
   private final List<EmbeddedChannel> channels = new ArrayList<>();
@@ -582,14 +589,12 @@ public class ClientConnectionTest extends JUnitSuite {
     final ArrayDeque<CompletableFuture<ApiMessage>> asked = new ArrayDeque<>();
     final List<RequestContext> contexts = new ArrayList<>();
     boolean answersFirst;
-    private final ApiKeys api;
     private final boolean overlaps;
     RuntimeException throwing;
     boolean cannotCancel;
     boolean endsWithClient;
 
-    Asked(ApiKeys api, boolean overlaps) {
-      this.api = api;
+    Asked(boolean overlaps) {
       this.overlaps = overlaps;
     }
 
@@ -601,11 +606,6 @@ public class ClientConnectionTest extends JUnitSuite {
     void fail(int index, Throwable failure) {
       List.copyOf(asked).get(index).completeExceptionally(failure);
       channel.runPendingTasks();
-    }
-
-    @Override
-    public ApiKeys api() {
-      return api;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -78,8 +79,9 @@ public class FrameFuzzTest extends JUnitSuite {
     }
     LocalPartitions partitions = topics.partitions();
     ListOffsetsHandler listOffsets = new ListOffsetsHandler(partitions, Runnable::run);
-    List<ApiHandler<?>> handlers =
-        List.of(
+    Map<ApiKeys, ApiHandler<?>> handlers =
+        Map.of(
+            ApiKeys.PRODUCE,
             new ProduceHandler(
                 partitions,
                 1,
@@ -91,9 +93,13 @@ public class FrameFuzzTest extends JUnitSuite {
                                     Collectors.toMap(
                                         each -> each, each -> Errors.INVALID_TXN_STATE))),
                     CombinedNode.config().transactions())),
+            ApiKeys.FETCH,
             topics.fetchHandler(5),
+            ApiKeys.LIST_OFFSETS,
             listOffsets,
+            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
             new OffsetForLeaderEpochHandler(partitions),
+            ApiKeys.DESCRIBE_PRODUCERS,
             new DescribeProducersHandler(partitions));
     server =
         ServerContext.of(

@@ -25,7 +25,6 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.ServedFeatures;
-import milena.kafka.api.StartupApis;
 import milena.kafka.api.data.LocalTopics;
 import milena.metadata.ClusterImage;
 import milena.quota.ConnectionRates;
@@ -62,7 +61,8 @@ public class KafkaServerTest extends JUnitSuite {
   public KafkaServerTest() throws IOException {
     server = KafkaServer.bind(config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0)));
     server.serve(
-        new ApiRegistry(List.of(topics.fetchHandler(10), new Echo()))
+        new ApiRegistry(
+                Map.of(ApiKeys.FETCH, topics.fetchHandler(10), ApiKeys.SYNC_GROUP, new Echo()))
             .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(1))));
   }
 
@@ -97,7 +97,7 @@ public class KafkaServerTest extends JUnitSuite {
             .idleMs(100)
             .build();
     try (KafkaServer impatientServer = KafkaServer.bind(impatient)) {
-      impatientServer.serve(new ApiRegistry(List.of(topics.fetchHandler(1))));
+      impatientServer.serve(new ApiRegistry(Map.of(ApiKeys.FETCH, topics.fetchHandler(1))));
       try (Client client = new Client(impatientServer)) {
         FetchRequestData request = new FetchRequestData().setMaxWaitMs(500).setMinBytes(1);
         FetchTopic topic = new FetchTopic().setTopic("t");
@@ -198,12 +198,12 @@ public class KafkaServerTest extends JUnitSuite {
   @Test
   public void servesApiVersionsBeforeTheNodeIsUp() throws Exception {
     ApiRegistry apis =
-        new ApiRegistry(List.of(new Echo()))
+        new ApiRegistry(Map.of(ApiKeys.SYNC_GROUP, new Echo()))
             .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(1)));
     CompletableFuture<ApiRegistry> open = new CompletableFuture<>();
     try (KafkaServer early =
         KafkaServer.bind(config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0)))) {
-      early.serve(StartupApis.of(Set.of(ApiKeys.SYNC_GROUP), open));
+      early.serve(ApiRegistry.atStart(Set.of(ApiKeys.SYNC_GROUP), open));
       try (Client impatient = new Client(early)) {
         impatient.send(echo(1));
       }
@@ -247,7 +247,7 @@ public class KafkaServerTest extends JUnitSuite {
                     2, "INSIDE", Map.of(), 100, Map.of(), ConnectionRates.Limits.NONE))
             .build();
     try (KafkaServer crowded = KafkaServer.bind(full)) {
-      crowded.serve(new ApiRegistry(List.of(new Echo())));
+      crowded.serve(new ApiRegistry(Map.of(ApiKeys.SYNC_GROUP, new Echo())));
       try (Client idle = new Client(crowded);
           Client busy = new Client(crowded);
           Client late = new Client(crowded)) {
@@ -345,11 +345,6 @@ public class KafkaServerTest extends JUnitSuite {
 
   /** Answers a SyncGroup with its own assignment, from another thread. */
   private static final class Echo implements ApiHandler<SyncGroupRequestData> {
-    @Override
-    public ApiKeys api() {
-      return ApiKeys.SYNC_GROUP;
-    }
-
     @Override
     public boolean overlaps() {
       return true;

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -49,7 +50,7 @@ public class LoginHandlerTest extends JUnitSuite {
   private static ServerContext server(Executor logins) {
     return ServerContext.of(
         ServerConfigs.of(List.of()),
-        new ApiRegistry(List.of()),
+        new ApiRegistry(Map.of()),
         System::nanoTime,
         new Logins(Runnable::run, logins));
   }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.common.ClientText;
 import milena.kafka.api.ApiHandler;
@@ -84,8 +85,7 @@ public class RequestLimitsTest extends JUnitSuite {
           ServerConfigs.of(List.of()),
           new ApiRegistry(
               ApiKeys.apisForListener(ListenerType.BROKER).stream()
-                  .<ApiHandler<?>>map(Waiting::new)
-                  .toList()),
+                  .collect(Collectors.toMap(api -> api, api -> new Waiting()))),
           nowNanos::get,
           Logins.withThreads(),
           HEAP_BYTES);
@@ -423,17 +423,6 @@ public class RequestLimitsTest extends JUnitSuite {
 
   /** Answers when the test says so. */
   private final class Waiting implements ApiHandler<ApiMessage> {
-    private final ApiKeys api;
-
-    Waiting(ApiKeys api) {
-      this.api = api;
-    }
-
-    @Override
-    public ApiKeys api() {
-      return api;
-    }
-
     @Override
     public CompletionStage<ApiMessage> handle(RequestContext context, ApiMessage request) {
       if (thrown != null) {

@@ -133,10 +133,14 @@ public class SecureServerTest extends JUnitSuite {
             nowNanos::get);
     server.serve(
         new ApiRegistry(
-                List.of(
+                Map.of(
+                    ApiKeys.FETCH,
                     topics.fetchHandler(10),
+                    ApiKeys.LIST_GROUPS,
                     new WhoAmI(),
+                    ApiKeys.SASL_HANDSHAKE,
                     new SaslHandshakeHandler(),
+                    ApiKeys.SASL_AUTHENTICATE,
                     new SaslAuthenticateHandler()))
             .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(1))));
   }
@@ -293,7 +297,7 @@ public class SecureServerTest extends JUnitSuite {
   private ServerContext context(Executor handshakes) {
     return ServerContext.of(
         ServerConfigs.of(List.of()),
-        new ApiRegistry(List.of()),
+        new ApiRegistry(Map.of()),
         nowNanos::get,
         new Logins(handshakes, Runnable::run));
   }
@@ -748,11 +752,6 @@ public class SecureServerTest extends JUnitSuite {
 
   /** Answers ListGroups with the name of its client. */
   private static final class WhoAmI implements ApiHandler<ListGroupsRequestData> {
-    @Override
-    public ApiKeys api() {
-      return ApiKeys.LIST_GROUPS;
-    }
-
     @Override
     public CompletionStage<ListGroupsResponseData> handle(
         RequestContext context, ListGroupsRequestData request) {

@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,7 @@ public class StalledRequestsTest extends JUnitSuite {
   private final ServerContext server =
       ServerContext.of(
           new ServerConfigs(List.of()).requests(LARGE, BUDGET, 64).build(),
-          new ApiRegistry(List.of(new Answering()))
+          new ApiRegistry(Map.of(ApiKeys.HEARTBEAT, new Answering()))
               .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(7))),
           nowNanos::get);
   private final List<EmbeddedChannel> crowd = new ArrayList<>();
@@ -168,11 +169,6 @@ public class StalledRequestsTest extends JUnitSuite {
   }
 
   private static final class Answering implements ApiHandler<HeartbeatRequestData> {
-    @Override
-    public ApiKeys api() {
-      return ApiKeys.HEARTBEAT;
-    }
-
     @Override
     public CompletionStage<? extends ApiMessage> handle(
         RequestContext context, HeartbeatRequestData request) {

@@ -43,15 +43,15 @@ public class ThrottlingTest extends JUnitSuite {
   private static final int FETCH = 12;
 
   private final AtomicLong nowNanos = new AtomicLong();
-  private final Answering produce = new Answering(ApiKeys.PRODUCE, ProduceResponseData::new);
-  private final Answering fetch = new Answering(ApiKeys.FETCH, FetchResponseData::new);
+  private final Answering produce = new Answering(ProduceResponseData::new);
+  private final Answering fetch = new Answering(FetchResponseData::new);
   private final ServerContext server =
       ServerContext.of(
           new ServerConfigs(List.of())
               .requests(1_000, 1_000, 5)
               .quotaWindows(new Windows(2, 1))
               .build(),
-          new ApiRegistry(List.of(produce, fetch)),
+          new ApiRegistry(Map.of(ApiKeys.PRODUCE, produce, ApiKeys.FETCH, fetch)),
           nowNanos::get);
   private final EmbeddedChannel channel = new EmbeddedChannel(false, false);
 
@@ -213,19 +213,12 @@ public class ThrottlingTest extends JUnitSuite {
 
   /** Answers every request at once. */
   private static final class Answering implements ApiHandler<ApiMessage> {
-    private final ApiKeys api;
     private final Supplier<ApiMessage> response;
     boolean answers = true;
     RequestContext last;
 
-    Answering(ApiKeys api, Supplier<ApiMessage> response) {
-      this.api = api;
+    Answering(Supplier<ApiMessage> response) {
       this.response = response;
-    }
-
-    @Override
-    public ApiKeys api() {
-      return api;
     }
 
     @Override

@@ -5,7 +5,6 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * AddRaftVoter: lets a running controller vote (KIP-853). Its address is in the metadata, so the
@@ -16,11 +15,6 @@ final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequestData> {
 
   AddRaftVoterHandler(Voters voters) {
     this.voters = voters;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ADD_RAFT_VOTER;
   }
 
   @Override

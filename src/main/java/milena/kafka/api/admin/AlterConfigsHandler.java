@@ -13,7 +13,6 @@ import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResou
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** AlterConfigs: replaces all settings of a resource. */
 public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequestData> {
@@ -21,11 +20,6 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
 
   public AlterConfigsHandler(ConfigAlterations alterations) {
     this.alterations = alterations;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ALTER_CONFIGS;
   }
 
   @Override

@@ -17,7 +17,6 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.Re
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** AlterPartitionReassignments: moves partitions to other brokers, or cancels a move (KIP-455). */
@@ -27,11 +26,6 @@ public final class AlterPartitionReassignmentsHandler
 
   public AlterPartitionReassignmentsHandler(ControllerClient controller) {
     this.controller = controller;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ALTER_PARTITION_REASSIGNMENTS;
   }
 
   @Override

@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterRepli
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirPartitionResult;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** AlterReplicaLogDirs: starts moving replicas between this broker's log directories. */
@@ -52,11 +51,6 @@ public final class AlterReplicaLogDirsHandler
     this.directories = List.copyOf(directories);
     this.replicas = replicas;
     this.scheduler = scheduler;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ALTER_REPLICA_LOG_DIRS;
   }
 
   @Override

@@ -23,7 +23,6 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartiti
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** CreatePartitions: adds partitions to topics, and answers when they can be used. */
@@ -44,11 +43,6 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
     this.controller = controller;
     this.readiness = readiness;
     this.admission = admission;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.CREATE_PARTITIONS;
   }
 
   @Override

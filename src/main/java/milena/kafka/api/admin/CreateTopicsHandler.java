@@ -29,7 +29,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** CreateTopics: creates topics, and answers when they can be used. */
@@ -53,11 +52,6 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
     this.settings = settings;
     this.readiness = readiness;
     this.admission = admission;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.CREATE_TOPICS;
   }
 
   @Override

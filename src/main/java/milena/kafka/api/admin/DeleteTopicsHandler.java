@@ -23,7 +23,6 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** DeleteTopics, by name or id: answers when this node's image no longer has them. */
@@ -47,11 +46,6 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
     this.controller = controller;
     this.waits = waits;
     this.admission = admission;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DELETE_TOPICS;
   }
 
   @Override

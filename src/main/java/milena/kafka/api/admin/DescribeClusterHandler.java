@@ -15,7 +15,6 @@ import milena.metadata.ImageSource;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeCluster: the cluster's id and brokers, including fenced ones on request. */
@@ -29,11 +28,6 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
   public DescribeClusterHandler(int nodeId, ImageSource images) {
     this.nodeId = nodeId;
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_CLUSTER;
   }
 
   @Override

@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
@@ -45,11 +44,6 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
     this.images = images;
     this.settings = settings;
     this.logLevels = logLevels;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_CONFIGS;
   }
 
   @Override

@@ -16,7 +16,6 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
@@ -52,11 +51,6 @@ public record DescribeControllersHandler(
    * @param active the id of the one to ask; -1 if there is none
    */
   public record Controllers(Map<Integer, Address> addresses, int active) {}
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_CLUSTER;
-  }
 
   @Override
   public CompletionStage<DescribeClusterResponseData> handle(

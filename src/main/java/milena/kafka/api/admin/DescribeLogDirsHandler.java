@@ -23,7 +23,6 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeLogDirs: the replicas and free space of this broker's log directories. */
@@ -34,11 +33,6 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
   public DescribeLogDirsHandler(PartitionRegistry registry, List<ReplicaDirectory> directories) {
     this.registry = registry;
     this.directories = List.copyOf(directories);
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_LOG_DIRS;
   }
 
   /** File system calls may block, so they don't run on the event loop. */

@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.Listener;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.Node;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.NodeCollection;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * DescribeQuorum: the state of the metadata quorum according to its leader. The log has the same
@@ -60,11 +59,6 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
     this.images = images;
     this.followers = followers;
     this.clockMs = clockMs;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_QUORUM;
   }
 
   @Override

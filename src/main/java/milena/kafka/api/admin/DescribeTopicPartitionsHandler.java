@@ -22,7 +22,6 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Cursor;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -37,11 +36,6 @@ public final class DescribeTopicPartitionsHandler
   public DescribeTopicPartitionsHandler(ImageSource images, EffectiveSettings settings) {
     this.images = images;
     this.settings = settings;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_TOPIC_PARTITIONS;
   }
 
   @Override

@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
 import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ElectLeaders: elects preferred replicas or, for unclean elections, any replica (KIP-460). */
@@ -30,11 +29,6 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
 
   public ElectLeadersHandler(ControllerClient controller) {
     this.controller = controller;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ELECT_LEADERS;
   }
 
   @Override

@@ -13,7 +13,6 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** IncrementalAlterConfigs: changes only the given settings. */
 public final class IncrementalAlterConfigsHandler
@@ -22,11 +21,6 @@ public final class IncrementalAlterConfigsHandler
 
   public IncrementalAlterConfigsHandler(ConfigAlterations alterations) {
     this.alterations = alterations;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.INCREMENTAL_ALTER_CONFIGS;
   }
 
   @Override

@@ -14,7 +14,6 @@ import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData.ConfigResource;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -35,11 +34,6 @@ public final class ListConfigResourcesHandler
 
   public ListConfigResourcesHandler(ImageSource images) {
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.LIST_CONFIG_RESOURCES;
   }
 
   @Override

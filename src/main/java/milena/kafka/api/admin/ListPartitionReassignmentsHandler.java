@@ -15,7 +15,6 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData.Lis
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** ListPartitionReassignments: the reassignments in progress, from this node's image. */
 public final class ListPartitionReassignmentsHandler
@@ -24,11 +23,6 @@ public final class ListPartitionReassignmentsHandler
 
   public ListPartitionReassignmentsHandler(ImageSource images) {
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.LIST_PARTITION_REASSIGNMENTS;
   }
 
   @Override

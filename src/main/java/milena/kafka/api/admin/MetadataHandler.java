@@ -27,7 +27,6 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Metadata: brokers, topics and partition leaders. Creates missing topics on request. */
@@ -51,11 +50,6 @@ public final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     this.settings = settings;
     this.creation = creation;
     this.admission = admission;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.METADATA;
   }
 
   @Override

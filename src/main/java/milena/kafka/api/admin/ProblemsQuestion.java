@@ -12,7 +12,6 @@ import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
@@ -52,11 +51,6 @@ public final class ProblemsQuestion implements ApiHandler<DescribeLogDirsRequest
 
   private static Optional<RawTaggedField> tag(ApiMessage message) {
     return message.unknownTaggedFields().stream().filter(field -> field.tag() == TAG).findFirst();
-  }
-
-  @Override
-  public ApiKeys api() {
-    return directories.api();
   }
 
   @Override

@@ -5,7 +5,6 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** RemoveRaftVoter: a controller that is gone for good votes no longer (KIP-853). */
 final class RemoveRaftVoterHandler implements ApiHandler<RemoveRaftVoterRequestData> {
@@ -13,11 +12,6 @@ final class RemoveRaftVoterHandler implements ApiHandler<RemoveRaftVoterRequestD
 
   RemoveRaftVoterHandler(Voters voters) {
     this.voters = voters;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.REMOVE_RAFT_VOTER;
   }
 
   @Override

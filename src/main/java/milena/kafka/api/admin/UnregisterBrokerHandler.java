@@ -9,7 +9,6 @@ import milena.kafka.api.ControllerClient;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** UnregisterBroker: removes a broker that is gone for good (KIP-631). */
@@ -20,11 +19,6 @@ public final class UnregisterBrokerHandler implements ApiHandler<UnregisterBroke
 
   public UnregisterBrokerHandler(ControllerClient controller) {
     this.controller = controller;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.UNREGISTER_BROKER;
   }
 
   @Override

@@ -20,7 +20,6 @@ import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatureResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -45,11 +44,6 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
     this.images = images;
     this.waits = waits;
     this.controller = controller;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.UPDATE_FEATURES;
   }
 
   @Override

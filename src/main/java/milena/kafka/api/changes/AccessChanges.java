@@ -26,10 +26,10 @@ import org.apache.kafka.common.requests.DeleteAclsResponse;
 import org.apache.kafka.common.resource.PatternType;
 
 /** The changes of rules, users, quotas and tokens. Keys and the secrets of tokens stay out. */
-final class AccessChanges {
+public final class AccessChanges {
   private AccessChanges() {}
 
-  static void rulesAdded(
+  public static void rulesAdded(
       CreateAclsRequestData request, CreateAclsResponseData response, Changes to) {
     for (int i = 0; i < response.results().size(); i++) {
       short error = response.results().get(i).errorCode();
@@ -42,7 +42,7 @@ final class AccessChanges {
     }
   }
 
-  static void rulesDeleted(
+  public static void rulesDeleted(
       DeleteAclsRequestData request, DeleteAclsResponseData response, Changes to) {
     for (var filter : response.filterResults()) {
       if (filter.errorCode() != 0) {
@@ -68,7 +68,7 @@ final class AccessChanges {
             Changes.cut(rule.pattern().name()));
   }
 
-  static void usersChanged(
+  public static void usersChanged(
       AlterUserScramCredentialsRequestData request,
       AlterUserScramCredentialsResponseData response,
       Changes to) {
@@ -83,7 +83,7 @@ final class AccessChanges {
     }
   }
 
-  static void quotasChanged(
+  public static void quotasChanged(
       AlterClientQuotasRequestData request, AlterClientQuotasResponseData response, Changes to) {
     Map<String, Short> errors = new HashMap<>();
     for (var result : response.entries()) {
@@ -123,7 +123,7 @@ final class AccessChanges {
     return value == (long) value ? Long.toString((long) value) : Double.toString(value);
   }
 
-  static void tokenCreated(
+  public static void tokenCreated(
       CreateDelegationTokenRequestData request,
       CreateDelegationTokenResponseData response,
       Changes to) {
@@ -135,7 +135,7 @@ final class AccessChanges {
         Changes.cut(response.principalName()));
   }
 
-  static void tokenRenewed(
+  public static void tokenRenewed(
       RenewDelegationTokenRequestData request,
       RenewDelegationTokenResponseData response,
       Changes to) {
@@ -145,7 +145,7 @@ final class AccessChanges {
         Instant.ofEpochMilli(response.expiryTimestampMs()));
   }
 
-  static void tokenExpired(
+  public static void tokenExpired(
       ExpireDelegationTokenRequestData request,
       ExpireDelegationTokenResponseData response,
       Changes to) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Gathers in words what one request has changed. Each begins with a verb. */
-final class Changes {
+public final class Changes {
   /** Further changes of one request are only counted. */
   static final int LINES_MAX = 100;
 
@@ -19,7 +19,7 @@ final class Changes {
 
   /** Reads the changes from the messages of one API. */
   @FunctionalInterface
-  interface Reader<Q, R> {
+  public interface Reader<Q, R> {
     void read(Q request, R response, Changes changes);
   }
 

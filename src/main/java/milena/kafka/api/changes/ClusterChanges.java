@@ -17,14 +17,14 @@ import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 
 /** The changes of settings, features and nodes. */
-final class ClusterChanges {
+public final class ClusterChanges {
   private static final byte DELETE = 1;
   private static final byte APPEND = 2;
   private static final byte SUBTRACT = 3;
 
   private ClusterChanges() {}
 
-  static void settingsReplaced(
+  public static void settingsReplaced(
       AlterConfigsRequestData request, AlterConfigsResponseData response, Changes to) {
     for (var result : response.responses()) {
       var asked =
@@ -52,7 +52,7 @@ final class ClusterChanges {
     }
   }
 
-  static void settingsChanged(
+  public static void settingsChanged(
       IncrementalAlterConfigsRequestData request,
       IncrementalAlterConfigsResponseData response,
       Changes to) {
@@ -103,7 +103,7 @@ final class ClusterChanges {
     };
   }
 
-  static void featuresChanged(
+  public static void featuresChanged(
       UpdateFeaturesRequestData request, UpdateFeaturesResponseData response, Changes to) {
     for (var feature : request.featureUpdates()) {
       var result = response.results().find(feature.feature());
@@ -117,17 +117,17 @@ final class ClusterChanges {
     }
   }
 
-  static void voterAdded(
+  public static void voterAdded(
       AddRaftVoterRequestData request, AddRaftVoterResponseData response, Changes to) {
     to.add(response.errorCode(), "added controller %d to the voters", request.voterId());
   }
 
-  static void voterRemoved(
+  public static void voterRemoved(
       RemoveRaftVoterRequestData request, RemoveRaftVoterResponseData response, Changes to) {
     to.add(response.errorCode(), "removed controller %d from the voters", request.voterId());
   }
 
-  static void unregistered(
+  public static void unregistered(
       UnregisterBrokerRequestData request, UnregisterBrokerResponseData response, Changes to) {
     to.add(response.errorCode(), "unregistered broker %d", request.brokerId());
   }

@@ -20,17 +20,17 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 
 /** The changes of groups, their offsets, and transactions. */
-final class GroupChanges {
+public final class GroupChanges {
   private GroupChanges() {}
 
-  static void deleted(
+  public static void deleted(
       DeleteGroupsRequestData request, DeleteGroupsResponseData response, Changes to) {
     for (var group : response.results()) {
       to.add(group.errorCode(), "deleted the group %s", Changes.cut(group.groupId()));
     }
   }
 
-  static void membersRemoved(
+  public static void membersRemoved(
       LeaveGroupRequestData request, LeaveGroupResponseData response, Changes to) {
     to.addParts(
         "removed from the group " + Changes.cut(request.groupId()) + " the members",
@@ -39,7 +39,7 @@ final class GroupChanges {
         each -> each.groupInstanceId() == null ? each.memberId() : each.groupInstanceId());
   }
 
-  static void offsetsSet(
+  public static void offsetsSet(
       OffsetCommitRequestData request, OffsetCommitResponseData response, Changes to) {
     if (!request.memberId().isEmpty()) {
       return;
@@ -61,7 +61,7 @@ final class GroupChanges {
     }
   }
 
-  static void offsetsDeleted(
+  public static void offsetsDeleted(
       OffsetDeleteRequestData request, OffsetDeleteResponseData response, Changes to) {
     for (var topic : response.topics()) {
       to.addParts(
@@ -72,7 +72,7 @@ final class GroupChanges {
     }
   }
 
-  static void shareOffsetsSet(
+  public static void shareOffsetsSet(
       AlterShareGroupOffsetsRequestData request,
       AlterShareGroupOffsetsResponseData response,
       Changes to) {
@@ -93,7 +93,7 @@ final class GroupChanges {
     }
   }
 
-  static void shareOffsetsDeleted(
+  public static void shareOffsetsDeleted(
       DeleteShareGroupOffsetsRequestData request,
       DeleteShareGroupOffsetsResponseData response,
       Changes to) {
@@ -112,7 +112,7 @@ final class GroupChanges {
     return partition + " to " + offsets.get(partition);
   }
 
-  static void producersFenced(
+  public static void producersFenced(
       InitProducerIdRequestData request, InitProducerIdResponseData response, Changes to) {
     if (request.transactionalId() != null) {
       to.add(
@@ -122,7 +122,7 @@ final class GroupChanges {
     }
   }
 
-  static void transactionsEnded(
+  public static void transactionsEnded(
       WriteTxnMarkersRequestData request, WriteTxnMarkersResponseData response, Changes to) {
     for (var marker : response.markers()) {
       for (var topic : marker.topics()) {

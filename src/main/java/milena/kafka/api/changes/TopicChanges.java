@@ -20,10 +20,10 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 
 /** The changes of topics and of their partitions. */
-final class TopicChanges {
+public final class TopicChanges {
   private TopicChanges() {}
 
-  static void created(
+  public static void created(
       CreateTopicsRequestData request, CreateTopicsResponseData response, Changes to) {
     for (var topic : response.topics()) {
       var asked = request.topics().find(topic.name());
@@ -45,7 +45,7 @@ final class TopicChanges {
     }
   }
 
-  static void deleted(
+  public static void deleted(
       DeleteTopicsRequestData request, DeleteTopicsResponseData response, Changes to) {
     for (var topic : response.responses()) {
       to.add(
@@ -55,7 +55,7 @@ final class TopicChanges {
     }
   }
 
-  static void grown(
+  public static void grown(
       CreatePartitionsRequestData request, CreatePartitionsResponseData response, Changes to) {
     for (var topic : response.results()) {
       var asked = request.topics().find(topic.name());
@@ -69,7 +69,7 @@ final class TopicChanges {
     }
   }
 
-  static void truncated(
+  public static void truncated(
       DeleteRecordsRequestData request, DeleteRecordsResponseData response, Changes to) {
     for (var topic : response.topics()) {
       to.addParts(
@@ -84,7 +84,7 @@ final class TopicChanges {
     }
   }
 
-  static void reassigned(
+  public static void reassigned(
       AlterPartitionReassignmentsRequestData request,
       AlterPartitionReassignmentsResponseData response,
       Changes to) {
@@ -110,7 +110,7 @@ final class TopicChanges {
     }
   }
 
-  static void movedToDirectory(
+  public static void movedToDirectory(
       AlterReplicaLogDirsRequestData request,
       AlterReplicaLogDirsResponseData response,
       Changes to) {
@@ -132,7 +132,7 @@ final class TopicChanges {
     }
   }
 
-  static void elected(
+  public static void elected(
       ElectLeadersRequestData request, ElectLeadersResponseData response, Changes to) {
     String kind = request.electionType() == ElectionType.UNCLEAN.value ? "unclean" : "preferred";
     for (var topic : response.replicaElectionResults()) {

@@ -22,7 +22,6 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTop
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -41,11 +40,6 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
   public DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler) {
     this.partitions = partitions;
     this.scheduler = scheduler;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DELETE_RECORDS;
   }
 
   @Override

@@ -15,7 +15,6 @@ import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeProducers: the active producers that any replica knows (KIP-664). */
@@ -24,11 +23,6 @@ public final class DescribeProducersHandler implements ApiHandler<DescribeProduc
 
   public DescribeProducersHandler(LocalPartitions partitions) {
     this.partitions = partitions;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_PRODUCERS;
   }
 
   @Override

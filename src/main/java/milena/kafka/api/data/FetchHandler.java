@@ -14,7 +14,6 @@ import milena.quota.QuotaType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 
@@ -53,11 +52,6 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     this.maxBytes = maxBytes;
     this.rackAware = rackAware;
     this.sessions = new FetchSessions(sessionSlots, SESSION_BYTES_MAX);
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.FETCH;
   }
 
   @Override

@@ -22,7 +22,6 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -41,11 +40,6 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
   public ListOffsetsHandler(LocalPartitions partitions, Executor blocking) {
     this.partitions = partitions;
     this.blocking = blocking;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.LIST_OFFSETS;
   }
 
   @Override

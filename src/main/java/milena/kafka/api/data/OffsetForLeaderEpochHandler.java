@@ -16,7 +16,6 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetForLeaderEpoch: finds the end of an epoch, so that clients detect truncation. */
@@ -26,11 +25,6 @@ public final class OffsetForLeaderEpochHandler
 
   public OffsetForLeaderEpochHandler(LocalPartitions partitions) {
     this.partitions = partitions;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.OFFSET_FOR_LEADER_EPOCH;
   }
 
   @Override

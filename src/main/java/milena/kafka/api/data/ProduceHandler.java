@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -45,11 +44,6 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     this.partitions = partitions;
     this.opening = new OpeningReplicas(nodeId, partitions.registry());
     this.transactions = transactions;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.PRODUCE;
   }
 
   /** Each replica receives the appends of a connection in order. */

@@ -24,7 +24,6 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignm
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ConsumerGroupDescribe: the members of consumer groups, with what they have and will have. */
@@ -42,11 +41,6 @@ public final class ConsumerGroupDescribeHandler
     this.groups = groups;
     this.protocols = protocols;
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.CONSUMER_GROUP_DESCRIBE;
   }
 
   @Override

@@ -19,7 +19,6 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ConsumerGroupHeartbeat (KIP-848): members join with it, get their partitions, and leave. */
@@ -37,11 +36,6 @@ public final class ConsumerGroupHeartbeatHandler
     this.groups = groups;
     this.protocols = protocols;
     this.patterns = patterns;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.CONSUMER_GROUP_HEARTBEAT;
   }
 
   @Override

@@ -13,7 +13,6 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** DeleteGroups: deletes groups without members, and their offsets. */
@@ -28,11 +27,6 @@ public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest
       GroupAccess groups, Function<String, CompletionStage<Errors>> shareStates) {
     this.groups = groups;
     this.shareStates = shareStates;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DELETE_GROUPS;
   }
 
   @Override

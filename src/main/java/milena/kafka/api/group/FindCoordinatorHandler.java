@@ -17,7 +17,6 @@ import milena.share.state.SharePartitionKey;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -52,11 +51,6 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
     this.transactions = transactions;
     this.shareStates = shareStates;
     this.refusesConnections = refusesConnections;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.FIND_COORDINATOR;
   }
 
   @Override

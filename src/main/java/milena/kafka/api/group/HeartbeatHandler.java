@@ -8,7 +8,6 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Heartbeat: keeps a member's session alive, and tells it whether to rejoin. */
@@ -17,11 +16,6 @@ public final class HeartbeatHandler implements ApiHandler<HeartbeatRequestData> 
 
   public HeartbeatHandler(GroupAccess groups) {
     this.groups = groups;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.HEARTBEAT;
   }
 
   @Override

@@ -17,7 +17,6 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** JoinGroup: answered when the generation is complete, which may take minutes. */
@@ -39,11 +38,6 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequestData> 
     this.groups = groups;
     this.config = config;
     this.freshIds = freshIds;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.JOIN_GROUP;
   }
 
   /** A waiting join must not hold up its client's LeaveGroup after the connection closes. */

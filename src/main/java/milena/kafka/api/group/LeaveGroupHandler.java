@@ -11,7 +11,6 @@ import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** LeaveGroup: one member leaves or, from version 3, several. */
@@ -22,11 +21,6 @@ public final class LeaveGroupHandler implements ApiHandler<LeaveGroupRequestData
 
   public LeaveGroupHandler(GroupAccess groups) {
     this.groups = groups;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.LEAVE_GROUP;
   }
 
   @Override

@@ -9,7 +9,6 @@ import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ListGroups: the groups that this node coordinates. */
@@ -18,11 +17,6 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequestData
 
   public ListGroupsHandler(GroupAccess groups) {
     this.groups = groups;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.LIST_GROUPS;
   }
 
   @Override

@@ -13,7 +13,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetCommit, by topic name or, from version 10, by topic id. */
@@ -27,11 +26,6 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
   public OffsetCommitHandler(GroupAccess groups, ImageSource images) {
     this.groups = groups;
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.OFFSET_COMMIT;
   }
 
   @Override

@@ -17,7 +17,6 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteReque
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetDelete: deletes offsets of topics that the group doesn't read. */
@@ -28,11 +27,6 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
   public OffsetDeleteHandler(GroupAccess groups, ImageSource images) {
     this.groups = groups;
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.OFFSET_DELETE;
   }
 
   @Override

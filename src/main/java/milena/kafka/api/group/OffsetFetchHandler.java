@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetFetch: of one group or, from version 8, several; from version 10 by topic id. */
@@ -41,11 +40,6 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
   public OffsetFetchHandler(GroupAccess groups, ImageSource images) {
     this.groups = groups;
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.OFFSET_FETCH;
   }
 
   @Override

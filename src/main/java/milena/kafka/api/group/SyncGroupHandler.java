@@ -11,7 +11,6 @@ import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import org.apache.kafka.common.message.SyncGroupResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** SyncGroup: answered when the leader's assignment is stored. */
@@ -22,11 +21,6 @@ public final class SyncGroupHandler implements ApiHandler<SyncGroupRequestData> 
 
   public SyncGroupHandler(GroupAccess groups) {
     this.groups = groups;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.SYNC_GROUP;
   }
 
   @Override

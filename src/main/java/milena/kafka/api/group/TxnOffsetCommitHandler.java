@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommi
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -52,11 +51,6 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
     this.images = images;
     this.replicas = replicas;
     this.verifier = verifier;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.TXN_OFFSET_COMMIT;
   }
 
   @Override

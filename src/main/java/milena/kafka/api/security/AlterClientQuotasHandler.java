@@ -24,7 +24,6 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
@@ -32,11 +31,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 record AlterClientQuotasHandler(ControllerClient controller)
     implements ApiHandler<AlterClientQuotasRequestData> {
   private static final int TIMEOUT_MS = 30_000;
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ALTER_CLIENT_QUOTAS;
-  }
 
   @Override
   public CompletionStage<AlterClientQuotasResponseData> handle(

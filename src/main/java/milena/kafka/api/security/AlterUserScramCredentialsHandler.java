@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.Scra
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -37,11 +36,6 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 record AlterUserScramCredentialsHandler(ImageSource images, ControllerClient controller)
     implements ApiHandler<AlterUserScramCredentialsRequestData> {
   private static final int TIMEOUT_MS = 30_000;
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ALTER_USER_SCRAM_CREDENTIALS;
-  }
 
   @Override
   public CompletionStage<AlterUserScramCredentialsResponseData> handle(

@@ -13,7 +13,6 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.resource.Resource;
@@ -23,11 +22,6 @@ import org.apache.kafka.server.authorizer.Authorizer;
 
 /** CreateAcls: adds access rules. An invalid one doesn't affect the others. */
 record CreateAclsHandler(Authorizer authorizer) implements ApiHandler<CreateAclsRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.CREATE_ACLS;
-  }
-
   @Override
   public CompletionStage<CreateAclsResponseData> handle(
       RequestContext context, CreateAclsRequestData request) {

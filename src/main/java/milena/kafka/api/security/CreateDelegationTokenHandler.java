@@ -14,7 +14,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData.CreatableRenewers;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateDelegationTokenResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -22,11 +21,6 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /** CreateDelegationToken: the only answer, besides descriptions, that has a token's password. */
 record CreateDelegationTokenHandler(DelegationTokens tokens, BrokerConfig.Tokens config)
     implements ApiHandler<CreateDelegationTokenRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.CREATE_DELEGATION_TOKEN;
-  }
-
   @Override
   public CompletionStage<CreateDelegationTokenResponseData> handle(
       RequestContext context, CreateDelegationTokenRequestData request) {

@@ -13,7 +13,6 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.DeleteAclsResponse;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
@@ -22,11 +21,6 @@ import org.apache.kafka.server.authorizer.Authorizer;
 
 /** DeleteAcls: removes the access rules that filters select. */
 record DeleteAclsHandler(Authorizer authorizer) implements ApiHandler<DeleteAclsRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DELETE_ACLS;
-  }
-
   @Override
   public CompletionStage<DeleteAclsResponseData> handle(
       RequestContext context, DeleteAclsRequestData request) {

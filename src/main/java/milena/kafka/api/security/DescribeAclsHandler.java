@@ -10,7 +10,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
@@ -19,11 +18,6 @@ import org.apache.kafka.server.authorizer.Authorizer;
 
 /** DescribeAcls: lists access rules. */
 record DescribeAclsHandler(Authorizer authorizer) implements ApiHandler<DescribeAclsRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_ACLS;
-  }
-
   @Override
   public CompletionStage<DescribeAclsResponseData> handle(
       RequestContext context, DescribeAclsRequestData request) {

@@ -18,18 +18,12 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 
 /** DescribeClientQuotas: lists the limits of users, client ids and addresses. */
 record DescribeClientQuotasHandler(ImageSource images)
     implements ApiHandler<DescribeClientQuotasRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_CLIENT_QUOTAS;
-  }
-
   @Override
   public CompletionStage<DescribeClientQuotasResponseData> handle(
       RequestContext context, DescribeClientQuotasRequestData request) {

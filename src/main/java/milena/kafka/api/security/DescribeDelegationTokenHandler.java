@@ -10,7 +10,6 @@ import milena.kafka.api.RequestContext;
 import milena.metadata.DelegationToken;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeDelegationTokenResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -20,11 +19,6 @@ import org.apache.kafka.common.utils.SecurityUtils;
 /** DescribeDelegationToken: lists tokens with their passwords. */
 record DescribeDelegationTokenHandler(DelegationTokens tokens)
     implements ApiHandler<DescribeDelegationTokenRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_DELEGATION_TOKEN;
-  }
-
   @Override
   public CompletionStage<DescribeDelegationTokenResponseData> handle(
       RequestContext context, DescribeDelegationTokenRequestData request) {

@@ -16,7 +16,6 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.U
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.CredentialInfo;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.pcollections.HashTreePMap;
@@ -25,11 +24,6 @@ import org.pcollections.PMap;
 /** DescribeUserScramCredentials: tells who can log in with SCRAM, but no secrets. */
 record DescribeUserScramCredentialsHandler(ImageSource images)
     implements ApiHandler<DescribeUserScramCredentialsRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS;
-  }
-
   @Override
   public CompletionStage<DescribeUserScramCredentialsResponseData> handle(
       RequestContext context, DescribeUserScramCredentialsRequestData request) {

@@ -5,16 +5,10 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** ExpireDelegationToken: ends a token at once, or after a period. */
 record ExpireDelegationTokenHandler(DelegationTokens tokens)
     implements ApiHandler<ExpireDelegationTokenRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.EXPIRE_DELEGATION_TOKEN;
-  }
-
   @Override
   public CompletionStage<ExpireDelegationTokenResponseData> handle(
       RequestContext context, ExpireDelegationTokenRequestData request) {

@@ -6,16 +6,10 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** RenewDelegationToken: lets a token live on, but not beyond its longest time. */
 record RenewDelegationTokenHandler(DelegationTokens tokens, BrokerConfig.Tokens config)
     implements ApiHandler<RenewDelegationTokenRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.RENEW_DELEGATION_TOKEN;
-  }
-
   @Override
   public CompletionStage<RenewDelegationTokenResponseData> handle(
       RequestContext context, RenewDelegationTokenRequestData request) {

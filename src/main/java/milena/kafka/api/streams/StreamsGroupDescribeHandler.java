@@ -30,7 +30,6 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** StreamsGroupDescribe: the members of applications, their tasks and topologies. */
@@ -42,11 +41,6 @@ public final class StreamsGroupDescribeHandler
   public StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols protocols) {
     this.groups = groups;
     this.protocols = protocols;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.STREAMS_GROUP_DESCRIBE;
   }
 
   @Override

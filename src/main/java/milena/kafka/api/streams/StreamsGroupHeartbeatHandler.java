@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.Endpoin
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.Status;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TopicPartition;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
 
@@ -48,11 +47,6 @@ public final class StreamsGroupHeartbeatHandler
     this.groups = groups;
     this.protocols = protocols;
     this.topics = topics;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.STREAMS_GROUP_HEARTBEAT;
   }
 
   @Override

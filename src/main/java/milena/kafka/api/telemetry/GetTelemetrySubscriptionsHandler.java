@@ -9,7 +9,6 @@ import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
@@ -32,11 +31,6 @@ public final class GetTelemetrySubscriptionsHandler
     this.clients = clients;
     this.maxBytes = maxBytes;
     this.nowMs = nowMs;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS;
   }
 
   @Override

@@ -12,7 +12,6 @@ import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.telemetry.internals.ClientTelemetryUtils;
@@ -63,11 +62,6 @@ public final class PushTelemetryHandler implements ApiHandler<PushTelemetryReque
 
   private record Sender(int pushIntervalMs, AuthorizableRequestContext authorizableRequestContext)
       implements ClientTelemetryContext {}
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.PUSH_TELEMETRY;
-  }
 
   @Override
   public CompletionStage<PushTelemetryResponseData> handle(

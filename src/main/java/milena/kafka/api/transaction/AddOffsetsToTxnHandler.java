@@ -13,7 +13,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * AddOffsetsToTxn: adds the partition that stores a group's offsets to a transaction. Newer clients
@@ -35,11 +34,6 @@ public final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnR
     this.images = images;
     this.transactions = transactions;
     this.newOffsetsPartitions = newOffsetsPartitions;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ADD_OFFSETS_TO_TXN;
   }
 
   @Override

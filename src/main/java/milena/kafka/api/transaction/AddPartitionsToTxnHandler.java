@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResultCollection;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -35,11 +34,6 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
 
   public AddPartitionsToTxnHandler(TransactionPartitions partitions) {
     this.partitions = partitions;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ADD_PARTITIONS_TO_TXN;
   }
 
   @Override

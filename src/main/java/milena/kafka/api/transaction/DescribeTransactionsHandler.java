@@ -14,7 +14,6 @@ import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** DescribeTransactions: the states of transactional ids that this node coordinates. */
 public final class DescribeTransactionsHandler
@@ -23,11 +22,6 @@ public final class DescribeTransactionsHandler
 
   public DescribeTransactionsHandler(TransactionAccess transactions) {
     this.transactions = transactions;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DESCRIBE_TRANSACTIONS;
   }
 
   @Override

@@ -9,7 +9,6 @@ import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Identity;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * EndTxn: commits or aborts a transaction. Answered when the outcome is stored; the partitions get
@@ -23,11 +22,6 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
 
   public EndTxnHandler(TransactionAccess transactions) {
     this.transactions = transactions;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.END_TXN;
   }
 
   @Override

@@ -10,7 +10,6 @@ import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Identity;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -29,11 +28,6 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
   public InitProducerIdHandler(TransactionAccess transactions, int maxTimeoutMs) {
     this.transactions = transactions;
     this.maxTimeoutMs = maxTimeoutMs;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.INIT_PRODUCER_ID;
   }
 
   @Override

@@ -17,7 +17,6 @@ import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ListTransactions: the transactional ids that this node coordinates. */
@@ -30,11 +29,6 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
       LongSupplier clockMs) {
     this.coordinators = coordinators;
     this.clockMs = clockMs;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.LIST_TRANSACTIONS;
   }
 
   @Override

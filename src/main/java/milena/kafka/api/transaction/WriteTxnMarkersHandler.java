@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerPartitionResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -58,11 +57,6 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
     this.registry = registry;
     this.offsets = offsets;
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.WRITE_TXN_MARKERS;
   }
 
   @Override

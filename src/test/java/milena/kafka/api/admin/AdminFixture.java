@@ -8,11 +8,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import milena.broker.controller.ClusterCommands;
 import milena.broker.controller.Controller;
 import milena.broker.partition.PartitionRegistry;
@@ -27,12 +29,15 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.SettingsException;
 import milena.common.config.SettingsRules;
 import milena.common.config.ThrottleConfig.Windows;
-import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageBox;
+import milena.kafka.api.ImageWaits;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.data.TestLogView;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.kafka.api.wiring.ApiTable;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
@@ -54,6 +59,7 @@ import milena.testing.CombinedNode;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -94,19 +100,27 @@ final class AdminFixture {
         new ClusterEvent.ClusterNamed("cluster-1"),
         new BrokerEvent.BrokerRegistered(broker(1, false, "PLAINTEXT", "INSIDE")));
     images.subscribe((old, now) -> openAll());
-    AdminApis admin =
-        new AdminApis(
-            1,
-            images,
+    ApiParts parts =
+        new ApiParts(
+            kit.system(),
+            config,
             new EffectiveSettings(config, images),
-            registry,
+            images,
+            new ImageWaits(images),
             new ControllerClient(kit.spawn(controller()), kit.scheduler()),
-            directory == null ? List.of() : List.of(directory),
-            loggers(),
-            certificates(),
-            new Problems(1),
+            registry,
+            Optional.empty(),
             Runnable::run);
-    apis = new ApiRegistry(admin.handlers());
+    List<ReplicaDirectory> directories = directory == null ? List.of() : List.of(directory);
+    List<List<Api<?>>> subjects =
+        List.of(
+            TopicWiring.apis(parts),
+            ConfigWiring.apis(parts, false, loggers(), certificates()),
+            ClusterWiring.apis(parts, new DescribeClusterHandler(1, images)),
+            ClusterWiring.ofDirectories(parts, directories, null, new Problems(1)));
+    Set<ApiKeys> keys =
+        subjects.stream().flatMap(List::stream).map(Api::key).collect(Collectors.toSet());
+    apis = new ApiTable(keys, subjects, parts).unchecked();
   }
 
   /** Refuses a file named {@code bad}. */
@@ -154,11 +168,8 @@ final class AdminFixture {
         .thenApply(response -> (R) throughBytes(version, response, type.newResponse()));
   }
 
-  @SuppressWarnings("unchecked")
   private CompletableFuture<ApiMessage> handle(int version, ApiMessage request) {
-    ApiHandler<ApiMessage> handler =
-        (ApiHandler<ApiMessage>) (ApiHandler<?>) apis.find(request.apiKey());
-    return handler
+    return apis.find(ApiKeys.forId(request.apiKey()))
         .handle(RequestContexts.withQuota(RequestContexts.version(version), quota), request)
         .<ApiMessage>thenApply(Function.identity())
         .toCompletableFuture();

@@ -60,6 +60,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
@@ -116,7 +117,9 @@ public class GroupHandlersTest extends JUnitSuite {
     short told = Errors.NOT_COORDINATOR.code();
     while (told != Errors.UNKNOWN_MEMBER_ID.code()) {
       assertTrue(Errors.forCode(told).name(), System.nanoTime() < deadline);
-      told = call(asked, asked.maxVersion(), beat, new HeartbeatResponseData()).errorCode();
+      told =
+          call(asked, ApiKeys.HEARTBEAT.latestVersion(false), beat, new HeartbeatResponseData())
+              .errorCode();
     }
   }
 
@@ -127,7 +130,9 @@ public class GroupHandlersTest extends JUnitSuite {
 
   @Test
   public void membersJoinSyncHeartbeatAndLeaveInEveryVersion() {
-    for (short v = join.minVersion(); v <= join.maxVersion(); v++) {
+    for (short v = ApiKeys.JOIN_GROUP.oldestVersion();
+        v <= ApiKeys.JOIN_GROUP.latestVersion(false);
+        v++) {
       String group = "classic-" + v;
       JoinGroupResponseData joined = joined(group, v);
       assertEquals(1, joined.generationId());
@@ -136,13 +141,13 @@ public class GroupHandlersTest extends JUnitSuite {
       assertArrayEquals(new byte[] {1}, joined.members().get(0).metadata());
       assertEquals(v >= 7 ? "consumer" : null, joined.protocolType());
 
-      short syncVersion = (short) Math.min(v, sync.maxVersion());
+      short syncVersion = (short) Math.min(v, ApiKeys.SYNC_GROUP.latestVersion(false));
       SyncGroupResponseData synced =
           call(sync, syncVersion, syncOf(group, joined, syncVersion), new SyncGroupResponseData());
       assertEquals(0, synced.errorCode());
       assertArrayEquals(new byte[] {7}, synced.assignment());
 
-      short beatVersion = (short) Math.min(v, heartbeat.maxVersion());
+      short beatVersion = (short) Math.min(v, ApiKeys.HEARTBEAT.latestVersion(false));
       HeartbeatRequestData beat =
           new HeartbeatRequestData()
               .setGroupId(group)
@@ -150,7 +155,7 @@ public class GroupHandlersTest extends JUnitSuite {
               .setGenerationId(1);
       assertEquals(0, call(heartbeat, beatVersion, beat, new HeartbeatResponseData()).errorCode());
 
-      short leaveVersion = (short) Math.min(v, leave.maxVersion());
+      short leaveVersion = (short) Math.min(v, ApiKeys.LEAVE_GROUP.latestVersion(false));
       LeaveGroupRequestData leaving = new LeaveGroupRequestData().setGroupId(group);
       if (leaveVersion < 3) {
         leaving.setMemberId(joined.memberId());
@@ -265,7 +270,9 @@ public class GroupHandlersTest extends JUnitSuite {
 
   @Test
   public void offsetsAreCommittedInEveryVersionAndFetchedInEveryVersion() {
-    for (short v = commit.minVersion(); v <= commit.maxVersion(); v++) {
+    for (short v = ApiKeys.OFFSET_COMMIT.oldestVersion();
+        v <= ApiKeys.OFFSET_COMMIT.latestVersion(false);
+        v++) {
       OffsetCommitRequestData request =
           new OffsetCommitRequestData().setGroupId("offsets").setTopics(List.of(toCommit(v)));
       OffsetCommitResponseData committed = call(commit, v, request, new OffsetCommitResponseData());
@@ -274,7 +281,9 @@ public class GroupHandlersTest extends JUnitSuite {
           Errors.UNKNOWN_TOPIC_OR_PARTITION.code(),
           committed.topics().get(0).partitions().get(1).errorCode());
     }
-    for (short v = fetch.minVersion(); v <= fetch.maxVersion(); v++) {
+    for (short v = ApiKeys.OFFSET_FETCH.oldestVersion();
+        v <= ApiKeys.OFFSET_FETCH.latestVersion(false);
+        v++) {
       fetched(v);
     }
   }
@@ -375,7 +384,9 @@ public class GroupHandlersTest extends JUnitSuite {
   public void groupsAreDescribedListedAndDeletedInEveryVersion() {
     joined("admin", (short) 5);
     DescribeGroupsHandler describe = new DescribeGroupsHandler(groups);
-    for (short v = describe.minVersion(); v <= describe.maxVersion(); v++) {
+    for (short v = ApiKeys.DESCRIBE_GROUPS.oldestVersion();
+        v <= ApiKeys.DESCRIBE_GROUPS.latestVersion(false);
+        v++) {
       DescribeGroupsResponseData described =
           call(
               describe,
@@ -391,7 +402,9 @@ public class GroupHandlersTest extends JUnitSuite {
       assertEquals(v >= 6 ? Errors.GROUP_ID_NOT_FOUND.code() : 0, none.errorCode());
     }
     ListGroupsHandler list = new ListGroupsHandler(groups);
-    for (short v = list.minVersion(); v <= list.maxVersion(); v++) {
+    for (short v = ApiKeys.LIST_GROUPS.oldestVersion();
+        v <= ApiKeys.LIST_GROUPS.latestVersion(false);
+        v++) {
       ListGroupsRequestData request = new ListGroupsRequestData();
       if (v >= 4) {
         request.setStatesFilter(List.of("completingrebalance"));
@@ -404,7 +417,9 @@ public class GroupHandlersTest extends JUnitSuite {
     }
     DeleteGroupsHandler delete =
         new DeleteGroupsHandler(groups, id -> CompletableFuture.completedFuture(Errors.NONE));
-    for (short v = delete.minVersion(); v <= delete.maxVersion(); v++) {
+    for (short v = ApiKeys.DELETE_GROUPS.oldestVersion();
+        v <= ApiKeys.DELETE_GROUPS.latestVersion(false);
+        v++) {
       DeleteGroupsResponseData deleted =
           call(
               delete,
@@ -459,7 +474,9 @@ public class GroupHandlersTest extends JUnitSuite {
             null,
             null,
             refusing::contains);
-    for (short v = find.minVersion(); v <= find.maxVersion(); v++) {
+    for (short v = ApiKeys.FIND_COORDINATOR.oldestVersion();
+        v <= ApiKeys.FIND_COORDINATOR.latestVersion(false);
+        v++) {
       FindCoordinatorRequestData request = new FindCoordinatorRequestData();
       if (v < 4) {
         request.setKey("g");

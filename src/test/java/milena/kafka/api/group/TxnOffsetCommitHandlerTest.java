@@ -28,6 +28,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.AfterClass;
 import org.junit.Before;
@@ -85,7 +86,9 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
 
   @Test
   public void offsetsCountAfterTheMarkerInEveryVersion() throws Exception {
-    for (short v = commit.minVersion(); v <= commit.maxVersion(); v++) {
+    for (short v = ApiKeys.TXN_OFFSET_COMMIT.oldestVersion();
+        v <= ApiKeys.TXN_OFFSET_COMMIT.latestVersion(false);
+        v++) {
       String group = "g" + v;
       assertEquals(
           List.of(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION), commit(commit, group, v));

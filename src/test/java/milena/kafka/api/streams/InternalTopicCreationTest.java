@@ -34,11 +34,6 @@ public class InternalTopicCreationTest extends JUnitSuite {
       new InternalTopicCreation(
           new ApiHandler<CreateTopicsRequestData>() {
             @Override
-            public ApiKeys api() {
-              return ApiKeys.CREATE_TOPICS;
-            }
-
-            @Override
             public CompletionStage<CreateTopicsResponseData> handle(
                 RequestContext context, CreateTopicsRequestData request) {
               request

@@ -44,19 +44,18 @@ public class TelemetryApisTest extends JUnitSuite {
   private final GetTelemetrySubscriptionsHandler get;
 
   public TelemetryApisTest() {
-    var handlers =
-        new TelemetryApis(
-                images,
-                List.of(
-                    shown,
-                    (context, payload) ->
-                        received.add(context.pushIntervalMs() + " " + payload.contentType())),
-                MAX_BYTES,
-                () -> nowMs,
-                Runnable::run)
-            .handlers();
-    get = (GetTelemetrySubscriptionsHandler) handlers.get(0);
-    push = (PushTelemetryHandler) handlers.get(1);
+    PushingClients clients = new PushingClients(images, MAX_BYTES);
+    get = new GetTelemetrySubscriptionsHandler(clients, MAX_BYTES, () -> nowMs);
+    push =
+        new PushTelemetryHandler(
+            clients,
+            List.of(
+                shown,
+                (context, payload) ->
+                    received.add(context.pushIntervalMs() + " " + payload.contentType())),
+            MAX_BYTES,
+            () -> nowMs,
+            Runnable::run);
   }
 
   private void subscribe(String name, String... settings) {

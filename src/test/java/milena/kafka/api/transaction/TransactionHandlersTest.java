@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Before;
 import org.junit.Test;
@@ -61,7 +62,9 @@ public class TransactionHandlersTest extends JUnitSuite {
 
   @Test
   public void aTransactionIsOpenedAndEndedInEveryVersion() {
-    for (int version = end.minVersion(); version <= end.maxVersion(); version++) {
+    for (int version = ApiKeys.END_TXN.oldestVersion();
+        version <= ApiKeys.END_TXN.latestVersion(false);
+        version++) {
       String id = "id-" + version;
       ProducerIdAndEpoch producer = init(id);
       assertEquals(
@@ -89,7 +92,7 @@ public class TransactionHandlersTest extends JUnitSuite {
           version < 2 ? Errors.INVALID_PRODUCER_EPOCH : Errors.PRODUCER_FENCED,
           Errors.forCode(addOffsets(version, "x", old).errorCode()));
     }
-    for (int version = 3; version <= init.maxVersion(); version++) {
+    for (int version = 3; version <= ApiKeys.INIT_PRODUCER_ID.latestVersion(false); version++) {
       assertEquals(
           version < 4 ? Errors.INVALID_PRODUCER_EPOCH : Errors.PRODUCER_FENCED,
           Errors.forCode(init(version, "x", 1_000, old).errorCode()));
@@ -267,7 +270,11 @@ public class TransactionHandlersTest extends JUnitSuite {
                 .setVerifyOnly(verifyOnly)
                 .setTopics(topics(partitions)));
     return errors(
-        call(add, add.maxVersion(), request, new AddPartitionsToTxnResponseData())
+        call(
+                add,
+                ApiKeys.ADD_PARTITIONS_TO_TXN.latestVersion(false),
+                request,
+                new AddPartitionsToTxnResponseData())
             .resultsByTransaction()
             .find(id)
             .topicResults());

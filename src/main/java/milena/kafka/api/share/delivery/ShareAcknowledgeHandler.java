@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.PartitionData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 
@@ -33,11 +32,6 @@ final class ShareAcknowledgeHandler implements ShareApi<ShareAcknowledgeRequestD
     this.protocols = protocols;
     this.acknowledgements = acknowledgements;
     this.sessions = sessions;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.SHARE_ACKNOWLEDGE;
   }
 
   @Override

@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 
@@ -53,11 +52,6 @@ final class ShareFetchHandler implements ShareApi<ShareFetchRequestData> {
     this.partitions = acknowledgements.partitions();
     this.sessions = sessions;
     this.maxBytes = maxBytes;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.SHARE_FETCH;
   }
 
   @Override

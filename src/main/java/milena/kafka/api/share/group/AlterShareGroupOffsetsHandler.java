@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterSh
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** AlterShareGroupOffsets: sets the start offsets of a share group without members. */
@@ -38,11 +37,6 @@ public final class AlterShareGroupOffsetsHandler
     this.protocols = protocols;
     this.states = states;
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ALTER_SHARE_GROUP_OFFSETS;
   }
 
   @Override

@@ -20,7 +20,6 @@ import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** DeleteShareGroupOffsets: has a share group without members forget topics. */
@@ -37,11 +36,6 @@ public final class DeleteShareGroupOffsetsHandler
     this.protocols = protocols;
     this.states = states;
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.DELETE_SHARE_GROUP_OFFSETS;
   }
 
   @Override

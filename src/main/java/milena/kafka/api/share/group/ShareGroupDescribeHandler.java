@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Assignment
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ShareGroupDescribe: the members of share groups. */
@@ -42,11 +41,6 @@ public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDes
     this.groups = groups;
     this.protocols = protocols;
     this.images = images;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.SHARE_GROUP_DESCRIBE;
   }
 
   @Override

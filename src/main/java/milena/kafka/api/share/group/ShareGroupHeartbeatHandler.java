@@ -23,7 +23,6 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.Assignment;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * ShareGroupHeartbeat: a member joins, shows that it lives, or leaves. After the answer, the states
@@ -42,11 +41,6 @@ public final class ShareGroupHeartbeatHandler
     this.groups = groups;
     this.protocols = protocols;
     this.states = states;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.SHARE_GROUP_HEARTBEAT;
   }
 
   @Override

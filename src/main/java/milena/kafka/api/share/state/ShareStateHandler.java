@@ -11,15 +11,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Serves the share coordinator's five APIs, for the states that this node coordinates. */
-public record ShareStateHandler(ApiKeys api, ShareStateClient states)
-    implements ApiHandler<ApiMessage> {
-
-  /** The handlers of all five APIs. */
-  public static List<ApiHandler<?>> all(ShareStateClient states) {
-    return ShareStateMessages.APIS.values().stream()
-        .<ApiHandler<?>>map(api -> new ShareStateHandler(api, states))
-        .toList();
-  }
+record ShareStateHandler(ApiKeys api, ShareStateClient states) implements ApiHandler<ApiMessage> {
 
   @Override
   public CompletionStage<ApiMessage> handle(RequestContext context, ApiMessage request) {

@@ -1,7 +1,6 @@
 package milena.node;
 
 import akka.cluster.typed.Cluster;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -14,46 +13,28 @@ import milena.broker.partition.PartitionRegistry;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.QuorumConfig.Address;
-import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ControllerClient;
+import milena.kafka.api.ImageWaits;
 import milena.kafka.api.ServedFeatures;
-import milena.kafka.api.StartupApis;
-import milena.kafka.api.admin.AdminApis;
 import milena.kafka.api.admin.Certificates;
+import milena.kafka.api.admin.ClusterWiring;
+import milena.kafka.api.admin.ConfigWiring;
 import milena.kafka.api.admin.DescribeControllersHandler;
 import milena.kafka.api.admin.DescribeControllersHandler.Controllers;
-import milena.kafka.api.changes.ChangeLog;
-import milena.kafka.api.security.Permissions;
-import milena.kafka.api.security.SecurityApis;
+import milena.kafka.api.security.SecurityWiring;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.kafka.api.wiring.ApiTable;
+import milena.kafka.server.LoginWiring;
 import milena.kafka.server.SaslAuthenticateHandler;
 import milena.kafka.server.SaslHandshakeHandler;
 import milena.metadata.MemberNode;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** Creates the handlers that a controller listener serves, for {@code --bootstrap-controller}. */
-final class ControllerApis {
-  /** What Kafka's admin client sends to controllers. */
-  private static final Set<ApiKeys> SERVED =
-      EnumSet.of(
-          ApiKeys.SASL_HANDSHAKE,
-          ApiKeys.SASL_AUTHENTICATE,
-          ApiKeys.DESCRIBE_CLUSTER,
-          ApiKeys.DESCRIBE_QUORUM,
-          ApiKeys.ADD_RAFT_VOTER,
-          ApiKeys.REMOVE_RAFT_VOTER,
-          ApiKeys.UNREGISTER_BROKER,
-          ApiKeys.UPDATE_FEATURES,
-          ApiKeys.DESCRIBE_CONFIGS,
-          ApiKeys.ALTER_CONFIGS,
-          ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-          ApiKeys.DESCRIBE_ACLS,
-          ApiKeys.CREATE_ACLS,
-          ApiKeys.DELETE_ACLS,
-          ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-          ApiKeys.LIST_PARTITION_REASSIGNMENTS);
-
+/** Joins the APIs that a controller listener serves, for {@code --bootstrap-controller}. */
+final class ControllerWiring {
   /** The controller listener follows its files, but no settings that change. */
   private static final Certificates UNCHANGED =
       new Certificates() {
@@ -64,17 +45,28 @@ final class ControllerApis {
         public void reload() {}
       };
 
-  private ControllerApis() {}
+  private ControllerWiring() {}
 
   /** Tools wait until the node is up. The port of a broker serves only the logins of nodes. */
   static ApiRegistry atStart(BrokerConfig config, CompletionStage<ApiRegistry> open) {
     return config.isController()
-        ? StartupApis.of(SERVED, open)
-        : new ApiRegistry(logins()).withApiVersions(() -> new ServedFeatures(List.of(), -1));
+        ? ApiRegistry.atStart(announced(), open)
+        : new ApiRegistry(
+                Map.of(
+                    ApiKeys.SASL_HANDSHAKE,
+                    new SaslHandshakeHandler(),
+                    ApiKeys.SASL_AUTHENTICATE,
+                    new SaslAuthenticateHandler()))
+            .withApiVersions(() -> new ServedFeatures(List.of(), -1));
   }
 
-  private static List<ApiHandler<?>> logins() {
-    return List.of(new SaslHandshakeHandler(), new SaslAuthenticateHandler());
+  /** What Kafka's admin client sends to controllers. */
+  private static Set<ApiKeys> announced() {
+    Set<ApiKeys> keys = EnumSet.copyOf(LoginWiring.OF_CONTROLLERS);
+    keys.addAll(ClusterWiring.OF_CONTROLLERS);
+    keys.addAll(ConfigWiring.OF_CONTROLLERS);
+    keys.addAll(SecurityWiring.OF_CONTROLLERS);
+    return keys;
   }
 
   /**
@@ -82,39 +74,27 @@ final class ControllerApis {
    */
   static ApiRegistry of(
       NodeCore core, QuorumPeers peers, NodePort port, Optional<Authorizer> authorizer) {
-    ControllerClient controller =
-        new ControllerClient(core.controller(), core.system().scheduler());
-    List<ApiHandler<?>> handlers = new ArrayList<>(logins());
-    handlers.add(
+    ApiParts parts =
+        new ApiParts(
+            core.system(),
+            core.config(),
+            core.settings(),
+            core.images(),
+            new ImageWaits(core.images()),
+            new ControllerClient(core.controller(), core.system().scheduler()),
+            new PartitionRegistry(),
+            authorizer,
+            core.blocking());
+    DescribeControllersHandler controllers =
         new DescribeControllersHandler(
-            core.images(), authorizer, listener -> controllers(core, peers, port, listener)));
-    handlers.addAll(
-        new AdminApis(
-                core.config().nodeId(),
-                core.images(),
-                core.settings(),
-                new PartitionRegistry(),
-                controller,
-                List.of(),
-                LogbackLevels.ofThisProcess(),
-                UNCHANGED,
-                core.problems(),
-                core.blocking())
-            .ofControllers());
-    handlers.addAll(
-        new SecurityApis(
-                core.images(), controller, authorizer, core.config().tokens(), core.blocking())
-            .handlers());
-    List<ApiHandler<?>> served =
-        handlers.stream()
-            .filter(each -> SERVED.contains(each.api()))
-            .<ApiHandler<?>>map(ChangeLog::around)
-            .toList();
-    return new ApiRegistry(
-            authorizer
-                .map(each -> new Permissions(each, core.images(), () -> false).around(served))
-                .orElse(served))
-        .withApiVersions(() -> ServedFeatures.of(core.images().current()));
+            core.images(), authorizer, listener -> controllers(core, peers, port, listener));
+    List<List<Api<?>>> subjects =
+        List.of(
+            LoginWiring.apis(),
+            ClusterWiring.apis(parts, controllers),
+            ConfigWiring.apis(parts, true, LogbackLevels.ofThisProcess(), UNCHANGED),
+            SecurityWiring.apis(parts));
+    return new ApiTable(announced(), subjects, parts).forClients();
   }
 
   /**

@@ -1,12 +1,10 @@
-package milena.kafka.api.security;
+package milena.kafka.api.share.delivery;
 
 import java.util.concurrent.CompletionStage;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.permission.Access;
-import milena.kafka.api.share.delivery.ShareApi;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -17,11 +15,6 @@ import org.apache.kafka.server.authorizer.Authorizer;
  */
 record ShareCheck<Q extends ApiMessage>(Authorizer authorizer, ShareApi<Q> handler)
     implements ApiHandler<Q> {
-  @Override
-  public ApiKeys api() {
-    return handler.api();
-  }
-
   @Override
   public CompletionStage<? extends ApiMessage> handle(RequestContext context, Q request) {
     Access access = new Access(authorizer, context);

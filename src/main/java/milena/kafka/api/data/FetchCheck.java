@@ -1,14 +1,12 @@
-package milena.kafka.api.security;
+package milena.kafka.api.data;
 
 import java.util.concurrent.CompletionStage;
-import milena.kafka.api.ApiHandler;
+import milena.kafka.api.HandlerInFront;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.data.FetchHandler;
 import milena.kafka.api.permission.Access;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
@@ -19,17 +17,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
  * what has changed, and rules may change while a request waits for records.
  */
 record FetchCheck(Authorizer authorizer, FetchHandler handler)
-    implements ApiHandler<FetchRequestData> {
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.FETCH;
-  }
-
-  @Override
-  public boolean endsWithClient() {
-    return handler.endsWithClient();
-  }
-
+    implements HandlerInFront<FetchRequestData> {
   @Override
   public CompletionStage<? extends FetchResponseData> handle(
       RequestContext context, FetchRequestData request) {

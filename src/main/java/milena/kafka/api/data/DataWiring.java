@@ -1,0 +1,63 @@
+package milena.kafka.api.data;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+import milena.broker.partition.ReplicationThrottle;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.changes.TopicChanges;
+import milena.kafka.api.permission.DataPermissions;
+import milena.kafka.api.transaction.TransactionVerifier;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The APIs for the records of this broker's partitions. */
+public final class DataWiring {
+  private DataWiring() {}
+
+  /**
+   * @param verifier asks transactions' coordinators before a first batch is appended
+   * @param throttle limits what followers fetch from this broker
+   * @param readAhead reads old records, and may block
+   */
+  public static List<Api<?>> apis(
+      ApiParts parts,
+      TransactionVerifier verifier,
+      ReplicationThrottle throttle,
+      Executor readAhead) {
+    BrokerConfig config = parts.config();
+    LocalPartitions partitions = new LocalPartitions(parts.images(), parts.replicas());
+    ProduceTransactions transactions = new ProduceTransactions(verifier, config.transactions());
+    FetchHandler fetch =
+        new FetchHandler(
+            partitions,
+            throttle,
+            new ReadAhead(readAhead, System::nanoTime),
+            config.network().fetchMaxBytes(),
+            config.network().fetchSessionSlots(),
+            config.replication().rackAwareFetching());
+    return List.of(
+        Api.of(
+            ApiKeys.PRODUCE,
+            new ProduceHandler(partitions, parts.nodeId(), transactions),
+            () -> DataPermissions.produce(parts.images())),
+        Api.askingItself(ApiKeys.FETCH, fetch, authorizer -> new FetchCheck(authorizer, fetch)),
+        Api.of(
+            ApiKeys.LIST_OFFSETS,
+            new ListOffsetsHandler(partitions, parts.blocking()),
+            DataPermissions::listOffsets),
+        Api.of(
+            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+            new OffsetForLeaderEpochHandler(partitions),
+            DataPermissions::offsetForLeaderEpoch),
+        Api.of(
+                ApiKeys.DELETE_RECORDS,
+                new DeleteRecordsHandler(partitions, parts.scheduler()),
+                DataPermissions::deleteRecords)
+            .logged(TopicChanges::truncated),
+        Api.of(
+            ApiKeys.DESCRIBE_PRODUCERS,
+            new DescribeProducersHandler(partitions),
+            DataPermissions::describeProducers));
+  }
+}

@@ -1,0 +1,123 @@
+package milena.kafka.api.group;
+
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import milena.group.classic.ClassicConfig;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.changes.GroupChanges;
+import milena.kafka.api.permission.Access;
+import milena.kafka.api.permission.GroupPermissions;
+import milena.kafka.api.permission.OffsetFetchCheck;
+import milena.kafka.api.permission.PermissionCheck;
+import milena.kafka.api.permission.TransactionPermissions;
+import milena.kafka.api.transaction.PatientVerifier;
+import milena.kafka.api.transaction.TransactionVerifier;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.metadata.ImageSource;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.server.authorizer.Authorizer;
+
+/** The APIs for classic groups and consumer groups, and for their offsets. */
+public final class GroupWiring {
+  private GroupWiring() {}
+
+  /**
+   * The APIs by which members find and keep their place, and by which tools see the groups.
+   *
+   * @param deleteShareStates deletes what is stored for a share group, by its id
+   */
+  public static List<Api<?>> apis(
+      ApiParts parts,
+      GroupAccess groups,
+      GroupProtocols protocols,
+      ClassicConfig classic,
+      FindCoordinatorHandler findCoordinator,
+      Function<String, CompletionStage<Errors>> deleteShareStates) {
+    TopicVisibility visibility =
+        parts.authorizer().map(GroupWiring::visibility).orElse(TopicVisibility.ALL);
+    PatternMatching patterns =
+        new PatternMatching(groups, parts.images(), visibility, parts.blocking());
+    return List.of(
+        Api.of(ApiKeys.FIND_COORDINATOR, findCoordinator, GroupPermissions::findCoordinator),
+        ofMembers(
+            ApiKeys.JOIN_GROUP,
+            new JoinGroupHandler(groups, classic, () -> UUID.randomUUID().toString()),
+            JoinGroupRequestData::groupId),
+        ofMembers(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups), SyncGroupRequestData::groupId),
+        ofMembers(ApiKeys.HEARTBEAT, new HeartbeatHandler(groups), HeartbeatRequestData::groupId),
+        ofMembers(
+                ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups), LeaveGroupRequestData::groupId)
+            .loggedForTools(GroupChanges::membersRemoved),
+        Api.of(
+            ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            new ConsumerGroupHeartbeatHandler(groups, protocols, patterns),
+            GroupPermissions::consumerGroupHeartbeat),
+        Api.of(
+            ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            new ConsumerGroupDescribeHandler(groups, protocols, parts.images()),
+            GroupPermissions::describeConsumerGroups),
+        Api.of(
+            ApiKeys.DESCRIBE_GROUPS,
+            new DescribeGroupsHandler(groups),
+            GroupPermissions::describeGroups),
+        Api.of(ApiKeys.LIST_GROUPS, new ListGroupsHandler(groups), GroupPermissions::listGroups),
+        Api.of(
+                ApiKeys.DELETE_GROUPS,
+                new DeleteGroupsHandler(groups, deleteShareStates),
+                GroupPermissions::deleteGroups)
+            .logged(GroupChanges::deleted));
+  }
+
+  /**
+   * The APIs for committed offsets.
+   *
+   * @param verifier asks transactions' coordinators before offsets are committed in a transaction
+   */
+  public static List<Api<?>> ofOffsets(
+      ApiParts parts, GroupAccess groups, TransactionVerifier verifier) {
+    ImageSource images = parts.images();
+    TransactionVerifier patient = new PatientVerifier(verifier, parts.config().transactions());
+    return List.of(
+        Api.of(
+                ApiKeys.OFFSET_COMMIT,
+                new OffsetCommitHandler(groups, images),
+                () -> GroupPermissions.offsetCommit(images))
+            .loggedForTools(GroupChanges::offsetsSet),
+        Api.of(
+            ApiKeys.OFFSET_FETCH,
+            new OffsetFetchHandler(groups, images),
+            () -> new OffsetFetchCheck(images)),
+        Api.of(
+                ApiKeys.OFFSET_DELETE,
+                new OffsetDeleteHandler(groups, images),
+                GroupPermissions::offsetDelete)
+            .logged(GroupChanges::offsetsDeleted),
+        Api.of(
+            ApiKeys.TXN_OFFSET_COMMIT,
+            new TxnOffsetCommitHandler(groups, images, parts.replicas(), patient),
+            TransactionPermissions::commitOffsets));
+  }
+
+  /** An API for those who may read the group. */
+  private static <Q extends ApiMessage> Api<Q> ofMembers(
+      ApiKeys key, ApiHandler<Q> handler, Function<Q, String> group) {
+    return Api.of(
+        key, handler, () -> PermissionCheck.whole(AclOperation.READ, ResourceType.GROUP, group));
+  }
+
+  private static TopicVisibility visibility(Authorizer authorizer) {
+    return (context, names) ->
+        new Access(authorizer, context).visible(AclOperation.DESCRIBE, ResourceType.TOPIC, names);
+  }
+}

@@ -1,0 +1,81 @@
+package milena.kafka.api.share.delivery;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import milena.broker.share.delivery.ShareGauges;
+import milena.broker.share.delivery.ShareLeaders;
+import milena.broker.share.state.ShareStates;
+import milena.common.config.FirstOffset;
+import milena.common.config.GroupDefaults;
+import milena.kafka.api.data.LocalPartitions;
+import milena.kafka.api.group.GroupProtocols;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.metadata.ClusterImage;
+import milena.metrics.Metrics;
+import milena.share.delivery.ShareSettings;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** The APIs of share consumers, at the leaders of partitions. */
+public final class ShareWiring {
+  private ShareWiring() {}
+
+  /**
+   * @param states what of the groups is stored
+   * @param readAhead reads old records, and may block
+   * @param metrics gets what is counted of the consumers
+   */
+  public static List<Api<?>> apis(
+      ApiParts parts,
+      GroupProtocols protocols,
+      ShareStates states,
+      Executor readAhead,
+      Metrics metrics) {
+    ShareLeaders leaders =
+        new ShareLeaders(
+            parts.system(),
+            new ShareLeaders.Setup(
+                states,
+                group -> settings(parts, group),
+                readAhead,
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                System::currentTimeMillis));
+    ShareSessions sessions =
+        new ShareSessions(parts.config().groups().share().sessionsMax(), leaders);
+    ShareCounters counters = new ShareCounters(sessions);
+    ShareAcknowledgements acknowledgements =
+        new ShareAcknowledgements(
+            leaders, new LocalPartitions(parts.images(), parts.replicas()), counters);
+    metrics.add(counters);
+    metrics.add(new ShareGauges(leaders));
+    int maxBytes = parts.config().network().fetchMaxBytes();
+    return List.of(
+        checked(
+            ApiKeys.SHARE_FETCH,
+            new ShareFetchHandler(protocols, acknowledgements, sessions, maxBytes)),
+        checked(
+            ApiKeys.SHARE_ACKNOWLEDGE,
+            new ShareAcknowledgeHandler(protocols, acknowledgements, sessions)));
+  }
+
+  private static <Q extends ApiMessage> Api<Q> checked(ApiKeys key, ShareApi<Q> handler) {
+    return Api.askingItself(key, handler, authorizer -> new ShareCheck<>(authorizer, handler));
+  }
+
+  private static ShareSettings settings(ApiParts parts, String group) {
+    ClusterImage image = parts.images().current();
+    Map<String, String> own = image.config(new ConfigResource(ConfigResource.Type.GROUP, group));
+    GroupDefaults defaults = parts.settings().broker(image).groups().defaults();
+    return new ShareSettings(
+        defaults.inForce("share.record.lock.duration.ms", own),
+        defaults.inForce("share.delivery.count.limit", own),
+        defaults.inForce("share.partition.max.record.locks", own),
+        "read_committed".equals(own.get("share.isolation.level")),
+        !"false".equals(own.get("share.renew.acknowledge.enable")),
+        FirstOffset.parse(own.getOrDefault("share.auto.offset.reset", "latest")));
+  }
+}

@@ -1,0 +1,54 @@
+package milena.kafka.api.share.group;
+
+import java.util.List;
+import milena.kafka.api.RequestSender;
+import milena.kafka.api.changes.GroupChanges;
+import milena.kafka.api.group.GroupAccess;
+import milena.kafka.api.group.GroupProtocols;
+import milena.kafka.api.permission.ShareGroupPermissions;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.kafka.lag.ClusterOffsets;
+import milena.metadata.ImageSource;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The APIs for the members of share groups and for their offsets. */
+public final class ShareGroupWiring {
+  private ShareGroupWiring() {}
+
+  /**
+   * @param brokers asks the leaders of partitions where these end
+   */
+  public static List<Api<?>> apis(
+      ApiParts parts,
+      GroupAccess groups,
+      GroupProtocols protocols,
+      GroupStates states,
+      RequestSender brokers) {
+    ImageSource images = parts.images();
+    ClusterOffsets ends = new ClusterOffsets(brokers, images::current);
+    return List.of(
+        Api.of(
+            ApiKeys.SHARE_GROUP_HEARTBEAT,
+            new ShareGroupHeartbeatHandler(groups, protocols, states),
+            ShareGroupPermissions::heartbeat),
+        Api.of(
+            ApiKeys.SHARE_GROUP_DESCRIBE,
+            new ShareGroupDescribeHandler(groups, protocols, images),
+            ShareGroupPermissions::describe),
+        Api.of(
+            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+            new DescribeShareGroupOffsetsHandler(groups, protocols, states, images, ends),
+            ShareGroupPermissions::describeOffsets),
+        Api.of(
+                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                new AlterShareGroupOffsetsHandler(groups, protocols, states, images),
+                ShareGroupPermissions::alterOffsets)
+            .logged(GroupChanges::shareOffsetsSet),
+        Api.of(
+                ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+                new DeleteShareGroupOffsetsHandler(groups, protocols, states, images),
+                ShareGroupPermissions::deleteOffsets)
+            .logged(GroupChanges::shareOffsetsDeleted));
+  }
+}

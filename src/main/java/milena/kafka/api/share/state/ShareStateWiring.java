@@ -1,0 +1,19 @@
+package milena.kafka.api.share.state;
+
+import java.util.List;
+import milena.kafka.api.wiring.Api;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** The share coordinator's APIs. Only brokers use them. */
+public final class ShareStateWiring {
+  private ShareStateWiring() {}
+
+  public static List<Api<?>> apis(ShareStateClient states) {
+    return ShareStateMessages.APIS.values().stream()
+        .<Api<?>>map(
+            each ->
+                Api.onCluster(
+                    each, new ShareStateHandler(each, states), AclOperation.CLUSTER_ACTION))
+        .toList();
+  }
+}

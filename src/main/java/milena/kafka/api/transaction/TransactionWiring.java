@@ -1,0 +1,63 @@
+package milena.kafka.api.transaction;
+
+import java.util.List;
+import milena.broker.transaction.TransactionCoordinators;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.changes.GroupChanges;
+import milena.kafka.api.permission.PermissionCheck;
+import milena.kafka.api.permission.TransactionPermissions;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** The APIs for producers' ids and for transactions. */
+public final class TransactionWiring {
+  private TransactionWiring() {}
+
+  /**
+   * @param markers shared with the {@link MarkerSender}, for this broker's own partitions
+   */
+  public static List<Api<?>> apis(
+      ApiParts parts,
+      TransactionCoordinators coordinators,
+      TransactionAccess access,
+      WriteTxnMarkersHandler markers) {
+    BrokerConfig config = parts.config();
+    return List.of(
+        Api.of(
+                ApiKeys.INIT_PRODUCER_ID,
+                new InitProducerIdHandler(access, config.transactions().maxTimeoutMs()),
+                TransactionPermissions::initProducerId)
+            .loggedForTools(GroupChanges::producersFenced),
+        Api.of(
+            ApiKeys.ADD_PARTITIONS_TO_TXN,
+            new AddPartitionsToTxnHandler(new TransactionPartitions(parts.images(), access)),
+            TransactionPermissions::addPartitions),
+        Api.of(
+            ApiKeys.ADD_OFFSETS_TO_TXN,
+            new AddOffsetsToTxnHandler(
+                parts.images(), access, config.offsets().topic().partitions()),
+            TransactionPermissions::addOffsets),
+        Api.of(
+            ApiKeys.END_TXN,
+            new EndTxnHandler(access),
+            () ->
+                PermissionCheck.whole(
+                    AclOperation.WRITE,
+                    ResourceType.TRANSACTIONAL_ID,
+                    EndTxnRequestData::transactionalId)),
+        Api.of(ApiKeys.WRITE_TXN_MARKERS, markers, TransactionPermissions::writeMarkers)
+            .loggedForTools(GroupChanges::transactionsEnded),
+        Api.of(
+            ApiKeys.DESCRIBE_TRANSACTIONS,
+            new DescribeTransactionsHandler(access),
+            TransactionPermissions::describe),
+        Api.of(
+            ApiKeys.LIST_TRANSACTIONS,
+            new ListTransactionsHandler(coordinators, System::currentTimeMillis),
+            TransactionPermissions::list));
+  }
+}

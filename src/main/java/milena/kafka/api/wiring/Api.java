@@ -1,0 +1,122 @@
+package milena.kafka.api.wiring;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.HandlerInFront;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.changes.ChangeLog;
+import milena.kafka.api.changes.Changes;
+import milena.kafka.api.permission.Access;
+import milena.kafka.api.permission.PermissionCheck;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.server.authorizer.Authorizer;
+
+/**
+ * One API as a node serves it: its key, its handler, the permissions that its clients need, and the
+ * log of its changes. Each way to make one says who may use it, so no API is open by oversight.
+ * Immutable.
+ *
+ * @param <Q> the request of that key
+ */
+public final class Api<Q extends ApiMessage> {
+  private final ApiKeys key;
+  private final ApiHandler<Q> handler;
+  private final Guard<Q> guard;
+  private final UnaryOperator<ApiHandler<Q>> log;
+
+  /** Puts the check of permissions in front of a handler. */
+  private interface Guard<Q extends ApiMessage> {
+    ApiHandler<Q> around(ApiHandler<Q> handler, Authorizer authorizer);
+  }
+
+  private Api(
+      ApiKeys key, ApiHandler<Q> handler, Guard<Q> guard, UnaryOperator<ApiHandler<Q>> log) {
+    this.key = key;
+    this.handler = handler;
+    this.guard = guard;
+    this.log = log;
+  }
+
+  private Api(ApiKeys key, ApiHandler<Q> handler, Guard<Q> guard) {
+    this(key, handler, guard, UnaryOperator.identity());
+  }
+
+  /**
+   * An API whose requests pass a check.
+   *
+   * @param check asked only on a node with an authorizer, so that others don't load the checks
+   */
+  public static <Q extends ApiMessage> Api<Q> of(
+      ApiKeys key, ApiHandler<Q> handler, Supplier<PermissionCheck<Q, ?>> check) {
+    return new Api<>(key, handler, (next, by) -> new Checked<>(by, check.get(), next));
+  }
+
+  /** An API for those who may do this to the cluster. */
+  public static <Q extends ApiMessage> Api<Q> onCluster(
+      ApiKeys key, ApiHandler<Q> handler, AclOperation operation) {
+    return of(key, handler, () -> PermissionCheck.cluster(operation));
+  }
+
+  /**
+   * An API whose handler asks for permissions while it works.
+   *
+   * @param checking the handler for clients; the API can't be logged or forwarded
+   */
+  public static <Q extends ApiMessage> Api<Q> askingItself(
+      ApiKeys key, ApiHandler<Q> handler, Function<Authorizer, ApiHandler<Q>> checking) {
+    return new Api<>(key, handler, (next, by) -> checking.apply(by));
+  }
+
+  /** An API that needs no permission. */
+  public static <Q extends ApiMessage> Api<Q> forAll(ApiKeys key, ApiHandler<Q> handler) {
+    return new Api<>(key, handler, (next, by) -> next);
+  }
+
+  /** The same API with lines in the {@link ChangeLog}. */
+  public <R> Api<Q> logged(Changes.Reader<Q, R> changes) {
+    return new Api<>(key, handler, guard, next -> new ChangeLog<>(next, changes, false));
+  }
+
+  /** The same for an API that consumers, producers or brokers use, too: only tools are logged. */
+  public <R> Api<Q> loggedForTools(Changes.Reader<Q, R> changes) {
+    return new Api<>(key, handler, guard, next -> new ChangeLog<>(next, changes, true));
+  }
+
+  public ApiKeys key() {
+    return key;
+  }
+
+  ApiHandler<Q> handler() {
+    return handler;
+  }
+
+  /** The same checks and log in front of another handler. */
+  Api<Q> servedBy(ApiHandler<ApiMessage> other) {
+    return new Api<>(key, other::handle, guard, log);
+  }
+
+  /** What a client's request passes: the check, the log, the handler. */
+  ApiHandler<Q> forClients(Optional<Authorizer> authorizer) {
+    ApiHandler<Q> logged = log.apply(handler);
+    return authorizer.isPresent() ? guard.around(logged, authorizer.get()) : logged;
+  }
+
+  private record Checked<Q extends ApiMessage, R extends ApiMessage>(
+      Authorizer authorizer, PermissionCheck<Q, R> check, ApiHandler<Q> handler)
+      implements HandlerInFront<Q> {
+    @Override
+    @SuppressWarnings("unchecked") // Check and handler are of one API, which has one response.
+    public CompletionStage<R> handle(RequestContext context, Q request) {
+      return check.serve(
+          new Access(authorizer, context),
+          request,
+          passed -> (CompletionStage<R>) handler.handle(context, passed));
+    }
+  }
+}
