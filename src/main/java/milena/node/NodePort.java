@@ -22,10 +22,10 @@ import milena.common.config.SettingsException;
 import milena.common.config.ThrottleConfig;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.client.NodeDialer;
-import milena.kafka.server.FailingClients;
 import milena.kafka.server.KafkaServer;
 import milena.kafka.server.NodeConnections;
 import milena.kafka.server.ServerConfig;
+import milena.kafka.server.limits.FailingClients;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**

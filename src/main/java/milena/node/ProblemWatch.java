@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.broker.membership.Absences;
 import milena.kafka.client.LinkCheck;
-import milena.kafka.server.FailingClients;
+import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import org.slf4j.Logger;

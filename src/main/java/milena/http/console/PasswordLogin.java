@@ -16,7 +16,7 @@ import milena.kafka.authentication.SaslOutcome;
 import milena.kafka.authentication.SaslOutcome.Accepted;
 import milena.kafka.authentication.SaslOutcome.Challenge;
 import milena.kafka.authentication.SecureListener;
-import milena.kafka.server.FailingClients;
+import milena.kafka.server.limits.FailingClients;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 

@@ -23,7 +23,7 @@ import milena.broker.partition.FetcherConnection;
 import milena.broker.partition.ResponseMemory;
 import milena.kafka.authentication.ClientSecurity;
 import milena.kafka.authentication.SecurityValues;
-import milena.kafka.server.FrameReceiveAllocator;
+import milena.kafka.server.wire.FrameReceiveAllocator;
 import milena.metadata.BrokerImage.Endpoint;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;

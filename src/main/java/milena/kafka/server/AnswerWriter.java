@@ -2,6 +2,9 @@ package milena.kafka.server;
 
 import io.netty.channel.ChannelHandlerContext;
 import milena.kafka.api.ConnectionClosing;
+import milena.kafka.server.limits.Throttling;
+import milena.kafka.server.limits.UnreadResponses;
+import milena.kafka.server.wire.ResponseEncoder;
 
 /**
  * Writes a connection's responses, and makes clients pause that exceed their quota.

@@ -9,6 +9,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.kafka.api.ConnectionClosing;
+import milena.kafka.server.wire.FrameReader;
+import milena.kafka.server.wire.FrameReceiveAllocator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.ScheduledExecutorService;
 import milena.access.Requester;
 import milena.kafka.api.Connection;
+import milena.kafka.server.limits.FailingClients;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 

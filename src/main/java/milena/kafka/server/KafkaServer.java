@@ -13,6 +13,7 @@ import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.authentication.SecureListener;
+import milena.kafka.server.limits.FailingClients;
 import milena.metrics.Metrics;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.server.quota.ClientQuotaCallback;

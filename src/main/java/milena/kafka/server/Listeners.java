@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import milena.common.PortErrors;
 import milena.kafka.authentication.SecureListener;
+import milena.kafka.server.wire.FileCountingEstimator;
 
 /** The listening sockets of a server, by listener name. Thread-safe. */
 final class Listeners {

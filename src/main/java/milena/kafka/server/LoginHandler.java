@@ -19,6 +19,9 @@ import javax.net.ssl.SSLException;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.authentication.SecurityValues;
 import milena.kafka.server.LoginCounters.End;
+import milena.kafka.server.limits.Logins;
+import milena.kafka.server.wire.FilePieces;
+import milena.kafka.server.wire.FrameReader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**

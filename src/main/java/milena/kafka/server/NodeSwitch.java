@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import milena.kafka.authentication.SecureListener;
+import milena.kafka.server.wire.FilePieces;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**

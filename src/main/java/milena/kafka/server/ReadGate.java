@@ -6,6 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import milena.kafka.server.limits.RequestBudget;
+import milena.kafka.server.wire.FrameReader;
 
 /**
  * Pauses reading from a connection while its client exceeds a quota, the {@link RequestBudget} is

@@ -33,6 +33,7 @@ import milena.kafka.api.data.ProduceHandler;
 import milena.kafka.api.data.ProduceTransactions;
 import milena.kafka.authentication.ListenerSettings;
 import milena.kafka.authentication.SecureListener;
+import milena.kafka.server.limits.Logins;
 import milena.metadata.ClusterImage;
 import milena.testing.CombinedNode;
 import milena.testing.SeedRule;

@@ -26,6 +26,7 @@ import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.data.LocalTopics;
+import milena.kafka.server.wire.ResponseEncoder;
 import milena.metadata.ClusterImage;
 import milena.quota.ConnectionRates;
 import milena.record.RecordBatch;

@@ -23,6 +23,7 @@ import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ImageBox;
 import milena.kafka.authentication.ListenerSettings;
 import milena.kafka.authentication.SecureListener;
+import milena.kafka.server.limits.Logins;
 import milena.quota.LoginFailures;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;

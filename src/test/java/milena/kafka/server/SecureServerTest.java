@@ -45,6 +45,8 @@ import milena.kafka.api.data.LocalTopics;
 import milena.kafka.authentication.ListenerSettings;
 import milena.kafka.authentication.MadeUpKeys;
 import milena.kafka.authentication.SecureListener;
+import milena.kafka.server.limits.Logins;
+import milena.kafka.server.wire.FilePieces;
 import milena.metadata.ClusterImage;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent;

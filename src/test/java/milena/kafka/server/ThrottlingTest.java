@@ -22,6 +22,7 @@ import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestContext;
+import milena.kafka.server.limits.Throttling;
 import milena.quota.ConnectionRates;
 import milena.quota.Quotas;
 import milena.quota.RequestQuota;

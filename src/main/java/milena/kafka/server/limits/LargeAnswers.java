@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.limits;
 
 import java.util.HashSet;
 import java.util.List;
@@ -21,9 +21,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Bounds the answers of APIs where a short name asks for much, such as all members of a group. An
  * answer then has at most a few times what the node holds anyway.
  */
-final class LargeAnswers {
+public final class LargeAnswers {
   /** Kafka answers a name each time that it is repeated. Later repetitions get no answer here. */
-  static final int REPETITIONS_MAX = 16;
+  public static final int REPETITIONS_MAX = 16;
 
   /** The settings of a topic or a group in an answer; a group needn't exist to have them. */
   private static final int SETTINGS_BYTES = 3 << 10;
@@ -34,7 +34,7 @@ final class LargeAnswers {
   private LargeAnswers() {}
 
   /** The heap that the answer takes beyond what each entry of a request is counted with. */
-  static long heapBytes(ApiMessage request) {
+  public static long heapBytes(ApiMessage request) {
     if (request instanceof DescribeConfigsRequestData describe) {
       return (long) SETTINGS_BYTES * describe.resources().size();
     } else if (request instanceof CreateTopicsRequestData create) {
@@ -44,7 +44,7 @@ final class LargeAnswers {
   }
 
   /** Removes the repetitions beyond the limit from a request. */
-  static void dropRepetitions(ApiKeys api, ApiMessage request) {
+  public static void dropRepetitions(ApiKeys api, ApiMessage request) {
     switch (api) {
       case DESCRIBE_GROUPS -> drop(((DescribeGroupsRequestData) request).groups(), id -> id);
       case CONSUMER_GROUP_DESCRIBE ->

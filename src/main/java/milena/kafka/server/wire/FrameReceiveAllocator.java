@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

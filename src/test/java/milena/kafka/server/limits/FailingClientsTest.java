@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.limits;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNull;

@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.limits;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -8,9 +8,9 @@ import java.util.Map;
  * Limits the memory of large responses that their clients haven't read yet. At the limit, the
  * connections that have waited longest are closed. Thread-safe.
  */
-final class UnreadResponses {
+public final class UnreadResponses {
   /** A connection with less than this isn't counted. */
-  static final int LARGE_BYTES = 64 << 10;
+  public static final int LARGE_BYTES = 64 << 10;
 
   private final long maxBytes;
 
@@ -23,12 +23,12 @@ final class UnreadResponses {
    * @param heapBytes the JVM's largest heap. Buffers may take as much beside it, and responses get
    *     half of that
    */
-  UnreadResponses(long heapBytes) {
+  public UnreadResponses(long heapBytes) {
     this.maxBytes = heapBytes / 2;
   }
 
   /** The limit, for one response too. Records that the kernel sends from files don't count. */
-  long maxBytes() {
+  public long maxBytes() {
     return maxBytes;
   }
 
@@ -37,7 +37,7 @@ final class UnreadResponses {
    *
    * @param close closes it later; the same object in each call
    */
-  synchronized void hold(Runnable close, long bytes) {
+  public synchronized void hold(Runnable close, long bytes) {
     Long before = byConnection.put(close, bytes);
     heldBytes += bytes - (before == null ? 0 : before);
     Iterator<Map.Entry<Runnable, Long>> oldest = byConnection.entrySet().iterator();
@@ -50,7 +50,7 @@ final class UnreadResponses {
   }
 
   /** The client has read its responses, or is gone. */
-  synchronized void release(Runnable close) {
+  public synchronized void release(Runnable close) {
     Long bytes = byConnection.remove(close);
     heldBytes -= bytes == null ? 0 : bytes;
   }

@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -22,11 +22,11 @@ import org.apache.kafka.common.record.internal.BaseRecords;
  * Writes a response to the socket: one buffer, cut where the kernel sends a range of a segment
  * file. Short ranges are copied into the buffer, which is cheaper than a system call for each.
  */
-final class ResponseEncoder {
-  static final int COPIED_BYTES_MAX = 64 << 10;
+public final class ResponseEncoder {
+  public static final int COPIED_BYTES_MAX = 64 << 10;
 
   /** Copies stay in memory until a slow client has read them, so a response has only so many. */
-  static final int COPIES_BYTES_MAX = 4 << 20;
+  public static final int COPIES_BYTES_MAX = 4 << 20;
 
   private ResponseEncoder() {}
 
@@ -36,7 +36,7 @@ final class ResponseEncoder {
    * @return the bytes of memory that it takes until it has left
    * @throws ConnectionClosing if they would exceed {@code maxBytes}
    */
-  static int write(
+  public static int write(
       ChannelOutboundInvoker out,
       ByteBufAllocator allocator,
       ApiKeys api,
@@ -79,7 +79,7 @@ final class ResponseEncoder {
   }
 
   /** Releases the files of a response. */
-  static void close(ApiMessage response) {
+  public static void close(ApiMessage response) {
     if (response instanceof RecordsAnswer answer) {
       answer.close();
     }

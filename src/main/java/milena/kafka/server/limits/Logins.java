@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.limits;
 
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -16,9 +16,9 @@ import java.util.function.Predicate;
  * The connections whose clients are not known yet, on all listeners. Their requests have a small
  * memory of their own, so that they can't take that of known clients. Thread-safe.
  */
-final class Logins {
+public final class Logins {
   /** For partial requests. A login fits into less than 1 KiB, so thousands have room. */
-  static final long BYTES_MAX = 16L << 20;
+  public static final long BYTES_MAX = 16L << 20;
 
   private static final int WAITING_MAX = 10_000;
 
@@ -34,13 +34,13 @@ final class Logins {
    * @param handshakes computes keys for TLS, which would keep an event loop from other clients
    * @param logins runs plug-ins, which may block. Both may refuse tasks
    */
-  Logins(Executor handshakes, Executor logins) {
+  public Logins(Executor handshakes, Executor logins) {
     this.handshakes = handshakes;
     this.logins = logins;
   }
 
   /** With threads that end when nobody logs in. */
-  static Logins withThreads() {
+  public static Logins withThreads() {
     int cores = Runtime.getRuntime().availableProcessors();
     return new Logins(
         threads(Math.max(1, cores / 2), "milena-tls"), threads(LOGIN_THREADS, "milena-login"));
@@ -62,24 +62,24 @@ final class Logins {
     return threads;
   }
 
-  Executor handshakes() {
+  public Executor handshakes() {
     return handshakes;
   }
 
-  Executor logins() {
+  public Executor logins() {
     return logins;
   }
 
-  void add(Channel channel, String listenerName) {
+  public void add(Channel channel, String listenerName) {
     listeners.put(channel, listenerName);
   }
 
-  void remove(Channel channel) {
+  public void remove(Channel channel) {
     listeners.remove(channel);
   }
 
   /** Counts memory of partial requests, or gives it back if negative; false if there is none. */
-  boolean hold(long bytes) {
+  public boolean hold(long bytes) {
     return heldBytes.addAndGet(bytes) <= BYTES_MAX;
   }
 
@@ -89,7 +89,7 @@ final class Logins {
    * @param sparedListener keeps its connections
    * @return false if there is none
    */
-  boolean endOne(String sparedListener) {
+  public boolean endOne(String sparedListener) {
     for (Map.Entry<Channel, String> each : listeners.entrySet()) {
       if (!each.getValue().equals(sparedListener) && listeners.remove(each.getKey()) != null) {
         each.getKey().close();
@@ -100,7 +100,7 @@ final class Logins {
   }
 
   /** Closes the connections of some listeners. */
-  void end(Predicate<String> which) {
+  public void end(Predicate<String> which) {
     listeners.forEach(
         (channel, listenerName) -> {
           if (which.test(listenerName)) {

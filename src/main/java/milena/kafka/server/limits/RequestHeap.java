@@ -1,6 +1,7 @@
-package milena.kafka.server;
+package milena.kafka.server.limits;
 
 import java.util.concurrent.atomic.AtomicLong;
+import milena.kafka.server.wire.RequestReader;
 
 /**
  * Limits the heap of all requests that are being served, as {@link RequestReader} estimates it. A
@@ -11,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Thread-safe.
  */
-final class RequestHeap {
+public final class RequestHeap {
   /** Most requests take less, and don't touch the shared counter. */
   private static final int UNCOUNTED_BYTES = 8 << 10;
 
@@ -24,17 +25,17 @@ final class RequestHeap {
   /**
    * @param heapBytes the JVM's largest heap, of which requests get a third
    */
-  RequestHeap(long heapBytes) {
+  public RequestHeap(long heapBytes) {
     this.maxBytes = heapBytes / 3;
   }
 
   /** A request that takes more never finds room. */
-  long requestMaxBytes() {
+  public long requestMaxBytes() {
     return maxBytes / 2;
   }
 
   /** Whether even small requests find no room. */
-  boolean isFull() {
+  public boolean isFull() {
     return !fits(SMALL_BYTES, takenBytes.get());
   }
 
@@ -47,7 +48,7 @@ final class RequestHeap {
    *
    * @param isLongPoll whether it stays for as long as its client likes. It must leave more room
    */
-  boolean take(long bytes, boolean isLongPoll) {
+  public boolean take(long bytes, boolean isLongPoll) {
     long leftBytes = isLongPoll ? maxBytes / 4 : 0;
     while (bytes > UNCOUNTED_BYTES) {
       long taken = takenBytes.get();
@@ -62,14 +63,14 @@ final class RequestHeap {
   }
 
   /** Gives back what a request has taken. */
-  void give(long bytes) {
+  public void give(long bytes) {
     if (bytes > UNCOUNTED_BYTES) {
       takenBytes.addAndGet(-bytes);
     }
   }
 
   /** Takes the bytes of a follower's fetch that has found no other room; false if it must wait. */
-  boolean takeReserve(long bytes) {
+  public boolean takeReserve(long bytes) {
     if (takenReserveBytes.addAndGet(bytes) <= maxBytes / 4) {
       return true;
     }
@@ -77,11 +78,11 @@ final class RequestHeap {
     return false;
   }
 
-  void giveReserve(long bytes) {
+  public void giveReserve(long bytes) {
     takenReserveBytes.addAndGet(-bytes);
   }
 
-  long takenBytes() {
+  public long takenBytes() {
     return takenBytes.get() + takenReserveBytes.get();
   }
 }

@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.wire;
 
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;

@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.limits;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe.
  */
-final class RequestBudget {
+public final class RequestBudget {
   /** Larger than a producer's largest request by default. */
   static final int LARGE_BYTES = (1 << 20) + (64 << 10);
 
@@ -36,7 +36,7 @@ final class RequestBudget {
   /**
    * @param nanos a clock that only goes forward
    */
-  RequestBudget(long maxBytes, LongSupplier nanos) {
+  public RequestBudget(long maxBytes, LongSupplier nanos) {
     this.maxBytes = maxBytes;
     this.nanos = nanos;
     this.shortSinceNanos = new AtomicLong(nanos.getAsLong());
@@ -69,14 +69,14 @@ final class RequestBudget {
   }
 
   /** Takes the bytes of a complete request. */
-  void take(long bytes) {
+  public void take(long bytes) {
     long partial = partialBytes.get();
     long taken = takenBytes.addAndGet(bytes);
     noteShortage(shortage(taken - bytes, partial), shortage(taken, partial));
   }
 
   /** Takes bytes for a partial request. */
-  void takeForFrame(long bytes) {
+  public void takeForFrame(long bytes) {
     long partial = partialBytes.addAndGet(bytes);
     long taken = takenBytes.addAndGet(bytes);
     noteShortage(shortage(taken - bytes, partial - bytes), shortage(taken, partial));
@@ -89,7 +89,7 @@ final class RequestBudget {
   }
 
   /** Gives back the bytes of a complete request. */
-  void give(long bytes) {
+  public void give(long bytes) {
     long left = takenBytes.addAndGet(-bytes);
     if (left < 0) {
       throw new IllegalStateException("More bytes given back than were taken: " + left);
@@ -99,7 +99,7 @@ final class RequestBudget {
   }
 
   /** Gives back the bytes of a partial request, which is complete or has failed. */
-  void giveOfFrame(long bytes) {
+  public void giveOfFrame(long bytes) {
     long partial = partialBytes.addAndGet(-bytes);
     long left = takenBytes.addAndGet(-bytes);
     if (bytes >= WORTH_WAKING_BYTES) {
@@ -116,24 +116,24 @@ final class RequestBudget {
   }
 
   /** Whether no request at all may begin. */
-  boolean exhausted() {
+  public boolean exhausted() {
     return takenBytes.get() >= maxBytes;
   }
 
   /** Whether a partial request of this length may take more bytes. */
-  boolean hasRoom(int frameBytes, long more) {
+  public boolean hasRoom(int frameBytes, long more) {
     return !exhausted() && partialBytes.get() + more <= share(frameBytes);
   }
 
   /** How long some requests have found no room; 0 if all do. */
-  long shortageNanos(long nowNanos) {
+  public long shortageNanos(long nowNanos) {
     return shortage() == Shortage.NONE && nobodyOverruns()
         ? 0
         : Math.max(0, nowNanos - shortSinceNanos.get());
   }
 
   /** Whether this reader's request is the one that may go on without room. */
-  boolean mayOverrun(Object reader) {
+  public boolean mayOverrun(Object reader) {
     if (overrunning.get() == reader) {
       return true;
     }
@@ -145,23 +145,23 @@ final class RequestBudget {
   }
 
   /** Whether no request goes on without room. */
-  boolean nobodyOverruns() {
+  public boolean nobodyOverruns() {
     return overrunning.get() == null;
   }
 
   /** The reader's request is complete or has failed; does nothing unless it was overrunning. */
-  void endOverrun(Object reader) {
+  public void endOverrun(Object reader) {
     if (overrunning.get() == reader && overrunning.compareAndSet(reader, null)) {
       wakeAll();
     }
   }
 
-  long takenBytes() {
+  public long takenBytes() {
     return takenBytes.get();
   }
 
   /** Calls {@code resume} once, from any thread, when there may be more room. */
-  void whenRoom(Runnable resume) {
+  public void whenRoom(Runnable resume) {
     waiting.add(resume);
   }
 

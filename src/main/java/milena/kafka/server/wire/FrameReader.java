@@ -1,9 +1,10 @@
-package milena.kafka.server;
+package milena.kafka.server.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import milena.kafka.server.limits.RequestBudget;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
@@ -16,7 +17,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  *
  * <p>Runs on the connection's event loop.
  */
-final class FrameReader {
+public final class FrameReader {
   static final int FIRST_BYTES = 1 << 20;
 
   /** Akka's first bytes, read as a length. */
@@ -29,13 +30,13 @@ final class FrameReader {
   private static final int TLS = 0x1603;
 
   /** Receives the frames. */
-  interface Sink {
+  public interface Sink {
     /** A frame without its length. Retain the buffer to use it after the call. */
     void frame(ByteBuf buffer, int index, int bytes);
   }
 
   /** The announced frame length is invalid. */
-  static final class BadFrameLength extends RuntimeException {
+  public static final class BadFrameLength extends RuntimeException {
     BadFrameLength(String message) {
       super(message, null, false, false);
     }
@@ -53,7 +54,8 @@ final class FrameReader {
   private int takenBytes; // bytes of the partial frame in the budget
   private boolean counted = true; // whether the partial frame takes from the budget
 
-  FrameReader(ByteBufAllocator allocator, int maxBytes, RequestBudget budget, LongSupplier nanos) {
+  public FrameReader(
+      ByteBufAllocator allocator, int maxBytes, RequestBudget budget, LongSupplier nanos) {
     this.allocator = allocator;
     this.maxBytes = maxBytes;
     this.budget = budget;
@@ -61,27 +63,27 @@ final class FrameReader {
   }
 
   /** Whether a frame has begun and not ended. */
-  boolean midFrame() {
+  public boolean midFrame() {
     return lengthBytes > 0;
   }
 
   /** The length of the partial frame; 0 if there is none, or its length is incomplete. */
-  int frameBytes() {
+  public int frameBytes() {
     return lengthBytes == Integer.BYTES ? length : 0;
   }
 
   /** Whether the partial frame has unused memory. */
-  boolean hasSpareMemory() {
+  public boolean hasSpareMemory() {
     return partial != null && partial.isWritable();
   }
 
   /** The age of the partial frame. */
-  long frameNanos(long nowNanos) {
+  public long frameNanos(long nowNanos) {
     return midFrame() ? nowNanos - begunNanos : 0;
   }
 
   /** Takes more memory for the partial frame; false if the budget has no room. */
-  boolean grow() {
+  public boolean grow() {
     int capacity = nextCapacity();
     boolean room = !counted || budget.hasRoom(length, capacity - takenBytes);
     if (room) {
@@ -91,7 +93,7 @@ final class FrameReader {
   }
 
   /** Takes more memory for the partial frame, and stops counting it in the budget. */
-  void overrun() {
+  public void overrun() {
     counted = false;
     int counts = takenBytes;
     takenBytes = 0;
@@ -105,12 +107,12 @@ final class FrameReader {
   }
 
   /** The partial frame, for the socket to read into, if it has unused memory; else null. */
-  ByteBuf direct() {
+  public ByteBuf direct() {
     return hasSpareMemory() ? partial : null;
   }
 
   /** Reads and releases the next bytes of the stream. */
-  void read(ByteBuf chunk, Sink sink) {
+  public void read(ByteBuf chunk, Sink sink) {
     try {
       if (chunk == partial) {
         afterWrite(sink);
@@ -136,7 +138,7 @@ final class FrameReader {
   }
 
   /** Drops the partial frame. */
-  void close() {
+  public void close() {
     lengthBytes = 0;
     dropPartial();
   }
@@ -176,7 +178,7 @@ final class FrameReader {
    * @param announced the bytes as a frame's length
    * @param protocol of the listener
    */
-  static Optional<String> otherProtocol(int announced, SecurityProtocol protocol) {
+  public static Optional<String> otherProtocol(int announced, SecurityProtocol protocol) {
     if (announced == AKKA) {
       return Optional.of(
           "a member of the actor cluster dialled this port instead of the controllers'");

@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.wire;
 
 import io.netty.channel.DefaultMessageSizeEstimator;
 import io.netty.channel.FileRegion;
@@ -8,8 +8,8 @@ import io.netty.channel.MessageSizeEstimator;
  * Counts file ranges as unsent bytes of a channel, unlike Netty's own estimator, so that the server
  * stops serving a client that reads no responses.
  */
-final class FileCountingEstimator implements MessageSizeEstimator {
-  static final FileCountingEstimator INSTANCE = new FileCountingEstimator();
+public final class FileCountingEstimator implements MessageSizeEstimator {
+  public static final FileCountingEstimator INSTANCE = new FileCountingEstimator();
 
   private FileCountingEstimator() {}
 

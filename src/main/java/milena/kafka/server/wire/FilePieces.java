@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -17,8 +17,8 @@ import java.util.ArrayDeque;
  *
  * <p>Writes must have void promises. Runs on the connection's event loop.
  */
-final class FilePieces extends ChannelOutboundHandlerAdapter {
-  static final int PIECE_BYTES = 128 << 10;
+public final class FilePieces extends ChannelOutboundHandlerAdapter {
+  public static final int PIECE_BYTES = 128 << 10;
   private static final int WRITABILITY_INDEX = 1;
 
   private final ArrayDeque<Object> waiting = new ArrayDeque<>();

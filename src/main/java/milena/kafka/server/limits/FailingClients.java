@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.limits;
 
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -72,7 +72,7 @@ public final class FailingClients {
   /**
    * @param nanos as {@code System.nanoTime}
    */
-  FailingClients(LongSupplier nanos) {
+  public FailingClients(LongSupplier nanos) {
     this.nanos = nanos;
   }
 
@@ -88,7 +88,7 @@ public final class FailingClients {
   }
 
   /** Counts a refused request. */
-  void addDenial(String user, InetAddress address, String reason) {
+  public void addDenial(String user, InetAddress address, String reason) {
     add(new Kind(cut(user), cut(reason)), address, DENIALS);
   }
 
@@ -162,7 +162,7 @@ public final class FailingClients {
   }
 
   /** Null stays null. */
-  static String cut(String text) {
+  public static String cut(String text) {
     return text == null || text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "...";
   }
 }

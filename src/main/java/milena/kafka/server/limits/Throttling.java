@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.limits;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /** Finds the quotas that apply to a request, and tells its client how long to pause. */
-final class Throttling {
+public final class Throttling {
   /** Only brokers send AddPartitionsToTxn from this version on. */
   private static final short BROKERS_ADD_PARTITIONS_SINCE_VERSION = 4;
 
@@ -32,7 +32,7 @@ final class Throttling {
   private Throttling() {}
 
   /** The quota for a request. Requests between brokers have none. */
-  static RequestQuota quota(
+  public static RequestQuota quota(
       ClientQuotas quotas, Connection client, String clientId, ApiMessage request, short version) {
     return isBetweenBrokers(request, version)
         ? RequestQuota.NONE
@@ -47,7 +47,7 @@ final class Throttling {
   }
 
   /** Sets how long the client must pause, if the response can say it. */
-  static void tell(ApiMessage response, int pauseMs) {
+  public static void tell(ApiMessage response, int pauseMs) {
     SETTERS
         .get(response.getClass())
         .ifPresent(

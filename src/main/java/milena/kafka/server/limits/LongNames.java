@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.limits;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Message;
  * Refuses requests of any API with a name that is longer than {@link ClientText#NAME_CHARS_MAX}.
  * Earlier releases have stored longer names, so requests may still read and delete by them.
  */
-final class LongNames {
+public final class LongNames {
   /** A member's id is its client's or its instance's, with a dash and a UUID. */
   private static final int MEMBER_ID_CHARS_MAX = ClientText.NAME_CHARS_MAX + 37;
 
@@ -69,7 +69,7 @@ final class LongNames {
    *
    * @throws ApiException for the first name that is too long
    */
-  static void check(ApiKeys api, ApiMessage request) {
+  public static void check(ApiKeys api, ApiMessage request) {
     // Clients ignore an answer to Metadata without brokers, so its handler refuses single topics.
     if (api != ApiKeys.METADATA) {
       checkFields(request, STORING_NO_NAME.contains(api));

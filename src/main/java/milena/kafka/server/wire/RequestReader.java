@@ -1,4 +1,4 @@
-package milena.kafka.server;
+package milena.kafka.server.wire;
 
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import milena.common.ClientText;
+import milena.kafka.server.limits.RequestBudget;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -16,7 +17,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * Parses a request, and estimates the heap that serving it takes: an entry of one byte becomes
  * objects of hundreds. It stops before it makes the objects that exceed the limit.
  */
-final class RequestReader extends ByteBufferAccessor {
+public final class RequestReader extends ByteBufferAccessor {
   /** An entry of a list or a tagged field: its objects, its handler's and those of its answer. */
   static final int ENTRY_BYTES = 512;
 
@@ -33,7 +34,7 @@ final class RequestReader extends ByteBufferAccessor {
   private static final int COPIES_PER_ENTRY = 2;
 
   /** Kafka's keyed lists take the square of their length to grow if their keys are dense. */
-  static final int KEYED_ENTRIES_MAX = 32_768;
+  public static final int KEYED_ENTRIES_MAX = 32_768;
 
   /** They take as long to read if their keys are equal. */
   private static final long CPU_MS_MAX = 1_000;
@@ -65,7 +66,7 @@ final class RequestReader extends ByteBufferAccessor {
           ApiKeys.ADD_RAFT_VOTER);
 
   /** The request is well-formed so far, but costs too much. */
-  static final class TooLarge extends RuntimeException {
+  public static final class TooLarge extends RuntimeException {
     TooLarge(String message) {
       super(message, null, false, false);
     }
@@ -80,17 +81,17 @@ final class RequestReader extends ByteBufferAccessor {
   private int reads;
   private long begunCpuNanos;
 
-  RequestReader(ByteBuffer buffer, long heapBytesMax) {
+  public RequestReader(ByteBuffer buffer, long heapBytesMax) {
     super(buffer);
     this.heapBytesMax = heapBytesMax;
   }
 
-  long heapBytes() {
+  public long heapBytes() {
     return heapBytes;
   }
 
   /** Reads the header, and stays before the message. */
-  RequestHeaderData header(ApiKeys api, short version) {
+  public RequestHeaderData header(ApiKeys api, short version) {
     this.api = api;
     RequestHeaderData header = new RequestHeaderData(this, api.requestHeaderVersion(version));
     if (hasLongText()) {
@@ -103,7 +104,7 @@ final class RequestReader extends ByteBufferAccessor {
   }
 
   /** Whether the message has a text that is too long for a name. */
-  boolean hasLongText() {
+  public boolean hasLongText() {
     return longestChars > ClientText.NAME_CHARS_MAX;
   }
 
@@ -112,7 +113,7 @@ final class RequestReader extends ByteBufferAccessor {
    *
    * @throws TooLarge beyond the limit
    */
-  void count(long bytes) {
+  public void count(long bytes) {
     heapBytes += bytes;
     if (heapBytes > heapBytesMax) {
       throw new TooLarge(
