@@ -1,104 +1,57 @@
 package milena.share.state;
 
+import static milena.common.Codec.INT16;
+import static milena.common.Codec.INT32;
+import static milena.common.Codec.INT64;
+import static milena.common.Codec.INT8;
+import static milena.common.Codec.STRING;
+import static milena.common.Codec.UUID;
+
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import milena.common.Encoding;
+import java.util.function.ToIntFunction;
+import milena.common.Codec;
+import milena.common.FieldCursor;
 import milena.common.TopicIdPartition;
 import milena.share.state.ShareStateEvent.Deleted;
 import milena.share.state.ShareStateEvent.Snapshot;
 import milena.share.state.ShareStateEvent.Update;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.protocol.Readable;
-import org.apache.kafka.common.protocol.Writable;
 
 /**
  * States of share groups as records of {@code __share_group_state}, in Apache Kafka's formats, so
- * that Kafka's tools can read the topic.
- *
- * <pre>
- *   key:       type int16 (0 snapshot, 1 update), group string, topic id uuid, partition int32
- *   snapshot:  version int16 (0), snapshot epoch, state epoch, leader epoch int32,
- *              start offset int64, created, written int64, batches, tags
- *   update:    version int16 (0), snapshot epoch, leader epoch int32, start offset int64,
- *              batches, tags
- *   batches:   [ first offset, last offset int64, state int8, delivery count int16, tags ]
- *   tag 0:     count of final records int32
- * </pre>
- *
- * <p>A snapshot's key without a value means that the state is deleted.
+ * that Kafka's tools can read the topic. A snapshot's key without a value means that the state is
+ * deleted.
  */
 public final class ShareStateRecords {
-  private static final short SNAPSHOT = 0;
-  private static final short UPDATE = 1;
-  private static final short VERSION = 0;
-  private static final int FINAL_COUNT_TAG = 0;
+  private static final short SNAPSHOT_KEY = 0;
+  private static final short UPDATE_KEY = 1;
+  private static final int VERSION = 0;
+  private static final int NO_COUNT = -1;
+
+  private static final Codec<DeliveryState> STATE = INT8.as(DeliveryState::ofId, DeliveryState::id);
+  private static final Codec<List<StateBatch>> BATCHES =
+      Codec.struct(ShareStateRecords::batchLayout).list();
+  private static final Codec<Key> KEY = Codec.struct(ShareStateRecords::keyLayout);
+  private static final Codec<Snapshot> SNAPSHOT = Codec.struct(ShareStateRecords::snapshotLayout);
+  private static final Codec<Update> UPDATE = Codec.struct(ShareStateRecords::updateLayout);
 
   private ShareStateRecords() {}
 
   public record Read(SharePartitionKey key, ShareStateEvent event) {}
 
+  private record Key(short type, SharePartitionKey state) {}
+
   public static ByteBuffer key(SharePartitionKey key, ShareStateEvent event) {
-    return Encoding.encode(
-        out -> {
-          out.writeShort(event instanceof Update ? UPDATE : SNAPSHOT);
-          Encoding.writeString(out, key.groupId(), false);
-          out.writeUuid(key.partition().topicId());
-          out.writeInt(key.partition().partition());
-        });
+    return KEY.encode(new Key(event instanceof Update ? UPDATE_KEY : SNAPSHOT_KEY, key));
   }
 
   /** Returns null, a tombstone, for {@link Deleted}. */
   public static ByteBuffer value(ShareStateEvent event) {
     if (event instanceof Snapshot snapshot) {
-      return Encoding.encode(out -> write(out, snapshot));
+      return SNAPSHOT.encode(snapshot);
     }
-    return event instanceof Update update ? Encoding.encode(out -> write(out, update)) : null;
-  }
-
-  private static void write(Writable out, Snapshot snapshot) {
-    ShareState state = snapshot.state();
-    out.writeShort(VERSION);
-    out.writeInt(state.snapshotEpoch());
-    out.writeInt(state.stateEpoch());
-    out.writeInt(state.leaderEpoch());
-    out.writeLong(state.startOffset());
-    out.writeLong(snapshot.timeMs());
-    out.writeLong(snapshot.timeMs());
-    writeBatches(out, state.batches());
-    writeFinalCount(out, state.finalCount());
-  }
-
-  private static void write(Writable out, Update update) {
-    out.writeShort(VERSION);
-    out.writeInt(update.snapshotEpoch());
-    out.writeInt(update.leaderEpoch());
-    out.writeLong(update.startOffset());
-    writeBatches(out, update.batches());
-    writeFinalCount(out, update.finalCount());
-  }
-
-  private static void writeBatches(Writable out, List<StateBatch> batches) {
-    out.writeUnsignedVarint(batches.size() + 1);
-    for (StateBatch batch : batches) {
-      out.writeLong(batch.firstOffset());
-      out.writeLong(batch.lastOffset());
-      out.writeByte(batch.state().id());
-      out.writeShort(batch.deliveryCount());
-      out.writeUnsignedVarint(0);
-    }
-  }
-
-  private static void writeFinalCount(Writable out, int count) {
-    if (count < 0) {
-      out.writeUnsignedVarint(0);
-      return;
-    }
-    out.writeUnsignedVarint(1);
-    out.writeUnsignedVarint(FINAL_COUNT_TAG);
-    out.writeUnsignedVarint(Integer.BYTES);
-    out.writeInt(count);
+    return event instanceof Update update ? UPDATE.encode(update) : null;
   }
 
   /**
@@ -109,48 +62,66 @@ public final class ShareStateRecords {
    * @throws RuntimeException when the record is damaged
    */
   public static Optional<Read> read(ByteBuffer key, ByteBuffer value) {
-    Readable in = new ByteBufferAccessor(key.duplicate());
-    short type = in.readShort();
-    if (type != SNAPSHOT && type != UPDATE) {
+    short type = INT16.decode(key);
+    if (type != SNAPSHOT_KEY && type != UPDATE_KEY) {
       return Optional.empty();
     }
-    SharePartitionKey read =
-        new SharePartitionKey(
-            Encoding.readString(in, false), new TopicIdPartition(in.readUuid(), in.readInt()));
+    SharePartitionKey state = KEY.decode(key).state();
     if (value == null) {
-      return Optional.of(new Read(read, new Deleted()));
+      return Optional.of(new Read(state, new Deleted()));
     }
-    in = new ByteBufferAccessor(value.duplicate());
-    if (in.readShort() != VERSION) {
-      return Optional.empty();
-    }
-    return Optional.of(new Read(read, type == SNAPSHOT ? readSnapshot(in) : readUpdate(in)));
+    return INT16.decode(value) == VERSION
+        ? Optional.of(new Read(state, (type == UPDATE_KEY ? UPDATE : SNAPSHOT).decode(value)))
+        : Optional.empty();
   }
 
-  private static Snapshot readSnapshot(Readable in) {
-    int snapshotEpoch = in.readInt();
-    int stateEpoch = in.readInt();
-    int leaderEpoch = in.readInt();
-    long startOffset = in.readLong();
-    in.readLong();
-    long writtenMs = in.readLong();
+  private static Key keyLayout(FieldCursor<Key> fields) {
+    return new Key(
+        fields.next(INT16, Key::type),
+        new SharePartitionKey(
+            fields.next(STRING, key -> key.state().groupId()),
+            new TopicIdPartition(
+                fields.next(UUID, key -> key.state().partition().topicId()),
+                fields.next(INT32, key -> key.state().partition().partition()))));
+  }
+
+  private static Snapshot snapshotLayout(FieldCursor<Snapshot> fields) {
+    fields.version(any -> VERSION, VERSION);
+    int snapshotEpoch = fields.next(INT32, each -> each.state().snapshotEpoch());
+    int stateEpoch = fields.next(INT32, each -> each.state().stateEpoch());
+    int leaderEpoch = fields.next(INT32, each -> each.state().leaderEpoch());
+    long startOffset = fields.next(INT64, each -> each.state().startOffset());
+    fields.next(INT64, Snapshot::timeMs); // when it was created
+    long writtenMs = fields.next(INT64, Snapshot::timeMs);
+    List<StateBatch> batches = fields.next(BATCHES, each -> each.state().batches());
+    finalCount(fields, each -> each.state().finalCount());
     return new Snapshot(
-        new ShareState(snapshotEpoch, 0, stateEpoch, leaderEpoch, startOffset, readBatches(in)),
-        writtenMs);
+        new ShareState(snapshotEpoch, 0, stateEpoch, leaderEpoch, startOffset, batches), writtenMs);
   }
 
-  private static Update readUpdate(Readable in) {
-    return new Update(in.readInt(), in.readInt(), in.readLong(), -1, readBatches(in));
+  private static Update updateLayout(FieldCursor<Update> fields) {
+    fields.version(any -> VERSION, VERSION);
+    Update update =
+        new Update(
+            fields.next(INT32, Update::snapshotEpoch),
+            fields.next(INT32, Update::leaderEpoch),
+            fields.next(INT64, Update::startOffset),
+            NO_COUNT,
+            fields.next(BATCHES, Update::batches));
+    finalCount(fields, Update::finalCount);
+    return update;
   }
 
-  private static List<StateBatch> readBatches(Readable in) {
-    List<StateBatch> batches = new ArrayList<>();
-    for (int left = in.readUnsignedVarint() - 1; left > 0; left--) {
-      batches.add(
-          new StateBatch(
-              in.readLong(), in.readLong(), DeliveryState.ofId(in.readByte()), in.readShort()));
-      Encoding.skipTags(in);
-    }
-    return batches;
+  /** Only Kafka's tools use the stored count: it follows from the batches. */
+  private static <T> void finalCount(FieldCursor<T> fields, ToIntFunction<T> count) {
+    fields.tag(0, INT32, each -> Math.max(NO_COUNT, count.applyAsInt(each)), NO_COUNT);
+  }
+
+  private static StateBatch batchLayout(FieldCursor<StateBatch> fields) {
+    return new StateBatch(
+        fields.next(INT64, StateBatch::firstOffset),
+        fields.next(INT64, StateBatch::lastOffset),
+        fields.next(STATE, StateBatch::state),
+        fields.next(INT16, StateBatch::deliveryCount));
   }
 }
