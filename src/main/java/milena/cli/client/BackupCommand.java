@@ -22,7 +22,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,7 +52,7 @@ public final class BackupCommand extends ClientCommand {
   @Override
   int run() throws Exception {
     long nowMs = System.currentTimeMillis();
-    Progress progress = new Progress(err(), "records");
+    Progress progress = new Progress(err());
     try (Admin admin = admin()) {
       // Positions first: what they point at is then in the copy.
       Map<String, Map<TopicPartition, OffsetAndMetadata>> positions = positions(admin);
@@ -90,10 +89,10 @@ public final class BackupCommand extends ClientCommand {
 
   private KafkaConsumer<byte[], byte[]> consumer() {
     Properties config = cluster.properties();
-    config.put("enable.auto.commit", "false");
+
     config.put("isolation.level", "read_committed");
     config.put("auto.offset.reset", "earliest");
-    return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    return ClusterOptions.consumer(config);
   }
 
   /** The groups' positions. Share groups have none that another cluster could use. */

@@ -29,7 +29,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
@@ -60,7 +59,7 @@ record BackupMetadata(
    */
   static BackupMetadata read(Admin admin, Path controller, long nowMs)
       throws ExecutionException, InterruptedException {
-    Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+    Set<String> names = Topics.all(admin);
     names.removeAll(LEFT_OUT);
     Collection<TopicDescription> topics =
         admin.describeTopics(names).allTopicNames().get().values();
@@ -92,12 +91,9 @@ record BackupMetadata(
       throws ExecutionException, InterruptedException {
     Map<TopicPartition, OffsetSpec> first = new HashMap<>();
     Map<TopicPartition, OffsetSpec> last = new HashMap<>();
-    for (TopicDescription topic : topics) {
-      for (TopicPartitionInfo partition : topic.partitions()) {
-        TopicPartition name = new TopicPartition(topic.name(), partition.partition());
-        first.put(name, OffsetSpec.earliest());
-        last.put(name, OffsetSpec.latest());
-      }
+    for (TopicPartition name : Topics.partitions(topics).keySet()) {
+      first.put(name, OffsetSpec.earliest());
+      last.put(name, OffsetSpec.latest());
     }
     Map<TopicPartition, Extent> extents = new HashMap<>();
     if (!first.isEmpty()) {
@@ -136,7 +132,7 @@ record BackupMetadata(
   private static TopicCreated created(TopicDescription topic, Map<TopicPartition, Extent> extents) {
     List<PartitionImage> partitions = new ArrayList<>();
     for (TopicPartitionInfo partition : topic.partitions()) {
-      List<Integer> replicas = partition.replicas().stream().map(node -> node.id()).toList();
+      List<Integer> replicas = Topics.ids(partition.replicas());
       partitions.add(
           new PartitionImage(
               replicas,
@@ -155,7 +151,7 @@ record BackupMetadata(
       throws ExecutionException, InterruptedException {
     List<ConfigResource> resources = new ArrayList<>();
     resources.add(new ConfigResource(ConfigResource.Type.BROKER, ""));
-    topics.forEach(name -> resources.add(new ConfigResource(ConfigResource.Type.TOPIC, name)));
+    topics.forEach(name -> resources.add(Configs.topic(name)));
     return admin.describeConfigs(resources).all().get();
   }
 

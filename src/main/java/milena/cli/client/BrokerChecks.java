@@ -12,7 +12,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -45,8 +44,13 @@ final class BrokerChecks {
 
   /** All brokers by ascending id, also those that are down. */
   static Map<Integer, Node> byId(Admin admin) throws ExecutionException, InterruptedException {
+    return byId(describe(admin));
+  }
+
+  static Map<Integer, Node> byId(DescribeClusterResult cluster)
+      throws ExecutionException, InterruptedException {
     Map<Integer, Node> nodes = new TreeMap<>();
-    describe(admin).nodes().get().forEach(node -> nodes.put(node.id(), node));
+    cluster.nodes().get().forEach(node -> nodes.put(node.id(), node));
     return nodes;
   }
 
@@ -115,10 +119,8 @@ final class BrokerChecks {
     if (up.isEmpty()) {
       return Optional.of("no broker is up");
     }
-    ConfigResource any =
-        new ConfigResource(ConfigResource.Type.BROKER, up.iterator().next().idString());
     ConfigEntry replicas =
-        admin.describeConfigs(List.of(any)).all().get().get(any).get(OFFSETS_REPLICAS);
+        Configs.of(admin, Configs.broker(up.iterator().next().id())).get(OFFSETS_REPLICAS);
     if (replicas == null || Integer.parseInt(replicas.value()) <= up.size()) {
       return Optional.empty();
     }

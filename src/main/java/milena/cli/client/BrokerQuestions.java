@@ -3,8 +3,16 @@ package milena.cli.client;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import milena.kafka.api.RequestSender;
+import milena.kafka.api.data.ReaderPace;
+import milena.kafka.api.data.ReaderQuestion;
+import milena.kafka.lag.ClusterOffsets;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientRequest;
 import org.apache.kafka.clients.ClientResponse;
@@ -14,12 +22,17 @@ import org.apache.kafka.clients.ManualMetadataUpdater;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.NetworkClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
@@ -104,6 +117,33 @@ final class BrokerQuestions implements AutoCloseable {
       return response.responseBody();
     } catch (IOException e) {
       throw new TimeoutException(e.getMessage());
+    }
+  }
+
+  /**
+   * Asks partitions' leaders how consumers read them. Only Milena's brokers answer that, and those
+   * that fail are left out.
+   */
+  Map<TopicPartition, ReaderPace> paces(
+      Map<TopicPartition, Node> leaders, Map<TopicPartition, ReaderQuestion> questions) {
+    Map<TopicPartition, Integer> ids = new HashMap<>();
+    Map<Integer, Node> nodes = new HashMap<>();
+    leaders.forEach((partition, leader) -> ids.put(partition, leader.id()));
+    leaders.values().forEach(leader -> nodes.put(leader.id(), leader));
+    // The client chooses the version, since the broker may be older.
+    RequestSender sender =
+        (id, request, version) -> listOffsets(nodes.get(id), (ListOffsetsRequestData) request);
+    return new ClusterOffsets(sender, ids).paces(questions).toCompletableFuture().join();
+  }
+
+  private CompletionStage<ApiMessage> listOffsets(Node leader, ListOffsetsRequestData request) {
+    ListOffsetsRequest.Builder question =
+        ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
+            .setTargetTimes(request.topics());
+    try {
+      return CompletableFuture.completedFuture(ask(leader, question, timeoutMs()).data());
+    } catch (KafkaException e) {
+      return CompletableFuture.failedFuture(e);
     }
   }
 

@@ -92,8 +92,25 @@ abstract class ClientCommand implements Callable<Integer> {
   /** Prints rows as a table, or as a JSON list with {@code --json}. */
   void show(Rows rows) {
     if (json) {
-      showJson(rows.asMaps());
+      showJson(rows);
     } else {
+      rows.print(out());
+    }
+  }
+
+  /** The same, but people read a sentence instead of an empty table. */
+  void show(Rows rows, String ifEmpty) {
+    if (rows.isEmpty()) {
+      tell(ifEmpty, rows);
+    } else {
+      show(rows);
+    }
+  }
+
+  /** Prints a line and a table, or {@code answer} as JSON with {@code --json}. */
+  void show(String heading, Rows rows, Object answer) {
+    tell(heading, answer);
+    if (!json) {
       rows.print(out());
     }
   }
@@ -104,7 +121,7 @@ abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** Prints a sentence, or {@code answer} as JSON with {@code --json}. */
-  void tell(String sentence, Map<String, ?> answer) {
+  void tell(String sentence, Object answer) {
     if (json) {
       showJson(answer);
     } else {
@@ -162,16 +179,10 @@ abstract class ClientCommand implements Callable<Integer> {
     return name + ": " + complaint(failure).getMessage();
   }
 
-  static CommandFailure noPartition(String partition, String topic, String count) {
-    return new CommandFailure(
-        "Topic %2$s has no partition %1$s: it has %3$s, numbered from 0."
-            .formatted(partition, topic, count));
-  }
-
   private CommandFailure complaint(Throwable failure) {
     Matcher missing = NO_PARTITION.matcher(String.valueOf(failure.getMessage()));
     if (missing.find()) {
-      return noPartition(missing.group(1), missing.group(2), missing.group(3));
+      return Topics.noPartition(missing.group(1), missing.group(2), missing.group(3));
     }
     if (failure instanceof UnknownTopicOrPartitionException) {
       return new CommandFailure("There is no such topic.");

@@ -1,16 +1,11 @@
 package milena.cli.client;
 
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -35,37 +30,30 @@ public final class ClusterCommand extends ClusterCommandGroup {
     int run() throws Exception {
       try (Admin admin = admin()) {
         DescribeClusterResult cluster = BrokerChecks.describe(admin);
-        Collection<TopicDescription> topics = topics(admin);
+        Collection<TopicPartitionInfo> all =
+            Topics.partitions(Topics.describe(admin, Topics.all(admin))).values();
         Rows rows =
             new Rows("node", "address", "rack", "controller", "leaders", "replicas", "state");
         int controller = controller(admin, cluster);
-        cluster.nodes().get().stream()
-            .sorted(Comparator.comparingInt(Node::id))
-            .forEach(
-                node ->
-                    rows.add(
-                        node.id(),
-                        node.host() + ":" + node.port(),
-                        node.rack(),
-                        controller == node.id() ? "yes" : "",
-                        count(topics, p -> p.leader() != null && p.leader().id() == node.id()),
-                        count(
-                            topics, p -> p.replicas().stream().anyMatch(r -> r.id() == node.id())),
-                        node.isFenced() ? "fenced" : "up"));
-        if (json) {
-          Map<String, Object> answer = new LinkedHashMap<>();
-          answer.put("cluster", cluster.clusterId().get());
-          answer.put("controller", controller);
-          answer.put("nodes", rows.asMaps());
-          showJson(answer);
-        } else {
-          out()
-              .println(
-                  "cluster "
-                      + cluster.clusterId().get()
-                      + (controller < 0 ? ", no controller" : ", controller " + controller));
-          rows.print(out());
+        for (Node node : BrokerChecks.byId(cluster).values()) {
+          int id = node.id();
+          rows.add(
+              id,
+              node.host() + ":" + node.port(),
+              node.rack(),
+              controller == id ? "yes" : "",
+              all.stream().filter(p -> p.leader() != null && p.leader().id() == id).count(),
+              all.stream().filter(p -> Topics.ids(p.replicas()).contains(id)).count(),
+              node.isFenced() ? "fenced" : "up");
         }
+        String name = cluster.clusterId().get();
+        show(
+            "cluster " + name + (controller < 0 ? ", no controller" : ", controller " + controller),
+            rows,
+            Json.object()
+                .put("cluster", name)
+                .put("controller", controller)
+                .putPOJO("nodes", rows));
         return 0;
       }
     }
@@ -85,12 +73,6 @@ public final class ClusterCommand extends ClusterCommandGroup {
         return old == null ? -1 : old.id();
       }
     }
-
-    private static long count(
-        Collection<TopicDescription> topics,
-        java.util.function.Predicate<TopicPartitionInfo> which) {
-      return topics.stream().flatMap(t -> t.partitions().stream()).filter(which).count();
-    }
   }
 
   @Command(
@@ -102,49 +84,25 @@ public final class ClusterCommand extends ClusterCommandGroup {
       try (Admin admin = admin()) {
         QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
         Rows rows = new Rows("node", "role", "log_end", "lag");
-        long end =
-            quorum.voters().stream()
-                .mapToLong(QuorumInfo.ReplicaState::logEndOffset)
-                .max()
-                .orElse(0);
-        quorum
-            .voters()
-            .forEach(
-                v ->
-                    rows.add(
-                        v.replicaId(),
-                        v.replicaId() == quorum.leaderId() ? "leader" : "voter",
-                        v.logEndOffset(),
-                        end - v.logEndOffset()));
-        quorum
-            .observers()
-            .forEach(
-                o -> rows.add(o.replicaId(), "observer", o.logEndOffset(), end - o.logEndOffset()));
-        if (json) {
-          Map<String, Object> answer = new LinkedHashMap<>();
-          answer.put("leader", quorum.leaderId());
-          answer.put("epoch", quorum.leaderEpoch());
-          answer.put("high_watermark", quorum.highWatermark());
-          answer.put("nodes", rows.asMaps());
-          showJson(answer);
-        } else {
-          out()
-              .println(
-                  "leader "
-                      + quorum.leaderId()
-                      + ", epoch "
-                      + quorum.leaderEpoch()
-                      + ", high watermark "
-                      + quorum.highWatermark());
-          rows.print(out());
+        long end = quorum.voters().stream().mapToLong(ReplicaState::logEndOffset).max().orElse(0);
+        for (ReplicaState each : quorum.voters()) {
+          String role = each.replicaId() == quorum.leaderId() ? "leader" : "voter";
+          rows.add(each.replicaId(), role, each.logEndOffset(), end - each.logEndOffset());
         }
+        for (ReplicaState each : quorum.observers()) {
+          rows.add(each.replicaId(), "observer", each.logEndOffset(), end - each.logEndOffset());
+        }
+        show(
+            "leader %s, epoch %s, high watermark %s"
+                .formatted(quorum.leaderId(), quorum.leaderEpoch(), quorum.highWatermark()),
+            rows,
+            Json.object()
+                .put("leader", quorum.leaderId())
+                .put("epoch", quorum.leaderEpoch())
+                .put("high_watermark", quorum.highWatermark())
+                .putPOJO("nodes", rows));
         return 0;
       }
     }
-  }
-
-  private static Collection<TopicDescription> topics(Admin admin) throws Exception {
-    Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-    return TopicsCommand.describe(admin, names);
   }
 }

@@ -11,6 +11,10 @@ import java.util.Locale;
 import java.util.Properties;
 import milena.common.FileErrors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Option;
 
 /**
@@ -125,5 +129,20 @@ final class ClusterOptions {
 
   Admin admin() {
     return Admin.create(properties());
+  }
+
+  /** A consumer of bytes that commits only when it is told to. */
+  static KafkaConsumer<byte[], byte[]> consumer(Properties config) {
+    config.put("enable.auto.commit", "false");
+    return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /** A producer of bytes. Idempotence needs all replicas to acknowledge. */
+  static KafkaProducer<byte[], byte[]> producer(Properties config, String acks) {
+    config.put("acks", acks);
+    if (!acks.equals("all") && !acks.equals("-1")) {
+      config.put("enable.idempotence", "false");
+    }
+    return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
   }
 }

@@ -1,16 +1,12 @@
 package milena.cli.client;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
@@ -91,24 +87,18 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     int run() throws Exception {
       try (Admin admin = admin()) {
         ConfigResource resource = resource(admin);
-        Config config =
-            TopicsCommand.known(
-                resource.name(), admin.describeConfigs(List.of(resource)).values().get(resource));
+        Config config = Configs.of(admin, resource);
         Rows rows = new Rows("name", "value", "source");
         config.entries().stream()
-            .filter(e -> all || isSet(resource, e))
-            .sorted((a, b) -> a.name().compareTo(b.name()))
+            .filter(e -> all || Configs.isSet(resource, e))
+            .sorted(Comparator.comparing(ConfigEntry::name))
             .forEach(
                 e ->
                     rows.add(
                         e.name(),
                         e.isSensitive() ? "(secret)" : e.value(),
                         e.source().name().toLowerCase(Locale.ROOT).replace('_', ' ')));
-        if (rows.isEmpty() && !json) {
-          say("Nothing is set for " + what() + "; --all shows the defaults.");
-        } else {
-          show(rows);
-        }
+        show(rows, "Nothing is set for " + what() + "; --all shows the defaults.");
         return 0;
       }
     }
@@ -126,7 +116,7 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     @Override
     int run() throws Exception {
       try (Admin admin = admin()) {
-        alter(admin, resource(admin), settings, List.of());
+        Configs.alter(admin, resource(admin), settings, List.of());
         tell("Set " + settings.keySet() + " of " + what() + ".", Map.of("set", settings));
         return 0;
       }
@@ -142,13 +132,12 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     int run() throws Exception {
       try (Admin admin = admin()) {
         ConfigResource resource = resource(admin);
-        Config before =
-            TopicsCommand.known(
-                resource.name(), admin.describeConfigs(List.of(resource)).values().get(resource));
-        alter(admin, resource, Map.of(), settings);
+        Config before = Configs.of(admin, resource);
+        Configs.alter(admin, resource, Map.of(), settings);
         List<String> unset =
             settings.stream()
-                .filter(name -> before.get(name) != null && isSet(resource, before.get(name)))
+                .filter(
+                    name -> before.get(name) != null && Configs.isSet(resource, before.get(name)))
                 .toList();
         tell(
             unset.isEmpty()
@@ -158,55 +147,5 @@ public final class ConfigsCommand extends ClusterCommandGroup {
         return 0;
       }
     }
-  }
-
-  static void alter(
-      Admin admin, ConfigResource resource, Map<String, String> set, Collection<String> unset)
-      throws ExecutionException, InterruptedException {
-    List<AlterConfigOp> changes = new ArrayList<>();
-    set.forEach(
-        (name, value) ->
-            changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
-    unset.forEach(
-        name ->
-            changes.add(new AlterConfigOp(new ConfigEntry(name, ""), AlterConfigOp.OpType.DELETE)));
-    TopicsCommand.known(
-        resource.name(), admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
-  }
-
-  /** The settings that were changed on each resource, by name. */
-  static Map<ConfigResource, Map<String, String>> overridden(
-      Admin admin, Collection<ConfigResource> resources)
-      throws ExecutionException, InterruptedException {
-    Map<ConfigResource, Map<String, String>> all = new HashMap<>();
-    if (!resources.isEmpty()) {
-      admin
-          .describeConfigs(resources)
-          .all()
-          .get()
-          .forEach(
-              (resource, config) -> {
-                Map<String, String> set = new TreeMap<>();
-                config.entries().stream()
-                    .filter(e -> isSet(resource, e))
-                    .forEach(e -> set.put(e.name(), e.isSensitive() ? "(secret)" : e.value()));
-                all.put(resource, set);
-              });
-    }
-    return all;
-  }
-
-  /**
-   * Whether the setting was changed at run time; for a broker, changes for all brokers count as
-   * well.
-   */
-  private static boolean isSet(ConfigResource resource, ConfigEntry entry) {
-    return switch (entry.source()) {
-      case DYNAMIC_TOPIC_CONFIG -> resource.type() == ConfigResource.Type.TOPIC;
-      case DYNAMIC_GROUP_CONFIG -> resource.type() == ConfigResource.Type.GROUP;
-      case DYNAMIC_BROKER_CONFIG, DYNAMIC_DEFAULT_BROKER_CONFIG ->
-          resource.type() == ConfigResource.Type.BROKER;
-      default -> false;
-    };
   }
 }

@@ -22,7 +22,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.errors.WakeupException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -111,7 +111,7 @@ public final class ConsumeCommand extends ClientCommand {
     Numbers.requirePositive(max, "--max");
     RecordFormat shape = RecordFormat.parse(format == null ? (json ? "json" : "value") : format);
     Properties config = cluster.properties();
-    config.put("enable.auto.commit", "false");
+
     // A misspelt topic name must fail, not create a topic.
     config.put("allow.auto.create.topics", "false");
     config.put("isolation.level", committed ? "read_committed" : "read_uncommitted");
@@ -120,8 +120,7 @@ public final class ConsumeCommand extends ClientCommand {
       config.put("group.id", group);
     }
     CountDownLatch done = new CountDownLatch(1);
-    try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+    try (KafkaConsumer<byte[], byte[]> consumer = ClusterOptions.consumer(config)) {
       Thread onInterrupt = new Thread(() -> wake(consumer, done));
       Runtime.getRuntime().addShutdownHook(onInterrupt);
       try {
@@ -131,7 +130,7 @@ public final class ConsumeCommand extends ClientCommand {
           join(consumer);
         }
         read(consumer, shape);
-      } catch (org.apache.kafka.common.errors.WakeupException e) {
+      } catch (WakeupException e) {
         // Ctrl-C: the finally block commits the printed records.
       } finally {
         lines.flush();
@@ -189,11 +188,7 @@ public final class ConsumeCommand extends ClientCommand {
     List<TopicPartition> mine = new ArrayList<>();
     for (String topic : topics) {
       List<TopicPartition> all = Positions.partitionsOf(consumer, topic);
-      for (int partition : partitions) {
-        if (partition < 0 || partition >= all.size()) {
-          throw noPartition("" + partition, topic, "" + all.size());
-        }
-      }
+      partitions.forEach(index -> Topics.partition(topic, index, all.size()));
       all.stream()
           .filter(p -> partitions.isEmpty() || partitions.contains(p.partition()))
           .forEach(mine::add);
@@ -209,7 +204,7 @@ public final class ConsumeCommand extends ClientCommand {
 
   private void read(KafkaConsumer<byte[], byte[]> consumer, RecordFormat shape) {
     Map<TopicPartition, Long> ends = new HashMap<>();
-    Progress progress = new Progress(err(), "records");
+    Progress progress = new Progress(err());
     long startNs = System.nanoTime();
     while (progress.count() < max) {
       ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
@@ -221,7 +216,7 @@ public final class ConsumeCommand extends ClientCommand {
           continue;
         }
         lines.println(shape.line(record));
-        progress.step(0);
+        progress.step();
       }
       if (lines.checkError()) {
         // The program that reads the output has ended (head, less).

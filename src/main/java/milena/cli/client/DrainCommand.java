@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import milena.common.PartitionOrder;
 import milena.common.config.Cordon;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
@@ -74,7 +74,7 @@ final class DrainCommand extends ClientCommand {
         start(admin, plan(admin)); // for topics that were created meanwhile
       }
       if (throttle != null && admin.listPartitionReassignments().reassignments().get().isEmpty()) {
-        MoveThrottles.clear(admin, TopicsCommand.all(admin));
+        MoveThrottles.clear(admin, Topics.all(admin));
       }
       if (!started.isEmpty()) {
         // A partition for which this fails keeps a working leader.
@@ -87,11 +87,7 @@ final class DrainCommand extends ClientCommand {
   /** Keeps new topics off the broker. Returns false if the cluster is too old for that. */
   private boolean cordon(Admin admin) throws Exception {
     try {
-      ConfigsCommand.alter(
-          admin,
-          new ConfigResource(ConfigResource.Type.BROKER, "" + broker),
-          Map.of(Cordon.SETTING, Cordon.ALL),
-          List.of());
+      Configs.alter(admin, Configs.broker(broker), Map.of(Cordon.SETTING, Cordon.ALL), List.of());
       return true;
     } catch (ExecutionException e) {
       if (e.getCause() instanceof AuthorizationException) {
@@ -126,7 +122,7 @@ final class DrainCommand extends ClientCommand {
   /** All topics, but for those that are deleted meanwhile. */
   private static Collection<TopicDescription> topics(Admin admin) throws Exception {
     List<TopicDescription> topics = new ArrayList<>();
-    for (var answer : admin.describeTopics(TopicsCommand.all(admin)).topicNameValues().values()) {
+    for (var answer : admin.describeTopics(Topics.all(admin)).topicNameValues().values()) {
       try {
         topics.add(answer.get());
       } catch (ExecutionException e) {
@@ -144,21 +140,20 @@ final class DrainCommand extends ClientCommand {
    * @throws CommandFailure when one of them would wait for a broker that is down
    */
   private int left(Admin admin) throws Exception {
-    List<Integer> up = admin.describeCluster().nodes().get().stream().map(Node::id).toList();
+    List<Integer> up = Topics.ids(admin.describeCluster().nodes().get());
     int left = 0;
-    for (TopicDescription topic : topics(admin)) {
-      for (TopicPartitionInfo partition : topic.partitions()) {
-        List<Integer> brokers = partition.replicas().stream().map(Node::id).toList();
-        if (brokers.contains(broker)) {
-          left++;
-          boolean hasLeader = partition.leader() != null && !partition.leader().isEmpty();
-          // Without a leader, the broker itself may have the only whole copy.
-          for (int id : brokers) {
-            if (!up.contains(id) && (id != broker || !hasLeader)) {
-              throw new CommandFailure(
-                  "Broker %d is down, and %s-%d can't move without it. Start it, and run this again."
-                      .formatted(id, topic.name(), partition.partition()));
-            }
+    for (var each : Topics.partitions(topics(admin)).entrySet()) {
+      TopicPartitionInfo partition = each.getValue();
+      List<Integer> brokers = Topics.ids(partition.replicas());
+      if (brokers.contains(broker)) {
+        left++;
+        boolean hasLeader = partition.leader() != null && !partition.leader().isEmpty();
+        // Without a leader, the broker itself may have the only whole copy.
+        for (int id : brokers) {
+          if (!up.contains(id) && (id != broker || !hasLeader)) {
+            throw new CommandFailure(
+                "Broker %d is down, and %s can't move without it. Start it, and run this again."
+                    .formatted(id, each.getKey()));
           }
         }
       }
@@ -178,7 +173,7 @@ final class DrainCommand extends ClientCommand {
     targets.remove(broker);
     // Partitions of other brokers count for the shares, if they can stay where they are.
     now.values().removeIf(its -> !its.contains(broker) && !targets.keySet().containsAll(its));
-    Map<TopicPartition, Long> bytes = Moves.bytes(admin, up.stream().map(Node::id).toList());
+    Map<TopicPartition, Long> bytes = Moves.bytes(admin, Topics.ids(up));
     ReassignmentPlan plan = new ReassignmentPlan(now).drained(bytes, targets);
     plan.replicas().entrySet().removeIf(each -> each.getValue().equals(now.get(each.getKey())));
     return plan;
@@ -235,15 +230,11 @@ final class DrainCommand extends ClientCommand {
     }
     if (json) {
       showJson(
-          Map.of(
-              "broker",
-              broker,
-              "may_stop",
-              mayStop,
-              "controller",
-              voter != null,
-              "unregistered",
-              isDown));
+          Json.object()
+              .put("broker", broker)
+              .put("may_stop", mayStop)
+              .put("controller", voter != null)
+              .put("unregistered", isDown));
     } else {
       lines.forEach(line -> say(line.formatted(broker)));
     }
@@ -259,7 +250,7 @@ final class DrainCommand extends ClientCommand {
         throw new CommandFailure(
             ("Don't stop broker %d yet: its disks still have %d replicas, such as %s. Run this again, as a"
                     + " user who may describe all topics.")
-                .formatted(broker, held.size(), Collections.min(held, GroupsCommand.BY_NAME)));
+                .formatted(broker, held.size(), Collections.min(held, PartitionOrder.BY_NAME)));
       }
       Thread.sleep(POLL_MS);
       held = Moves.bytes(admin, List.of(broker)).keySet();

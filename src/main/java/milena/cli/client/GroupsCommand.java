@@ -4,17 +4,18 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import milena.kafka.lag.OffsetReset;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -37,13 +38,11 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {
       GroupsCommand.ListThem.class,
-      GroupDescription.class,
+      DescribeGroupCommand.class,
       GroupsCommand.ResetOffsets.class,
       GroupsCommand.Delete.class
     })
 public final class GroupsCommand extends ClusterCommandGroup {
-  static final Comparator<TopicPartition> BY_NAME =
-      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
   @Command(name = "list", description = "Lists the groups.")
   static final class ListThem extends ClientCommand {
@@ -82,7 +81,7 @@ public final class GroupsCommand extends ClusterCommandGroup {
         description = "Topics to reset (default: all that the group has offsets for). Repeatable.")
     private List<String> topics = List.of();
 
-    @picocli.CommandLine.ArgGroup(multiplicity = "1")
+    @ArgGroup(multiplicity = "1")
     private Target target;
 
     static final class Target {
@@ -106,7 +105,7 @@ public final class GroupsCommand extends ClusterCommandGroup {
     int run() throws Exception {
       try (Admin admin = admin()) {
         BrokerChecks.requireGroups(admin);
-        Map<TopicPartition, Long> committed = committed(admin, group);
+        Map<TopicPartition, Long> committed = GroupLookup.committed(admin, group);
         Map<TopicPartition, OffsetReset.Range> ranges =
             Positions.ranges(admin, partitions(admin, committed));
         Map<TopicPartition, Long> wanted =
@@ -135,16 +134,15 @@ public final class GroupsCommand extends ClusterCommandGroup {
               move.distance());
         }
         if (json) {
-          Map<String, Object> answer = new LinkedHashMap<>();
-          answer.put("group", group);
-          answer.put("executed", execute);
-          answer.put("partitions", rows.asMaps());
-          showJson(answer);
+          showJson(
+              Json.object()
+                  .put("group", group)
+                  .put("executed", execute)
+                  .putPOJO("partitions", rows));
         } else {
           rows.print(out());
           if (!execute) {
-            out().println("Nothing was changed. Add --execute to commit these offsets.");
-            out().flush();
+            say("Nothing was changed. Add --execute to commit these offsets.");
           }
         }
         return 0;
@@ -164,17 +162,13 @@ public final class GroupsCommand extends ClusterCommandGroup {
       for (String given : topics) {
         int colon = given.indexOf(':');
         String topic = colon < 0 ? given : given.substring(0, colon);
-        int count =
-            TopicsCommand.describe(admin, List.of(topic)).iterator().next().partitions().size();
+        int count = Topics.partitionCount(admin, topic);
         if (colon < 0) {
           IntStream.range(0, count).forEach(p -> partitions.add(new TopicPartition(topic, p)));
         } else {
           for (String number : given.substring(colon + 1).split(",")) {
-            int partition = Numbers.nonNegative(number, "partition");
-            if (partition >= count) {
-              throw noPartition(number, topic, "" + count);
-            }
-            partitions.add(new TopicPartition(topic, partition));
+            partitions.add(
+                Topics.partition(topic, Numbers.nonNegative(number, "partition"), count));
           }
         }
       }
@@ -196,21 +190,5 @@ public final class GroupsCommand extends ClusterCommandGroup {
         return 0;
       }
     }
-  }
-
-  static Map<TopicPartition, Long> committed(Admin admin, String group)
-      throws ExecutionException, InterruptedException {
-    Map<TopicPartition, Long> committed = new HashMap<>();
-    admin
-        .listConsumerGroupOffsets(group)
-        .partitionsToOffsetAndMetadata()
-        .get()
-        .forEach(
-            (partition, offset) -> {
-              if (offset != null) {
-                committed.put(partition, offset.offset());
-              }
-            });
-    return committed;
   }
 }

@@ -28,12 +28,9 @@ final class HealthCommand extends ClientCommand {
     }
     Rows rows = findings.rows(!json);
     if (json) {
-      showJson(Map.of("healthy", findings.isHealthy(), "findings", rows.asMaps()));
-    } else if (rows.isEmpty()) {
-      out().println("All is well.");
-      out().flush();
+      showJson(Map.of("healthy", findings.isHealthy(), "findings", rows));
     } else {
-      rows.print(out());
+      show(rows, "All is well.");
     }
     return findings.isHealthy() ? 0 : 1;
   }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.stream.Collectors;
 import milena.common.ClientText;
@@ -26,6 +27,11 @@ final class Json {
           .build();
 
   private Json() {}
+
+  /** An empty object, whose fields keep their order. */
+  static ObjectNode object() {
+    return MAPPER.createObjectNode();
+  }
 
   /** On several lines, for answers. */
   static String pretty(Object value) {

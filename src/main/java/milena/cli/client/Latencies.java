@@ -21,7 +21,6 @@ final class Latencies {
   private final long startNs = System.nanoTime();
   private Histogram interval;
   private long lastNs = startNs;
-  private long bytes;
 
   void record(long latencyNs) {
     recorder.recordValue(Math.max(0, Math.min(HIGHEST_US, latencyNs / 1000)));
@@ -31,7 +30,7 @@ final class Latencies {
   void tick(PrintWriter err, int size) {
     long now = System.nanoTime();
     Histogram last = next();
-    bytes += last.getTotalCount() * size;
+
     double seconds = (now - lastNs) / 1e9;
     lastNs = now;
     err.printf(
@@ -53,38 +52,26 @@ final class Latencies {
     return interval;
   }
 
-  /** The summary for JSON. */
-  Map<String, Object> asMap(int size) {
+  /** Ends the measurement; {@code size} is a record's payload in bytes. */
+  Throughput finish(int size) {
     next();
-    double seconds = (System.nanoTime() - startNs) / 1e9;
-    Map<String, Object> map = new LinkedHashMap<>();
-    map.put("records", whole.getTotalCount());
-    map.put("seconds", seconds);
-    map.put("records_per_s", whole.getTotalCount() / seconds);
-    map.put("mb_per_s", whole.getTotalCount() * (double) size / 1e6 / seconds);
-    Map<String, Object> ms = new LinkedHashMap<>();
+    long records = whole.getTotalCount();
+    return new Throughput(records, records * (double) size, (System.nanoTime() - startNs) / 1e9);
+  }
+
+  /** The percentiles in milliseconds, by their names. */
+  Map<String, Double> percentilesMs() {
+    Map<String, Double> ms = new LinkedHashMap<>();
     for (double percentile : PERCENTILES) {
       ms.put(name(percentile), whole.getValueAtPercentile(percentile) / 1000.0);
     }
-    map.put("latency_ms", ms);
-    return map;
+    return ms;
   }
 
-  /** Prints the summary as text. */
-  void print(PrintWriter out, Map<String, Object> map) {
-    out.printf(
-        Locale.ROOT,
-        "%,d records in %.1f s: %,.0f/s, %.1f MB/s%n",
-        map.get("records"),
-        map.get("seconds"),
-        map.get("records_per_s"),
-        map.get("mb_per_s"));
+  /** Prints a line for each percentile. */
+  void print(PrintWriter out) {
     for (double percentile : PERCENTILES) {
-      out.printf(
-          Locale.ROOT,
-          "  %-6s %10s%n",
-          name(percentile),
-          ms(whole.getValueAtPercentile(percentile)));
+      out.printf("  %-6s %10s%n", name(percentile), ms(whole.getValueAtPercentile(percentile)));
     }
     out.flush();
   }

@@ -2,13 +2,14 @@ package milena.cli.client;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -148,24 +150,15 @@ public final class LogCommand extends CommandGroup {
                   TimestampType.CREATE_TIME,
                   -1,
                   -1,
-                  copy(cursor.key()),
-                  copy(cursor.value()),
+                  Utils.toNullableArray(cursor.key()),
+                  Utils.toNullableArray(cursor.value()),
                   new RecordHeaders(cursor.headers()),
-                  java.util.Optional.empty());
+                  Optional.empty());
           out().println((isJson() ? "" : "    ") + shape.line(record));
         }
       } catch (InvalidRecordException e) {
         out().println("    can't be read: " + e.getMessage());
       }
-    }
-
-    private static byte[] copy(ByteBuffer bytes) {
-      if (bytes == null) {
-        return null;
-      }
-      byte[] copy = new byte[bytes.remaining()];
-      bytes.get(copy);
-      return copy;
     }
 
     private static Map<String, Object> describe(RecordBatch batch) {
@@ -175,7 +168,7 @@ public final class LogCommand extends CommandGroup {
       map.put("records", batch.recordCount());
       map.put("bytes", batch.sizeInBytes());
       map.put("epoch", batch.partitionLeaderEpoch());
-      map.put("time", java.time.Instant.ofEpochMilli(batch.maxTimestamp()).toString());
+      map.put("time", Instant.ofEpochMilli(batch.maxTimestamp()).toString());
       map.put("crc", batch.isCrcValid() ? "ok" : "WRONG");
       if (batch.isCompressed()) {
         map.put("compression", batch.compressionType().name);
@@ -222,12 +215,14 @@ public final class LogCommand extends CommandGroup {
         }
       }
       if (isJson()) {
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("segments", segments.size());
-        answer.put("records", records);
-        answer.put("bytes", bytes);
-        answer.put("damaged", damaged.asMaps());
-        out().println(Json.pretty(answer));
+        out()
+            .println(
+                Json.pretty(
+                    Json.object()
+                        .put("segments", segments.size())
+                        .put("records", records)
+                        .put("bytes", bytes)
+                        .putPOJO("damaged", damaged)));
       } else {
         if (!damaged.isEmpty()) {
           damaged.print(out());

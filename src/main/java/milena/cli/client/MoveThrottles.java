@@ -47,16 +47,16 @@ final class MoveThrottles {
               add(targets, partition, after.stream().filter(b -> !now.contains(b)).toList());
             });
     for (int broker : brokers) {
-      ConfigsCommand.alter(
+      Configs.alter(
           admin,
-          new ConfigResource(ConfigResource.Type.BROKER, "" + broker),
+          Configs.broker(broker),
           BROKER_SETTINGS.stream().collect(Collectors.toMap(n -> n, n -> "" + bytesPerSecond)),
           List.of());
     }
     for (String topic : sources.keySet()) {
-      ConfigsCommand.alter(
+      Configs.alter(
           admin,
-          new ConfigResource(ConfigResource.Type.TOPIC, topic),
+          Configs.topic(topic),
           Map.of(
               TOPIC_SETTINGS.get(0), String.join(",", sources.get(topic)),
               TOPIC_SETTINGS.get(1), String.join(",", targets.get(topic))),
@@ -73,21 +73,20 @@ final class MoveThrottles {
   /** Removes the throttle from all brokers and these topics. */
   static void clear(Admin admin, Collection<String> topics) throws Exception {
     for (Node node : admin.describeCluster().nodes().get()) {
-      clear(
-          admin, new ConfigResource(ConfigResource.Type.BROKER, node.idString()), BROKER_SETTINGS);
+      clear(admin, Configs.broker(node.id()), BROKER_SETTINGS);
     }
     for (String topic : topics) {
-      clear(admin, new ConfigResource(ConfigResource.Type.TOPIC, topic), TOPIC_SETTINGS);
+      clear(admin, Configs.topic(topic), TOPIC_SETTINGS);
     }
   }
 
   private static void clear(Admin admin, ConfigResource resource, List<String> names)
       throws Exception {
     Set<String> set =
-        new TreeSet<>(ConfigsCommand.overridden(admin, List.of(resource)).get(resource).keySet());
+        new TreeSet<>(Configs.overridden(admin, List.of(resource)).get(resource).keySet());
     set.retainAll(names);
     if (!set.isEmpty()) {
-      ConfigsCommand.alter(admin, resource, Map.of(), set);
+      Configs.alter(admin, resource, Map.of(), set);
     }
   }
 }

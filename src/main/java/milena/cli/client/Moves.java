@@ -20,7 +20,6 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Asks a cluster where its replicas are, and tells it to move them. */
@@ -51,18 +50,13 @@ final class Moves {
     Map<TopicPartition, PartitionReassignment> moving =
         ifAllowed(admin.listPartitionReassignments().reassignments());
     Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
-    for (var topic : topics.call()) {
-      for (var partition : topic.partitions()) {
-        TopicPartition name = new TopicPartition(topic.name(), partition.partition());
-        PartitionReassignment move = moving.get(name);
-        replicas.put(
-            name,
-            move == null
-                ? partition.replicas().stream().map(Node::id).toList()
-                : move.replicas().stream()
-                    .filter(id -> !without.apply(move).contains(id))
-                    .toList());
-      }
+    for (var partition : Topics.partitions(topics.call()).entrySet()) {
+      PartitionReassignment move = moving.get(partition.getKey());
+      replicas.put(
+          partition.getKey(),
+          move == null
+              ? Topics.ids(partition.getValue().replicas())
+              : move.replicas().stream().filter(id -> !without.apply(move).contains(id)).toList());
     }
     return new ReassignmentPlan(replicas);
   }
@@ -85,8 +79,7 @@ final class Moves {
   static Map<Integer, String> targets(Admin admin, Collection<Node> up) throws Exception {
     Map<Integer, String> racks = new TreeMap<>();
     up.forEach(node -> racks.put(node.id(), node.rack()));
-    List<ConfigResource> brokers =
-        up.stream().map(node -> new ConfigResource(Type.BROKER, node.idString())).toList();
+    List<ConfigResource> brokers = up.stream().map(node -> Configs.broker(node.id())).toList();
     ifAllowed(admin.describeConfigs(brokers).all())
         .forEach(
             (broker, settings) -> {

@@ -1,8 +1,6 @@
 package milena.cli.client;
 
-import java.util.Locale;
-
-/** Parses and formats numbers of the command line. */
+/** Parses and checks numbers of the command line. */
 final class Numbers {
   private Numbers() {}
 
@@ -28,10 +26,5 @@ final class Numbers {
     if (!(number > 0)) {
       throw new UsageError(option + " must be more than 0.");
     }
-  }
-
-  /** With a separator between thousands. */
-  static String grouped(long number) {
-    return String.format(Locale.ROOT, "%,d", number);
   }
 }

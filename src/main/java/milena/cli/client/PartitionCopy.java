@@ -14,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The copy of a partition in a backup: a log with the same records at the same offsets. Records of
@@ -88,8 +89,8 @@ final class PartitionCopy implements Closeable {
     batch.append(
         record.offset(),
         record.timestamp(),
-        wrapped(record.key()),
-        wrapped(record.value()),
+        Utils.wrapNullable(record.key()),
+        Utils.wrapNullable(record.value()),
         record.headers().toArray());
     return true;
   }
@@ -114,10 +115,6 @@ final class PartitionCopy implements Closeable {
 
   private int epochOf(ConsumerRecord<byte[], byte[]> record) {
     return record.leaderEpoch().orElse(extent.epoch());
-  }
-
-  private static ByteBuffer wrapped(byte[] bytes) {
-    return bytes == null ? null : ByteBuffer.wrap(bytes);
   }
 
   /** Writes the records so far. */

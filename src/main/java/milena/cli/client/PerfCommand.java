@@ -17,8 +17,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -69,11 +67,10 @@ public final class PerfCommand extends ClusterCommandGroup {
     }
 
     void report(Latencies latencies, int size) {
-      Map<String, Object> whole = latencies.asMap(size);
-      if (json) {
-        showJson(whole);
-      } else {
-        latencies.print(out(), whole);
+      Throughput whole = latencies.finish(size);
+      tell(whole.text(), whole.asJson().putPOJO("latency_ms", latencies.percentilesMs()));
+      if (!json) {
+        latencies.print(out());
       }
     }
   }
@@ -95,12 +92,7 @@ public final class PerfCommand extends ClusterCommandGroup {
     String acks;
 
     KafkaProducer<byte[], byte[]> producer() {
-      Properties config = config();
-      config.put("acks", acks);
-      if (!acks.equals("all") && !acks.equals("-1")) {
-        config.put("enable.idempotence", "false");
-      }
-      return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+      return ClusterOptions.producer(config(), acks);
     }
 
     byte[] payload() {
@@ -199,21 +191,8 @@ public final class PerfCommand extends ClusterCommandGroup {
             nextLine = now + LINE_EVERY_NS;
           }
         }
-        double seconds = (System.nanoTime() - start) / 1e9;
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("records", read);
-        answer.put("seconds", seconds);
-        answer.put("records_per_s", read / seconds);
-        answer.put("mb_per_s", bytes / 1e6 / seconds);
-        tell(
-            String.format(
-                Locale.ROOT,
-                "%,d records in %.1f s: %,.0f/s, %.1f MB/s",
-                read,
-                seconds,
-                read / seconds,
-                bytes / 1e6 / seconds),
-            answer);
+        Throughput whole = new Throughput(read, bytes, (System.nanoTime() - start) / 1e9);
+        tell(whole.text(), whole.asJson());
         return 0;
       }
     }
@@ -306,10 +285,9 @@ public final class PerfCommand extends ClusterCommandGroup {
 
   private static KafkaConsumer<byte[], byte[]> consumer(
       Properties config, String topic, boolean fromBeginning) {
-    config.put("enable.auto.commit", "false");
+
     config.put("allow.auto.create.topics", "false");
-    KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    KafkaConsumer<byte[], byte[]> consumer = ClusterOptions.consumer(config);
     List<TopicPartition> partitions;
     try {
       partitions = Positions.partitionsOf(consumer, topic);

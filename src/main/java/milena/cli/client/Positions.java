@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
+import milena.kafka.lag.OffsetReset;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -20,11 +20,16 @@ final class Positions {
   static Map<TopicPartition, OffsetReset.Range> ranges(
       Admin admin, Collection<TopicPartition> partitions)
       throws ExecutionException, InterruptedException {
-    Map<TopicPartition, Long> starts = list(admin, partitions, p -> OffsetSpec.earliest());
-    Map<TopicPartition, Long> ends = list(admin, partitions, p -> OffsetSpec.latest());
+    Map<TopicPartition, Long> starts = list(admin, partitions, OffsetSpec.earliest());
+    Map<TopicPartition, Long> ends = ends(admin, partitions);
     Map<TopicPartition, OffsetReset.Range> ranges = new HashMap<>();
     starts.forEach((p, start) -> ranges.put(p, new OffsetReset.Range(start, ends.get(p))));
     return ranges;
+  }
+
+  static Map<TopicPartition, Long> ends(Admin admin, Collection<TopicPartition> partitions)
+      throws ExecutionException, InterruptedException {
+    return list(admin, partitions, OffsetSpec.latest());
   }
 
   /** The offset of the starting point in each partition, within its log. */
@@ -34,7 +39,7 @@ final class Positions {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     Map<TopicPartition, Long> atTime =
         point instanceof StartingPoint.Time time
-            ? list(admin, ranges.keySet(), p -> OffsetSpec.forTimestamp(time.timestampMs()))
+            ? list(admin, ranges.keySet(), OffsetSpec.forTimestamp(time.timestampMs()))
             : Map.of();
     ranges.forEach(
         (partition, range) -> offsets.put(partition, within(point, range, atTime.get(partition))));
@@ -56,10 +61,10 @@ final class Positions {
   }
 
   private static Map<TopicPartition, Long> list(
-      Admin admin, Collection<TopicPartition> partitions, Function<TopicPartition, OffsetSpec> of)
+      Admin admin, Collection<TopicPartition> partitions, OffsetSpec which)
       throws ExecutionException, InterruptedException {
     Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-    partitions.forEach(p -> asked.put(p, of.apply(p)));
+    partitions.forEach(p -> asked.put(p, which));
     Map<TopicPartition, Long> offsets = new HashMap<>();
     if (!asked.isEmpty()) {
       admin.listOffsets(asked).all().get().forEach((p, info) -> offsets.put(p, info.offset()));

@@ -20,7 +20,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -116,15 +115,13 @@ public final class ProduceCommand extends ClientCommand {
   @Override
   int run() throws Exception {
     Properties config = cluster.properties();
-    config.put("acks", acks);
+
     config.putIfAbsent("linger.ms", "5");
     config.putIfAbsent("batch.size", "131072");
     config.putIfAbsent(
         "delivery.timeout.ms", Integer.toString(cluster.timeoutSeconds() * 1000 + 5));
     config.put("max.block.ms", Integer.toString(cluster.timeoutSeconds() * 1000));
-    if (!acks.equals("all") && !acks.equals("-1")) {
-      config.put("enable.idempotence", "false");
-    }
+
     if (compression != null) {
       config.put("compression.type", compression);
     }
@@ -141,15 +138,11 @@ public final class ProduceCommand extends ClientCommand {
         format == LineFormat.json
             ? InputRecord.json(topic, partition, all)
             : InputRecord.lines(topic, partition, key, RecordFormat.unescaped(separator), all);
-    Progress progress = new Progress(err(), "records");
-    try (KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+    Progress progress = new Progress(err());
+    try (KafkaProducer<byte[], byte[]> producer = ClusterOptions.producer(config, acks)) {
       if (partition != null) {
         // Fail early: the producer would wait its whole time-out for a missing partition.
-        int count = producer.partitionsFor(topic).size();
-        if (partition < 0 || partition >= count) {
-          throw noPartition("" + partition, topic, "" + count);
-        }
+        Topics.partition(topic, partition, producer.partitionsFor(topic).size());
       }
       for (String value : values) {
         send(producer, input, value.getBytes(StandardCharsets.UTF_8), progress);
@@ -229,7 +222,7 @@ public final class ProduceCommand extends ClientCommand {
             count(metadata);
           }
         });
-    progress.step(0);
+    progress.step();
   }
 
   /** Called on the producer's thread; the totals are read after the producer is closed. */

@@ -12,23 +12,18 @@ final class Progress {
 
   private final boolean shown = Boolean.getBoolean("milena.progress");
   private final PrintWriter err;
-  private final String what;
+
   private final long startNs = System.nanoTime();
   private long lastNs = startNs;
   private long count;
   private boolean printed;
 
-  Progress(PrintWriter err, String what) {
+  Progress(PrintWriter err) {
     this.err = err;
-    this.what = what;
   }
 
-  /**
-   * Counts one more record.
-   *
-   * @param total the expected number; 0 if unknown
-   */
-  void step(long total) {
+  /** Counts one more record. */
+  void step() {
     count++;
     // Read the clock only every 256 steps.
     if (shown && (count & 0xff) == 0) {
@@ -36,13 +31,7 @@ final class Progress {
       if (now - lastNs >= EVERY_NS) {
         lastNs = now;
         double rate = count * 1e9 / (now - startNs);
-        err.print(
-            "\r"
-                + Numbers.grouped(count)
-                + (total > 0 ? " of " + Numbers.grouped(total) : "")
-                + " "
-                + what
-                + String.format(Locale.ROOT, ", %,.0f/s   ", rate));
+        err.printf(Locale.ROOT, "\r%,d records, %,.0f/s   ", count, rate);
         err.flush();
         printed = true;
       }

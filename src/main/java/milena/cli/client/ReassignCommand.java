@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.common.FileErrors;
+import milena.common.PartitionOrder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.Node;
@@ -79,11 +80,9 @@ public final class ReassignCommand extends ClusterCommandGroup {
           throw new CommandFailure("These brokers are not up: " + missing + ".");
         }
         Collection<String> which = topics.isEmpty() ? admin.listTopics().names().get() : topics;
-        Map<TopicPartition, Long> bytes = Moves.bytes(admin, up.stream().map(Node::id).toList());
+        Map<TopicPartition, Long> bytes = Moves.bytes(admin, Topics.ids(up));
         showJson(
-            Moves.wanted(admin, () -> TopicsCommand.describe(admin, which))
-                .spread(bytes, racks)
-                .asMap());
+            Moves.wanted(admin, () -> Topics.describe(admin, which)).spread(bytes, racks).asJson());
         return 0;
       }
     }
@@ -114,8 +113,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
       }
       try (Admin admin = admin()) {
         Map<TopicPartition, List<Integer>> before =
-            Moves.settled(
-                    admin, () -> TopicsCommand.describe(admin, topicsOf(plan.replicas().keySet())))
+            Moves.settled(admin, () -> Topics.describe(admin, topicsOf(plan.replicas().keySet())))
                 .replicas();
         before.keySet().retainAll(plan.replicas().keySet());
         for (TopicPartition each : plan.replicas().keySet()) {
@@ -125,7 +123,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
           }
         }
         if (rollback != null) {
-          Files.writeString(rollback, Json.pretty(new ReassignmentPlan(before).asMap()) + "\n");
+          Files.writeString(rollback, Json.pretty(new ReassignmentPlan(before).asJson()) + "\n");
         }
         if (throttle != null) {
           MoveThrottles.set(admin, plan, before, throttle);
@@ -154,7 +152,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
             admin.listPartitionReassignments().reassignments().get();
         Rows rows = new Rows("topic", "partition", "replicas", "adding", "removing");
         moving.entrySet().stream()
-            .sorted(Map.Entry.comparingByKey(GroupsCommand.BY_NAME))
+            .sorted(Map.Entry.comparingByKey(PartitionOrder.BY_NAME))
             .forEach(
                 e ->
                     rows.add(
@@ -164,14 +162,9 @@ public final class ReassignCommand extends ClusterCommandGroup {
                         e.getValue().addingReplicas(),
                         e.getValue().removingReplicas()));
         if (moving.isEmpty() && clear) {
-          MoveThrottles.clear(admin, TopicsCommand.all(admin));
+          MoveThrottles.clear(admin, Topics.all(admin));
         }
-        if (moving.isEmpty() && !json) {
-          out().println("No moves in progress.");
-          out().flush();
-        } else {
-          show(rows);
-        }
+        show(rows, "No moves in progress.");
         return 0;
       }
     }

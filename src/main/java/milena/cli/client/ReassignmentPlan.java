@@ -1,17 +1,19 @@
 package milena.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import milena.common.PartitionOrder;
 import milena.metadata.decision.Balance;
 import milena.metadata.decision.Balance.Part;
 import org.apache.kafka.common.TopicPartition;
@@ -23,11 +25,9 @@ import org.apache.kafka.common.TopicPartition;
  * @param replicas broker ids by partition, the preferred leader first
  */
 record ReassignmentPlan(Map<TopicPartition, List<Integer>> replicas) {
-  private static final Comparator<TopicPartition> BY_NAME =
-      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
   ReassignmentPlan {
-    TreeMap<TopicPartition, List<Integer>> ordered = new TreeMap<>(BY_NAME);
+    TreeMap<TopicPartition, List<Integer>> ordered = new TreeMap<>(PartitionOrder.BY_NAME);
     ordered.putAll(replicas);
     replicas = ordered;
   }
@@ -177,19 +177,16 @@ record ReassignmentPlan(Map<TopicPartition, List<Integer>> replicas) {
   }
 
   /** The plan in the form that {@link #read} parses. */
-  Map<String, Object> asMap() {
-    List<Map<String, Object>> partitions = new ArrayList<>();
+  ObjectNode asJson() {
+    ObjectNode plan = Json.object().put("version", 1);
+    ArrayNode partitions = plan.putArray("partitions");
     replicas.forEach(
-        (partition, brokers) -> {
-          Map<String, Object> entry = new LinkedHashMap<>();
-          entry.put("topic", partition.topic());
-          entry.put("partition", partition.partition());
-          entry.put("replicas", brokers);
-          partitions.add(entry);
-        });
-    Map<String, Object> plan = new LinkedHashMap<>();
-    plan.put("version", 1);
-    plan.put("partitions", partitions);
+        (name, brokers) ->
+            partitions
+                .addObject()
+                .put("topic", name.topic())
+                .put("partition", name.partition())
+                .putPOJO("replicas", brokers));
     return plan;
   }
 }

@@ -6,6 +6,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,7 +128,7 @@ interface RecordFormat {
     map.put("timestamp_type", record.timestampType().toString().toLowerCase(Locale.ROOT));
     put(map, "key", record.key());
     put(map, "value", record.value());
-    List<Map<String, Object>> headers = new java.util.ArrayList<>();
+    List<Map<String, Object>> headers = new ArrayList<>();
     for (Header header : record.headers()) {
       Map<String, Object> one = new LinkedHashMap<>();
       one.put("name", header.key());

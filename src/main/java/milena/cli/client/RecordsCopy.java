@@ -123,7 +123,7 @@ final class RecordsCopy {
     while (!left.isEmpty()) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
         if (copies.get(new TopicPartition(record.topic(), record.partition())).add(record)) {
-          progress.step(0);
+          progress.step();
         }
         lastNs = System.nanoTime();
       }

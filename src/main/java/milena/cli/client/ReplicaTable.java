@@ -1,14 +1,14 @@
 package milena.cli.client;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import milena.common.ClientText;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
@@ -57,16 +57,16 @@ record ReplicaTable(TopicDescription topic, Map<String, String> configs) {
     if (partition.leader() != null && partition.leader().id() == broker) {
       return "L";
     }
-    if (ids(partition.isr()).contains(broker)) {
+    if (Topics.ids(partition.isr()).contains(broker)) {
       return "s";
     }
-    return ids(partition.replicas()).contains(broker) ? "o" : " ";
+    return Topics.ids(partition.replicas()).contains(broker) ? "o" : " ";
   }
 
   private static List<String> remarks(TopicPartitionInfo partition) {
     List<String> remarks = new ArrayList<>();
-    List<Integer> behind = new ArrayList<>(ids(partition.replicas()));
-    behind.removeAll(ids(partition.isr()));
+    List<Integer> behind = new ArrayList<>(Topics.ids(partition.replicas()));
+    behind.removeAll(Topics.ids(partition.isr()));
     if (partition.leader() == null || partition.leader().isEmpty()) {
       remarks.add("NO LEADER");
     } else if (partition.leader().id() != partition.replicas().get(0).id()) {
@@ -78,32 +78,23 @@ record ReplicaTable(TopicDescription topic, Map<String, String> configs) {
     return remarks;
   }
 
-  private static List<Integer> ids(List<Node> nodes) {
-    return nodes.stream().map(Node::id).toList();
-  }
-
-  Map<String, Object> asMap() {
-    Map<String, Object> map = new LinkedHashMap<>();
-    map.put("topic", topic.name());
-    map.put("id", topic.topicId().toString());
-    map.put("internal", topic.isInternal());
-    map.put("configs", configs);
-    map.put(
-        "partitions",
-        topic.partitions().stream()
-            .map(
-                p -> {
-                  Map<String, Object> one = new LinkedHashMap<>();
-                  one.put("partition", p.partition());
-                  one.put(
-                      "leader",
-                      p.leader() == null || p.leader().isEmpty() ? null : p.leader().id());
-                  one.put("replicas", ids(p.replicas()));
-                  one.put("isr", ids(p.isr()));
-                  one.put("elr", p.elr() == null ? List.of() : ids(p.elr()));
-                  return one;
-                })
-            .toList());
-    return map;
+  ObjectNode asJson() {
+    ObjectNode all =
+        Json.object()
+            .put("topic", topic.name())
+            .put("id", topic.topicId().toString())
+            .put("internal", topic.isInternal())
+            .putPOJO("configs", configs);
+    ArrayNode partitions = all.putArray("partitions");
+    for (TopicPartitionInfo p : topic.partitions()) {
+      partitions
+          .addObject()
+          .put("partition", p.partition())
+          .put("leader", p.leader() == null || p.leader().isEmpty() ? null : p.leader().id())
+          .putPOJO("replicas", Topics.ids(p.replicas()))
+          .putPOJO("isr", Topics.ids(p.isr()))
+          .putPOJO("elr", p.elr() == null ? List.of() : Topics.ids(p.elr()));
+    }
+    return all;
   }
 }

@@ -1,5 +1,6 @@
 package milena.cli.client;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,6 +36,7 @@ final class Rows {
     return rows.isEmpty();
   }
 
+  @JsonValue
   List<Map<String, Object>> asMaps() {
     List<Map<String, Object>> maps = new ArrayList<>();
     for (Object[] row : rows) {

@@ -7,18 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -58,7 +53,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
         Collection<String> names =
             admin.listTopics(new ListTopicsOptions().listInternal(all)).names().get();
         Rows rows = new Rows("topic", "partitions", "replication_factor", "out_of_sync");
-        for (TopicDescription topic : describe(admin, names)) {
+        for (TopicDescription topic : Topics.describe(admin, names)) {
           rows.add(
               topic.name(),
               topic.partitions().size(),
@@ -132,21 +127,15 @@ public final class TopicsCommand extends ClusterCommandGroup {
     int run() throws Exception {
       try (Admin admin = admin()) {
         Collection<String> which = names.isEmpty() ? admin.listTopics().names().get() : names;
-        Collection<TopicDescription> topics = describe(admin, which);
+        Collection<TopicDescription> topics = Topics.describe(admin, which);
         Map<ConfigResource, Map<String, String>> configs =
-            ConfigsCommand.overridden(
-                admin,
-                which.stream()
-                    .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
-                    .toList());
+            Configs.overridden(admin, which.stream().map(Configs::topic).toList());
         List<ReplicaTable> pictures = new ArrayList<>();
         for (TopicDescription topic : topics) {
-          pictures.add(
-              new ReplicaTable(
-                  topic, configs.get(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))));
+          pictures.add(new ReplicaTable(topic, configs.get(Configs.topic(topic.name()))));
         }
         if (json) {
-          showJson(pictures.stream().map(ReplicaTable::asMap).toList());
+          showJson(pictures.stream().map(ReplicaTable::asJson).toList());
         } else {
           pictures.forEach(picture -> picture.print(out()));
         }
@@ -188,8 +177,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
           admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all().get();
         }
         if (!set.isEmpty() || !unset.isEmpty()) {
-          ConfigsCommand.alter(
-              admin, new ConfigResource(ConfigResource.Type.TOPIC, name), set, unset);
+          Configs.alter(admin, Configs.topic(name), set, unset);
         }
         tell("Altered " + name + ".", Map.of("altered", name));
         return 0;
@@ -209,42 +197,5 @@ public final class TopicsCommand extends ClusterCommandGroup {
         return 0;
       }
     }
-  }
-
-  /** Describes topics, sorted by name. */
-  static Collection<TopicDescription> describe(Admin admin, Collection<String> names)
-      throws ExecutionException, InterruptedException {
-    if (names.isEmpty()) {
-      return List.of();
-    }
-    Map<String, KafkaFuture<TopicDescription>> asked =
-        admin.describeTopics(new TreeSet<>(names)).topicNameValues();
-    Map<String, TopicDescription> described = new TreeMap<>();
-    for (String name : names) {
-      described.put(name, known(name, asked.get(name)));
-    }
-    return described.values();
-  }
-
-  /**
-   * Returns the response about a topic.
-   *
-   * @throws CommandFailure when the topic doesn't exist
-   */
-  static <T> T known(String name, KafkaFuture<T> answer)
-      throws ExecutionException, InterruptedException {
-    try {
-      return answer.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-        throw new CommandFailure("There is no topic " + name + ".");
-      }
-      throw e;
-    }
-  }
-
-  /** The names of all topics that the user may see, also the internal ones. */
-  static Set<String> all(Admin admin) throws ExecutionException, InterruptedException {
-    return admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
   }
 }

@@ -11,16 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import milena.common.PartitionOrder;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import picocli.CommandLine.Command;
@@ -101,33 +99,29 @@ public final class TransactionsCommand extends ClusterCommandGroup {
         }
         Rows rows = new Rows("topic", "partition");
         described.topicPartitions().stream()
-            .sorted(GroupsCommand.BY_NAME)
+            .sorted(PartitionOrder.BY_NAME)
             .forEach(p -> rows.add(p.topic(), p.partition()));
         Long seconds = openSeconds(described);
-        if (json) {
-          Map<String, Object> answer = new LinkedHashMap<>();
-          answer.put("transactional_id", id);
-          answer.put("state", described.state().toString());
-          answer.put("open_seconds", seconds);
-          answer.put("timeout_ms", described.transactionTimeoutMs());
-          answer.put("producer_id", described.producerId());
-          answer.put("producer_epoch", described.producerEpoch());
-          answer.put("coordinator", described.coordinatorId());
-          answer.put("partitions", rows.asMaps());
-          showJson(answer);
-        } else {
-          say(
-              "%s  %s%s, time-out %s s, producer %d in epoch %d, coordinator %d"
-                  .formatted(
-                      id,
-                      described.state(),
-                      seconds == null ? "" : " for " + seconds + " s",
-                      described.transactionTimeoutMs() / 1000.0,
-                      described.producerId(),
-                      described.producerEpoch(),
-                      described.coordinatorId()));
-          rows.print(out());
-        }
+        show(
+            "%s  %s%s, time-out %s s, producer %d in epoch %d, coordinator %d"
+                .formatted(
+                    id,
+                    described.state(),
+                    seconds == null ? "" : " for " + seconds + " s",
+                    described.transactionTimeoutMs() / 1000.0,
+                    described.producerId(),
+                    described.producerEpoch(),
+                    described.coordinatorId()),
+            rows,
+            Json.object()
+                .put("transactional_id", id)
+                .put("state", described.state().toString())
+                .put("open_seconds", seconds)
+                .put("timeout_ms", described.transactionTimeoutMs())
+                .put("producer_id", described.producerId())
+                .put("producer_epoch", described.producerEpoch())
+                .put("coordinator", described.coordinatorId())
+                .putPOJO("partitions", rows));
         return 0;
       }
     }
@@ -151,15 +145,13 @@ public final class TransactionsCommand extends ClusterCommandGroup {
     @Override
     int run() throws Exception {
       try (Admin admin = admin()) {
-        Collection<String> names =
-            topics.isEmpty()
-                ? admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get()
-                : topics;
+        Collection<String> names = topics.isEmpty() ? Topics.all(admin) : topics;
         long now = System.currentTimeMillis();
         Rows rows = new Rows("topic", "partition", "start_offset", "last_written", "producer_id");
-        HangingTransactions.find(admin, led(admin, names), now - largestTimeoutMs(admin)).stream()
+        Set<TopicPartition> led = Topics.leaders(admin, names).keySet();
+        HangingTransactions.find(admin, led, now - largestTimeoutMs(admin)).stream()
             .sorted(
-                Comparator.comparing(HangingTransactions.Open::partition, GroupsCommand.BY_NAME))
+                Comparator.comparing(HangingTransactions.Open::partition, PartitionOrder.BY_NAME))
             .forEach(
                 open ->
                     rows.add(
@@ -170,34 +162,16 @@ public final class TransactionsCommand extends ClusterCommandGroup {
                             .truncatedTo(ChronoUnit.SECONDS)
                             .toString(),
                         open.producer().producerId()));
-        if (json || !rows.isEmpty()) {
-          show(rows);
-        } else {
-          out().println("No transaction hangs.");
-          out().flush();
-        }
+        show(rows, "No transaction hangs.");
         return rows.isEmpty() ? 0 : 1;
       }
-    }
-
-    private static List<TopicPartition> led(Admin admin, Collection<String> topics)
-        throws ExecutionException, InterruptedException {
-      List<TopicPartition> led = new ArrayList<>();
-      for (TopicDescription topic : TopicsCommand.describe(admin, topics)) {
-        for (TopicPartitionInfo partition : topic.partitions()) {
-          if (partition.leader() != null && !partition.leader().isEmpty()) {
-            led.add(new TopicPartition(topic.name(), partition.partition()));
-          }
-        }
-      }
-      return led;
     }
 
     private static long largestTimeoutMs(Admin admin)
         throws ExecutionException, InterruptedException {
       List<ConfigResource> brokers =
           admin.describeCluster().nodes().get().stream()
-              .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
+              .map(node -> Configs.broker(node.id()))
               .toList();
       return admin.describeConfigs(brokers).all().get().values().stream()
           .mapToLong(config -> Long.parseLong(config.get("transaction.max.timeout.ms").value()))
@@ -233,12 +207,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
     @Override
     int run() throws Exception {
       try (Admin admin = admin()) {
-        int count =
-            TopicsCommand.describe(admin, List.of(topic)).iterator().next().partitions().size();
-        if (partition < 0 || partition >= count) {
-          throw noPartition("" + partition, topic, "" + count);
-        }
-        TopicPartition at = new TopicPartition(topic, partition);
+        TopicPartition at = Topics.partition(topic, partition, Topics.partitionCount(admin, topic));
         HangingTransactions.Open hanging =
             HangingTransactions.find(admin, List.of(at), Long.MAX_VALUE).stream()
                 .filter(open -> open.startOffset() == startOffset)

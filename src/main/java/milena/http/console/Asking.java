@@ -9,10 +9,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import milena.kafka.api.RequestSender;
 import milena.kafka.lag.ClusterOffsets;
+import milena.kafka.lag.GroupSurvey;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Waits for brokers' answers, on the console's own threads. */
@@ -33,9 +34,9 @@ final class Asking {
 
   /** Asks several brokers at the same time. Those that fail or are too slow are left out. */
   @SuppressWarnings("unchecked") // The caller knows the answer to its own request.
-  static <R extends ApiMessage> Map<Integer, R> each(
-      Collection<Integer> brokers, IntFunction<CompletionStage<ApiMessage>> ask) {
-    Map<Integer, CompletableFuture<ApiMessage>> asked = new LinkedHashMap<>();
+  static <R> Map<Integer, R> each(
+      Collection<Integer> brokers, IntFunction<CompletionStage<?>> ask) {
+    Map<Integer, CompletableFuture<?>> asked = new LinkedHashMap<>();
     for (int broker : brokers) {
       asked.put(
           broker,
@@ -57,14 +58,21 @@ final class Asking {
 
   /** Asks the cluster for offsets. Brokers that fail or are too slow are left out. */
   static ClusterOffsets offsets(ClusterAccess cluster) {
-    return new ClusterOffsets(
-        (broker, request, version) ->
-            cluster
-                .ask(broker, request, version)
-                .toCompletableFuture()
-                .copy()
-                .orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS),
-        cluster::image);
+    return new ClusterOffsets(impatient(cluster), cluster::image);
+  }
+
+  /** Asks the cluster about groups, in the same way. */
+  static GroupSurvey groups(ClusterAccess cluster) {
+    return new GroupSurvey(impatient(cluster), cluster::image);
+  }
+
+  private static RequestSender impatient(ClusterAccess cluster) {
+    return (broker, request, version) ->
+        cluster
+            .ask(broker, request, version)
+            .toCompletableFuture()
+            .copy()
+            .orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS);
   }
 
   /** Waits for one answer, and fails with Kafka's reason. */

@@ -2,18 +2,15 @@ package milena.http.console;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Optional;
 import milena.broker.coordinator.Coordinators;
-import milena.http.console.GroupDescription.Assigned;
-import milena.http.console.GroupDescription.Member;
-import milena.kafka.api.data.ReaderPace;
-import milena.kafka.api.data.ReaderQuestion;
-import milena.kafka.lag.ClusterOffsets;
-import milena.kafka.lag.Standing;
+import milena.common.PartitionOrder;
+import milena.kafka.lag.GroupDescription;
+import milena.kafka.lag.GroupLag;
+import milena.kafka.lag.GroupSurvey;
+import milena.kafka.lag.PartitionLag;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
@@ -38,13 +35,21 @@ record GroupPage(
     List<Slow> slow,
     Rows<Row> rows) {
 
-  /** How many partitions tell when the next record was written, and how their readers do. */
-  private static final int PACES_MAX = 20;
+  private static final Map<String, Comparator<PartitionLag>> COLUMNS =
+      Map.of(
+          "partition", Comparator.comparing(PartitionLag::name, PartitionOrder.BY_NAME),
+          "lag", Comparator.comparing(PartitionLag::records, Comparator.nullsFirst(Long::compare)));
 
-  private static final Comparator<Row> BY_LAG =
-      Comparator.comparing(Row::lag, Comparator.nullsFirst(Comparator.naturalOrder()));
-  private static final Comparator<Row> BY_NAME =
-      Comparator.comparing(Row::topic).thenComparing(Row::partition);
+  /** A {@link GroupDescription.Member} as the page reads it. */
+  record Member(
+      String id,
+      String instance,
+      String client,
+      String host,
+      List<Assigned> partitions,
+      boolean awaited) {}
+
+  record Assigned(String topic, int partition) {}
 
   /**
    * @param position null if the group has committed none
@@ -60,20 +65,7 @@ record GroupPage(
       Long end,
       Long lag,
       Long waitingSinceMs,
-      String member) {
-
-    TopicPartition name() {
-      return new TopicPartition(topic, partition);
-    }
-
-    /**
-     * @param pace null if unknown
-     */
-    Row with(ReaderPace pace) {
-      Long since = pace == null || pace.recordMs() < 0 ? null : pace.recordMs();
-      return new Row(topic, partition, position, start, end, lag, since, member);
-    }
-  }
+      String member) {}
 
   /**
    * A member that is behind.
@@ -86,55 +78,67 @@ record GroupPage(
 
   static GroupPage of(ClusterAccess cluster, String name, Query query, long nowMs) {
     int coordinator = coordinator(cluster.image(), name);
-    GroupDescription group = GroupDescription.find(cluster, coordinator, name);
-    ClusterOffsets offsets = Asking.offsets(cluster);
-    Map<String, Map<TopicPartition, Long>> known =
-        Asking.one(offsets.positions(Map.of(coordinator, List.of(name)), any -> group.isShared()));
-    Map<TopicPartition, Long> positions = known.getOrDefault(name, Map.of());
-    if (!group.exists() && positions.isEmpty()) {
+    GroupSurvey survey = Asking.groups(cluster);
+    Optional<GroupDescription> found = Asking.one(survey.find(coordinator, name));
+    if (found.isEmpty()) {
+      throw new HttpFailure(
+          503, "Broker " + coordinator + ", which coordinates the group, doesn't answer.");
+    }
+    GroupDescription group = found.get();
+    HttpFailure.check(group.error().code(), null);
+    GroupLag lag = Asking.one(survey.lag(group));
+    if (!group.exists() && lag.partitions().isEmpty()) {
       throw HttpFailure.notFound("The group " + name);
     }
-    Map<TopicPartition, String> readers = new HashMap<>();
-    for (Member member : group.members()) {
-      for (Assigned each : member.partitions()) {
-        readers.put(new TopicPartition(each.topic(), each.partition()), member.id());
-      }
-    }
-    Set<TopicPartition> all =
-        new TreeSet<>(
-            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
-    all.addAll(positions.keySet());
-    all.addAll(readers.keySet());
-    Map<TopicPartition, Long> starts = Asking.one(offsets.starts(all));
-    Map<TopicPartition, Long> ends = Asking.one(offsets.ends(all));
-    List<Row> rows = new ArrayList<>();
-    for (TopicPartition each : all) {
-      Long position = positions.get(each);
-      Long end = ends.get(each);
-      rows.add(
-          new Row(
-              each.topic(),
-              each.partition(),
-              position,
-              starts.get(each),
-              end,
-              position == null || end == null ? null : Math.max(0, end - position),
-              null,
-              group.isShared() ? null : readers.get(each)));
-    }
-    Rows<Row> page = Rows.of(rows, query, Map.of("partition", BY_NAME, "lag", BY_LAG), "partition");
-    Map<TopicPartition, ReaderPace> paces = paces(offsets, page.rows(), group.members());
+    Rows<PartitionLag> page = Rows.of(lag.partitions(), query, COLUMNS, "partition");
+    GroupLag shown = Asking.one(survey.measure(new GroupLag(lag.group(), page.rows())));
+    Map<TopicPartition, Long> starts =
+        Asking.one(
+            Asking.offsets(cluster).starts(page.rows().stream().map(PartitionLag::name).toList()));
+    List<Slow> slow = new ArrayList<>();
+    shown
+        .slowMembers(nowMs)
+        .forEach(
+            (member, its) ->
+                slow.add(new Slow(member.id(), its.text(), its.isHeldBack(), its.isLive())));
     return new GroupPage(
         name,
-        group.type(),
-        group.state(),
+        lag.group().typeName(),
+        lag.group().state(),
         group.assignor(),
         coordinator,
         nowMs,
-        rows.stream().mapToLong(row -> row.lag() == null ? 0 : row.lag()).sum(),
-        group.members(),
-        slow(page.rows(), paces, nowMs),
-        page.with(page.rows().stream().map(row -> row.with(paces.get(row.name()))).toList()));
+        lag.records(),
+        group.members().stream().map(GroupPage::member).toList(),
+        slow,
+        page.with(
+            shown.partitions().stream()
+                .map(each -> row(each, starts.get(each.name()), shown.reader(each)))
+                .toList()));
+  }
+
+  private static Member member(GroupDescription.Member member) {
+    return new Member(
+        member.id(),
+        member.instance(),
+        member.client(),
+        member.host().replaceFirst("^/", ""),
+        member.partitions().stream()
+            .map(each -> new Assigned(each.topic(), each.partition()))
+            .toList(),
+        member.awaited());
+  }
+
+  private static Row row(PartitionLag lag, Long start, GroupDescription.Member reader) {
+    return new Row(
+        lag.name().topic(),
+        lag.name().partition(),
+        lag.position(),
+        start,
+        lag.end(),
+        lag.records(),
+        lag.nextRecordMs(),
+        reader == null ? null : reader.id());
   }
 
   /** The broker that coordinates a group. Asks nobody, which might create the internal topic. */
@@ -152,46 +156,5 @@ record GroupPage(
               .formatted(index, offsets.name()));
     }
     return leader;
-  }
-
-  /** Asks the leaders of the partitions with the largest lag how their readers do. */
-  private static Map<TopicPartition, ReaderPace> paces(
-      ClusterOffsets offsets, List<Row> rows, List<Member> members) {
-    Map<String, Member> byId = new HashMap<>();
-    members.forEach(member -> byId.put(member.id(), member));
-    Map<TopicPartition, ReaderQuestion> questions = new HashMap<>();
-    rows.stream()
-        .filter(row -> row.lag() != null && row.lag() > 0)
-        .sorted(BY_LAG.reversed())
-        .limit(PACES_MAX)
-        .forEach(
-            row -> {
-              Member reader = byId.get(row.member());
-              questions.put(
-                  row.name(),
-                  reader == null
-                      ? new ReaderQuestion(row.position(), null, null)
-                      : new ReaderQuestion(row.position(), reader.client(), reader.host()));
-            });
-    return Asking.one(offsets.paces(questions));
-  }
-
-  private static List<Slow> slow(
-      List<Row> rows, Map<TopicPartition, ReaderPace> paces, long nowMs) {
-    Map<String, List<ReaderPace>> byMember = new HashMap<>();
-    for (Row row : rows) {
-      if (row.member() != null && paces.containsKey(row.name())) {
-        byMember.computeIfAbsent(row.member(), any -> new ArrayList<>()).add(paces.get(row.name()));
-      }
-    }
-    List<Slow> slow = new ArrayList<>();
-    byMember.forEach(
-        (member, its) -> {
-          Standing standing = Standing.of(its, nowMs);
-          if (standing.isSlow()) {
-            slow.add(new Slow(member, standing.text(), standing.isHeldBack(), standing.isLive()));
-          }
-        });
-    return slow;
   }
 }

@@ -2,7 +2,6 @@ package milena.http.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.kafka.lag.ClusterOffsets;
+import milena.kafka.lag.OffsetReset;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -29,7 +29,11 @@ record GroupReset(boolean executed, List<Move> moves) {
   /**
    * @param from null if the group had no position
    */
-  record Move(String topic, int partition, Long from, long to) {}
+  record Move(String topic, int partition, Long from, long to) {
+    Move(OffsetReset.Move move) {
+      this(move.partition().topic(), move.partition().partition(), move.from(), move.to());
+    }
+  }
 
   /**
    * Finds the new positions.
@@ -41,7 +45,7 @@ record GroupReset(boolean executed, List<Move> moves) {
     int coordinator = GroupPage.coordinator(cluster.image(), group);
     ClusterOffsets offsets = Asking.offsets(cluster);
     Map<String, Map<TopicPartition, Long>> committed =
-        Asking.one(offsets.positions(Map.of(coordinator, List.of(group)), any -> false));
+        Asking.one(offsets.committed(coordinator, List.of(group)));
     Map<TopicPartition, Long> positions = committed.getOrDefault(group, Map.of());
     String only = body.path("topic").asText("");
     Set<TopicPartition> partitions =
@@ -55,19 +59,16 @@ record GroupReset(boolean executed, List<Move> moves) {
           case "time" -> Asking.one(offsets.since(time(body), ends));
           default -> throw HttpFailure.invalid("Say where to go: earliest, latest or time.");
         };
-    List<Move> moves = new ArrayList<>();
+    Map<TopicPartition, OffsetReset.Range> ranges = new HashMap<>();
     for (TopicPartition each : partitions) {
-      Long start = starts.get(each);
-      Long end = ends.get(each);
-      if (start == null || end == null) {
+      if (!starts.containsKey(each) || !ends.containsKey(each)) {
         throw new HttpFailure(
             503, "The leader of " + each + " doesn't answer. Nothing was changed.");
       }
-      long place = Math.max(start, Math.min(end, wanted.get(each)));
-      moves.add(new Move(each.topic(), each.partition(), positions.get(each), place));
+      ranges.put(each, new OffsetReset.Range(starts.get(each), ends.get(each)));
     }
-    moves.sort(Comparator.comparing(Move::topic).thenComparing(Move::partition));
-    return new GroupReset(false, moves);
+    List<OffsetReset.Move> moves = OffsetReset.plan(positions, ranges, wanted, 0).moves();
+    return new GroupReset(false, moves.stream().map(Move::new).toList());
   }
 
   private static Set<TopicPartition> partitions(TopicImage topic) {

@@ -1,17 +1,14 @@
 package milena.http.console;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import milena.kafka.api.data.ReaderPace;
-import milena.kafka.api.data.ReaderQuestion;
-import milena.kafka.lag.ClusterOffsets;
-import org.apache.kafka.common.TopicPartition;
+import milena.kafka.api.Answers;
+import milena.kafka.lag.GroupLag;
+import milena.kafka.lag.GroupListing;
+import milena.kafka.lag.GroupSurvey;
 import org.apache.kafka.common.internals.Topic;
 
 /**
@@ -30,7 +27,7 @@ record StartPage(
 
   private static final int ROWS = 8;
 
-  /** Only the groups with most records to read, and only such partitions, are asked for times. */
+  /** Only the groups with most records to read are asked for times. */
   private static final int TIMED_MAX = 20;
 
   /**
@@ -62,7 +59,7 @@ record StartPage(
                     .thenComparing(descending(Written::size))
                     .thenComparing(Written::name))
             .toList();
-    List<GroupList.Row> groups = GroupList.named(cluster, any -> true);
+    List<GroupListing> groups = GroupList.all(cluster);
     return new StartPage(
         nowMs,
         topics.size(),
@@ -76,59 +73,25 @@ record StartPage(
     return Comparator.comparing(number, Comparator.nullsLast(Comparator.<N>reverseOrder()));
   }
 
-  private static List<Behind> behind(
-      ClusterAccess cluster, List<GroupList.Row> groups, long nowMs) {
-    GroupList.Lags lags =
-        GroupList.lags(
-            cluster,
-            groups.stream()
-                .sorted(Comparator.comparing(GroupList.Row::name))
-                .limit(GroupList.LAG_MAX)
-                .toList());
-    ClusterOffsets offsets = Asking.offsets(cluster);
-    Map<String, CompletionStage<Map<TopicPartition, ReaderPace>>> asked = new HashMap<>();
-    lags.positions().keySet().stream()
-        .collect(Collectors.toMap(group -> group, lags::of))
-        .entrySet()
-        .stream()
-        .sorted(
-            Map.Entry.<String, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey))
-        .limit(TIMED_MAX)
-        .forEach(
-            group -> asked.put(group.getKey(), offsets.paces(questions(lags, group.getKey()))));
-    List<Behind> rows = new ArrayList<>();
-    asked.forEach(
-        (group, answer) -> {
-          Map<TopicPartition, ReaderPace> paces = Asking.one(answer);
-          long lag = lags.of(group);
-          Long ageMs =
-              paces.values().stream()
-                  .filter(pace -> pace.recordMs() >= 0)
-                  .map(pace -> Math.max(0, nowMs - pace.recordMs()))
-                  .max(Long::compare)
-                  .orElse(null);
-          boolean isDone =
-              lag == 0 && lags.ends().keySet().containsAll(lags.positions().get(group).keySet());
-          rows.add(new Behind(group, lag, isDone ? Long.valueOf(0) : ageMs));
-        });
+  private static List<Behind> behind(ClusterAccess cluster, List<GroupListing> groups, long nowMs) {
+    GroupSurvey survey = Asking.groups(cluster);
+    Comparator<GroupListing> byName = Comparator.comparing(GroupListing::name);
+    Map<String, GroupLag> lags =
+        Asking.one(survey.lags(groups.stream().sorted(byName).limit(GroupList.LAG_MAX).toList()));
+    List<CompletionStage<GroupLag>> asked =
+        lags.values().stream()
+            .sorted(descending(GroupLag::records).thenComparing(GroupLag::group, byName))
+            .limit(TIMED_MAX)
+            .map(survey::measure)
+            .toList();
+    List<GroupLag> timed = Asking.one(Answers.all(asked));
     // A group whose time is unknown comes before those that have read everything.
-    return rows.stream()
+    return timed.stream()
+        .map(lag -> new Behind(lag.group().name(), lag.records(), lag.behindMs(nowMs)))
         .sorted(
             descending((Behind row) -> row.behindMs() == null ? 1 : row.behindMs())
                 .thenComparing(Behind::name))
         .limit(ROWS)
         .toList();
-  }
-
-  private static Map<TopicPartition, ReaderQuestion> questions(GroupList.Lags lags, String group) {
-    Map<TopicPartition, Long> positions = lags.positions().get(group);
-    return positions.keySet().stream()
-        .filter(partition -> lags.of(group, partition) > 0)
-        .sorted(descending(partition -> lags.of(group, partition)))
-        .limit(TIMED_MAX)
-        .collect(
-            Collectors.toMap(
-                partition -> partition,
-                partition -> new ReaderQuestion(positions.get(partition), null, null)));
   }
 }

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.function.ToIntFunction;
 import milena.kafka.api.Answers;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.data.ReaderPace;
@@ -48,38 +48,22 @@ public final class ClusterOffsets {
   private static final short SHARE_OFFSETS_VERSION = 1;
 
   private final RequestSender brokers;
-  private final Supplier<ClusterImage> image;
+  private final Supplier<ToIntFunction<TopicPartition>> leaders;
 
-  public ClusterOffsets(RequestSender brokers, Supplier<ClusterImage> image) {
+  /** For a node, which finds the leaders in its image. */
+  public ClusterOffsets(RequestSender brokers, Supplier<ClusterImage> images) {
     this.brokers = brokers;
-    this.image = image;
+    this.leaders = () -> leadersIn(images.get());
   }
 
-  /**
-   * The committed offsets of each group. Share groups commit none: theirs are those before which
-   * they have done everything.
-   *
-   * @param byCoordinator the names of groups by their coordinator's broker
-   * @param isShared whether a name is that of a share group
-   */
-  public CompletionStage<Map<String, Map<TopicPartition, Long>>> positions(
-      Map<Integer, ? extends Collection<String>> byCoordinator, Predicate<String> isShared) {
-    List<CompletionStage<Map<String, Map<TopicPartition, Long>>>> answers = new ArrayList<>();
-    byCoordinator.forEach(
-        (broker, groups) -> {
-          Map<Boolean, List<String>> areShared =
-              groups.stream().collect(Collectors.partitioningBy(isShared));
-          if (!areShared.get(false).isEmpty()) {
-            answers.add(committed(broker, areShared.get(false)));
-          }
-          if (!areShared.get(true).isEmpty()) {
-            answers.add(shared(broker, areShared.get(true)));
-          }
-        });
-    return merged(answers);
+  /** For a client, which has looked up the ids of the leaders. */
+  public ClusterOffsets(RequestSender brokers, Map<TopicPartition, Integer> known) {
+    this.brokers = brokers;
+    this.leaders = () -> partition -> known.getOrDefault(partition, PartitionImage.NO_LEADER);
   }
 
-  private CompletionStage<Map<String, Map<TopicPartition, Long>>> committed(
+  /** The committed offsets of each of these groups, which the broker coordinates. */
+  public CompletionStage<Map<String, Map<TopicPartition, Long>>> committed(
       int broker, Collection<String> groups) {
     OffsetFetchRequestData request = new OffsetFetchRequestData();
     groups.forEach(
@@ -113,7 +97,8 @@ public final class ClusterOffsets {
     return groups;
   }
 
-  private CompletionStage<Map<String, Map<TopicPartition, Long>>> shared(
+  /** Share groups commit no offsets: theirs are those before which they have done everything. */
+  CompletionStage<Map<String, Map<TopicPartition, Long>>> shared(
       int broker, Collection<String> groups) {
     DescribeShareGroupOffsetsRequestData request = new DescribeShareGroupOffsetsRequestData();
     groups.forEach(
@@ -204,9 +189,9 @@ public final class ClusterOffsets {
       Function<TopicPartition, ListOffsetsPartition> question,
       Function<ListOffsetsPartitionResponse, Optional<T>> read) {
     Map<Integer, Map<String, ListOffsetsTopic>> byLeader = new HashMap<>();
-    ClusterImage now = image.get();
+    ToIntFunction<TopicPartition> leaderOf = leaders.get();
     for (TopicPartition partition : partitions) {
-      int leader = leader(now, partition);
+      int leader = leaderOf.applyAsInt(partition);
       if (leader != PartitionImage.NO_LEADER) {
         byLeader
             .computeIfAbsent(leader, any -> new HashMap<>())
@@ -215,15 +200,15 @@ public final class ClusterOffsets {
             .add(question.apply(partition).setPartitionIndex(partition.partition()));
       }
     }
-    List<CompletionStage<Map<TopicPartition, T>>> answers = new ArrayList<>();
-    byLeader.forEach((leader, topics) -> answers.add(ask(leader, topics.values(), read)));
-    return merged(answers);
+    return askEach(byLeader, (leader, topics) -> ask(leader, topics.values(), read));
   }
 
-  private static int leader(ClusterImage image, TopicPartition partition) {
-    TopicImage topic = image.topic(partition.topic());
-    PartitionImage known = topic == null ? null : topic.partition(partition.partition());
-    return known == null ? PartitionImage.NO_LEADER : known.leader();
+  private static ToIntFunction<TopicPartition> leadersIn(ClusterImage image) {
+    return partition -> {
+      TopicImage topic = image.topic(partition.topic());
+      PartitionImage known = topic == null ? null : topic.partition(partition.partition());
+      return known == null ? PartitionImage.NO_LEADER : known.leader();
+    };
   }
 
   private <T> CompletionStage<Map<TopicPartition, T>> ask(
@@ -254,8 +239,11 @@ public final class ClusterOffsets {
     return found;
   }
 
-  private static <K, V> CompletionStage<Map<K, V>> merged(
-      List<CompletionStage<Map<K, V>>> answers) {
+  /** Sends all questions at once, each to its addressee, and merges the answers. */
+  static <A, Q, K, V> CompletionStage<Map<K, V>> askEach(
+      Map<A, Q> questions, BiFunction<A, Q, CompletionStage<Map<K, V>>> ask) {
+    List<CompletionStage<Map<K, V>>> answers = new ArrayList<>();
+    questions.forEach((addressee, question) -> answers.add(ask.apply(addressee, question)));
     return Answers.all(answers)
         .thenApply(
             all -> {

@@ -2,10 +2,13 @@ package milena.kafka.lag;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import milena.kafka.api.RequestSender;
-import milena.kafka.lag.GroupLag.PartitionLag;
 import milena.metadata.ImageSource;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
@@ -71,6 +74,9 @@ public final class LagMetrics implements Metrics.Source {
   private volatile Map<String, Integer> members = Map.of();
   private long readNanos;
 
+  /** When the last survey ended. */
+  private long takenMs;
+
   /**
    * @param brokers reaches all brokers, this one included
    */
@@ -88,6 +94,7 @@ public final class LagMetrics implements Metrics.Source {
     }
     samples.add(BROKER, 1, Integer.toString(nodeId));
     List<GroupLag> now;
+    long nowMs;
     synchronized (this) {
       readNanos = System.nanoTime();
       if (groups == null) {
@@ -95,31 +102,46 @@ public final class LagMetrics implements Metrics.Source {
         timer.execute(this::takeNext);
       }
       now = groups;
+      nowMs = takenMs;
     }
     members.forEach((group, count) -> samples.add(MEMBERS, count, group));
-    for (GroupLag group : now) {
-      for (PartitionLag each : group.byTopic()) {
-        samples.add(OFFSET_SUM, each.position(), group.group(), each.topic());
-        samples.add(LAG_SUM, each.records(), group.group(), each.topic());
-        if (samples.wantsSumsOf(each.topic())) {
-          add(samples, each, group.group(), each.topic());
-        }
-      }
-      for (PartitionLag each : group.partitions()) {
-        if (samples.wantsPartitionsOf(each.topic())) {
-          String partition = Integer.toString(each.partition());
-          add(samples, each, group.group(), each.topic(), partition);
-        }
+    for (GroupLag lag : now) {
+      lag.partitions().stream()
+          .filter(each -> each.records() != null)
+          .collect(
+              Collectors.groupingBy(each -> each.name().topic(), TreeMap::new, Collectors.toList()))
+          .forEach((topic, its) -> addTopic(samples, lag.group().name(), topic, its, nowMs));
+    }
+  }
+
+  private static void addTopic(
+      Samples samples, String group, String topic, List<PartitionLag> partitions, long nowMs) {
+    samples.add(OFFSET_SUM, sum(partitions, PartitionLag::position), group, topic);
+    samples.add(LAG_SUM, sum(partitions, PartitionLag::records), group, topic);
+    if (samples.wantsSumsOf(topic)) {
+      add(samples, partitions, nowMs, group, topic);
+    }
+    if (samples.wantsPartitionsOf(topic)) {
+      for (PartitionLag each : partitions) {
+        add(samples, List.of(each), nowMs, group, topic, Integer.toString(each.name().partition()));
       }
     }
   }
 
-  private static void add(Samples samples, PartitionLag lag, String... labels) {
-    samples.add(OFFSET, lag.position(), labels);
-    samples.add(LAG, lag.records(), labels);
-    if (!Double.isNaN(lag.seconds())) {
-      samples.add(SECONDS, lag.seconds(), labels);
-    }
+  /** Adds the sums of some partitions, and the largest age that is known. */
+  private static void add(
+      Samples samples, List<PartitionLag> partitions, long nowMs, String... labels) {
+    samples.add(OFFSET, sum(partitions, PartitionLag::position), labels);
+    samples.add(LAG, sum(partitions, PartitionLag::records), labels);
+    partitions.stream()
+        .map(each -> each.behindMs(nowMs))
+        .filter(Objects::nonNull)
+        .max(Long::compare)
+        .ifPresent(ageMs -> samples.add(SECONDS, ageMs / 1000.0, labels));
+  }
+
+  private static long sum(List<PartitionLag> partitions, ToLongFunction<PartitionLag> number) {
+    return partitions.stream().mapToLong(number).sum();
   }
 
   private void takeNext() {
@@ -135,7 +157,10 @@ public final class LagMetrics implements Metrics.Source {
                   members = Map.of();
                   return;
                 }
-                groups = failure == null ? taken : groups;
+                if (failure == null) {
+                  groups = taken;
+                  takenMs = System.currentTimeMillis();
+                }
                 timer.schedule(this::takeNext, INTERVAL_SECONDS, TimeUnit.SECONDS);
               }
             });

@@ -1,5 +1,7 @@
 /**
- * How far consumer groups are behind, and why. {@link milena.kafka.lag.LagMetrics} shows it under
- * the names of Prometheus' Kafka exporter, {@link milena.kafka.lag.Standing} in a sentence.
+ * How groups are doing. {@link milena.kafka.lag.GroupLag} is the one answer that the console, the
+ * command line and {@link milena.kafka.lag.LagMetrics} show. On a node, {@link
+ * milena.kafka.lag.GroupSurvey} collects its facts with Kafka's own requests; the command line
+ * collects them with Kafka's admin client.
  */
 package milena.kafka.lag;

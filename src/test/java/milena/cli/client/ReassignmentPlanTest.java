@@ -265,7 +265,7 @@ public class ReassignmentPlanTest extends JUnitSuite {
   public void plansCanBeReadBack() {
     ReassignmentPlan plan = new ReassignmentPlan(Map.of(partition(3), List.of(2, 1)));
     for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-      byte[] file = ("\uFEFF" + Json.pretty(plan.asMap())).getBytes(charset);
+      byte[] file = ("\uFEFF" + Json.pretty(plan.asJson())).getBytes(charset);
       assertEquals(plan, ReassignmentPlan.read(file, "plan.json"));
     }
     String entry = "{\"topic\":\"t\",\"partition\":0,\"replicas\":[1]}";

@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.kafka.api.ImageBox;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.Test;
@@ -20,14 +23,8 @@ import org.scalatestplus.junit.JUnitSuite;
 public class GroupSizesTest extends JUnitSuite {
   @Test
   public void aRequestThatFailsLeavesOutOnlyItsGroups() {
-    List<ListedGroup> groups =
-        List.of(
-            group("unanswered", "classic", "Stable"),
-            group("idle", "classic", "Empty"),
-            group("busy", "consumer", "Stable"));
-    assertEquals(
-        Map.of("idle", 0, "busy", 3),
-        new GroupSizes(1, GroupSizesTest::send).of(groups).toCompletableFuture().join());
+    LagSurvey survey = new LagSurvey(1, GroupSizesTest::send, new ImageBox(), () -> 0);
+    assertEquals(Map.of("idle", 0, "busy", 3), survey.countMembers().toCompletableFuture().join());
   }
 
   private static ListedGroup group(String id, String type, String state) {
@@ -35,7 +32,14 @@ public class GroupSizesTest extends JUnitSuite {
   }
 
   private static CompletionStage<ApiMessage> send(int broker, ApiMessage request, short version) {
-    if (request instanceof ConsumerGroupDescribeRequestData asked) {
+    if (request instanceof ListGroupsRequestData) {
+      List<ListedGroup> groups =
+          List.of(
+              group("unanswered", "classic", "Stable"),
+              group("idle", "classic", "Empty"),
+              group("busy", "consumer", "Stable"));
+      return CompletableFuture.completedFuture(new ListGroupsResponseData().setGroups(groups));
+    } else if (request instanceof ConsumerGroupDescribeRequestData asked) {
       DescribedGroup group =
           new DescribedGroup()
               .setGroupId(asked.groupIds().get(0))

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import milena.kafka.api.ImageBox;
 import milena.kafka.api.data.ReaderPace;
 import milena.kafka.api.data.ReaderQuestion;
-import milena.kafka.lag.GroupLag.PartitionLag;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.PartitionImage;
@@ -130,11 +129,19 @@ public class LagSurveyTest extends JUnitSuite {
 
   private PartitionLag lag(String group, int partition) {
     return survey.take().toCompletableFuture().join().stream()
-        .filter(each -> each.group().equals(group))
+        .filter(each -> each.group().name().equals(group))
         .flatMap(each -> each.partitions().stream())
-        .filter(each -> each.partition() == partition)
+        .filter(each -> each.name().partition() == partition && each.records() != null)
         .findFirst()
         .orElse(null);
+  }
+
+  private long records(String group, int partition) {
+    return lag(group, partition).records();
+  }
+
+  private double seconds(String group, int partition) {
+    return lag(group, partition).behindMs(nowMs) / 1000.0;
   }
 
   /** Writes a record each second until now. */
@@ -150,10 +157,10 @@ public class LagSurveyTest extends JUnitSuite {
     write(1, 50);
     groups.put("billing", new long[] {90, 50});
     groups.put("audit", new long[] {120, 1});
-    assertEquals(10, lag("billing", 0).records());
-    assertEquals(0, lag("billing", 1).records());
-    assertEquals("never less than nothing", 0, lag("audit", 0).records());
-    assertEquals(49, lag("audit", 1).records());
+    assertEquals(10, records("billing", 0));
+    assertEquals(0, records("billing", 1));
+    assertEquals("never less than nothing", 0, records("audit", 0));
+    assertEquals(49, records("audit", 1));
   }
 
   @Test
@@ -162,7 +169,7 @@ public class LagSurveyTest extends JUnitSuite {
     write(1, 10);
     groups.put("billing", new long[] {5, 5});
     silent = 2;
-    assertEquals(5, lag("billing", 0).records());
+    assertEquals(5, records("billing", 0));
     assertEquals(null, lag("billing", 1));
   }
 
@@ -172,12 +179,12 @@ public class LagSurveyTest extends JUnitSuite {
     write(1, 10);
     groups.put("slow", new long[] {1_000, 10});
     groups.put("slower", new long[] {10, 10});
-    assertEquals(8_999, lag("slow", 0).seconds(), 0);
-    assertEquals(9_989, lag("slower", 0).seconds(), 0);
-    assertEquals("has read all", 0, lag("slow", 1).seconds(), 0);
-    double before = lag("slow", 0).seconds();
+    assertEquals(8_999, seconds("slow", 0), 0);
+    assertEquals(9_989, seconds("slower", 0), 0);
+    assertEquals("has read all", 0, seconds("slow", 1), 0);
+    double before = seconds("slow", 0);
     nowMs += 15_000;
-    assertEquals("a group that stands grows older", before + 15, lag("slow", 0).seconds(), 0.001);
+    assertEquals("a group that stands grows older", before + 15, seconds("slow", 0), 0.001);
   }
 
   @Test
@@ -190,8 +197,8 @@ public class LagSurveyTest extends JUnitSuite {
     write(0, 15);
     groups.put("quick", new long[] {112, 100});
     offsetRequests.clear();
-    assertEquals(3, lag("quick", 0).seconds(), 0.1);
+    assertEquals(3, seconds("quick", 0), 0.1);
     assertEquals(Map.of(1, 1, 2, 1), offsetRequests);
-    assertTrue(lag("quick", 0).records() > 0);
+    assertTrue(records("quick", 0) > 0);
   }
 }

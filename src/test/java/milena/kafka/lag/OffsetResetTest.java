@@ -1,4 +1,4 @@
-package milena.cli.client;
+package milena.kafka.lag;
 
 import static org.junit.Assert.assertEquals;
 

@@ -1,17 +1,18 @@
-package milena.cli.client;
+package milena.kafka.lag;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import milena.common.PartitionOrder;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The plan for resetting a group's offsets.
+ * The plan for resetting a group's offsets, in the console and on the command line.
  *
  * @param moves one per partition
  */
-record OffsetReset(List<Move> moves) {
+public record OffsetReset(List<Move> moves) {
 
   /**
    * The new offset of one partition.
@@ -19,31 +20,28 @@ record OffsetReset(List<Move> moves) {
    * @param from the committed offset; null when there is none
    * @param to the offset to commit, between the log's start and end
    */
-  record Move(TopicPartition partition, Long from, long to) {
+  public record Move(TopicPartition partition, Long from, long to) {
     /** Records that the group will skip, or read again if negative. */
-    long distance() {
+    public long distance() {
       return from == null ? 0 : to - from;
     }
   }
 
   /** The ends of a partition's log. */
-  record Range(long start, long end) {}
+  public record Range(long start, long end) {}
 
   /**
    * @param wanted where each partition is to be, or null to shift it
    * @param shiftBy records to go forward (or back) from the committed offset, for those of {@code
    *     wanted} that are null; a partition without a committed offset is left out
    */
-  static OffsetReset plan(
+  public static OffsetReset plan(
       Map<TopicPartition, Long> committed,
       Map<TopicPartition, Range> ranges,
       Map<TopicPartition, Long> wanted,
       long shiftBy) {
     List<Move> moves = new ArrayList<>();
-    Map<TopicPartition, Range> ordered =
-        new TreeMap<>(
-            java.util.Comparator.comparing(TopicPartition::topic)
-                .thenComparingInt(TopicPartition::partition));
+    Map<TopicPartition, Range> ordered = new TreeMap<>(PartitionOrder.BY_NAME);
     ordered.putAll(ranges);
     ordered.forEach(
         (partition, range) -> {

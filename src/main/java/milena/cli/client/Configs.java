@@ -1,0 +1,85 @@
+package milena.cli.client;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Reads and changes the settings of a cluster's topics, brokers and groups. */
+final class Configs {
+
+  private Configs() {}
+
+  static ConfigResource topic(String name) {
+    return new ConfigResource(ConfigResource.Type.TOPIC, name);
+  }
+
+  static ConfigResource broker(int id) {
+    return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
+  }
+
+  /** All settings in force. */
+  static Config of(Admin admin, ConfigResource resource)
+      throws ExecutionException, InterruptedException {
+    return Topics.known(
+        resource.name(), admin.describeConfigs(List.of(resource)).values().get(resource));
+  }
+
+  /** Sets some settings, and resets others to their defaults. */
+  static void alter(
+      Admin admin, ConfigResource resource, Map<String, String> set, Collection<String> unset)
+      throws ExecutionException, InterruptedException {
+    List<AlterConfigOp> changes = new ArrayList<>();
+    set.forEach(
+        (name, value) ->
+            changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
+    unset.forEach(
+        name ->
+            changes.add(new AlterConfigOp(new ConfigEntry(name, ""), AlterConfigOp.OpType.DELETE)));
+    Topics.known(resource.name(), admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+  }
+
+  /** The settings that were changed on each resource, by name. */
+  static Map<ConfigResource, Map<String, String>> overridden(
+      Admin admin, Collection<ConfigResource> resources)
+      throws ExecutionException, InterruptedException {
+    Map<ConfigResource, Map<String, String>> all = new HashMap<>();
+    if (!resources.isEmpty()) {
+      admin
+          .describeConfigs(resources)
+          .all()
+          .get()
+          .forEach(
+              (resource, config) -> {
+                Map<String, String> set = new TreeMap<>();
+                config.entries().stream()
+                    .filter(e -> isSet(resource, e))
+                    .forEach(e -> set.put(e.name(), e.isSensitive() ? "(secret)" : e.value()));
+                all.put(resource, set);
+              });
+    }
+    return all;
+  }
+
+  /**
+   * Whether the setting was changed at run time; for a broker, changes for all brokers count as
+   * well.
+   */
+  static boolean isSet(ConfigResource resource, ConfigEntry entry) {
+    return switch (entry.source()) {
+      case DYNAMIC_TOPIC_CONFIG -> resource.type() == ConfigResource.Type.TOPIC;
+      case DYNAMIC_GROUP_CONFIG -> resource.type() == ConfigResource.Type.GROUP;
+      case DYNAMIC_BROKER_CONFIG, DYNAMIC_DEFAULT_BROKER_CONFIG ->
+          resource.type() == ConfigResource.Type.BROKER;
+      default -> false;
+    };
+  }
+}

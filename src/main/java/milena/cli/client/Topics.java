@@ -1,0 +1,109 @@
+package milena.cli.client;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** Asks a cluster about its topics. */
+final class Topics {
+
+  private Topics() {}
+
+  /** Describes topics, sorted by name. */
+  static Collection<TopicDescription> describe(Admin admin, Collection<String> names)
+      throws ExecutionException, InterruptedException {
+    if (names.isEmpty()) {
+      return List.of();
+    }
+    Map<String, KafkaFuture<TopicDescription>> asked =
+        admin.describeTopics(new TreeSet<>(names)).topicNameValues();
+    Map<String, TopicDescription> described = new TreeMap<>();
+    for (String name : names) {
+      described.put(name, known(name, asked.get(name)));
+    }
+    return described.values();
+  }
+
+  /**
+   * Returns the response about a topic.
+   *
+   * @throws CommandFailure when the topic doesn't exist
+   */
+  static <T> T known(String name, KafkaFuture<T> answer)
+      throws ExecutionException, InterruptedException {
+    try {
+      return answer.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+        throw new CommandFailure("There is no topic " + name + ".");
+      }
+      throw e;
+    }
+  }
+
+  /** The names of all topics that the user may see, also the internal ones. */
+  static Set<String> all(Admin admin) throws ExecutionException, InterruptedException {
+    return admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+  }
+
+  /** The partitions of these topics, in their order. */
+  static Map<TopicPartition, TopicPartitionInfo> partitions(Collection<TopicDescription> topics) {
+    Map<TopicPartition, TopicPartitionInfo> partitions = new LinkedHashMap<>();
+    for (TopicDescription topic : topics) {
+      topic
+          .partitions()
+          .forEach(
+              each -> partitions.put(new TopicPartition(topic.name(), each.partition()), each));
+    }
+    return partitions;
+  }
+
+  /** The leaders of these topics' partitions; those without one are missing. */
+  static Map<TopicPartition, Node> leaders(Admin admin, Collection<String> names)
+      throws ExecutionException, InterruptedException {
+    Map<TopicPartition, Node> leaders = new HashMap<>();
+    partitions(describe(admin, names)).forEach((name, each) -> leaders.put(name, each.leader()));
+    leaders.values().removeIf(leader -> leader == null || leader.isEmpty());
+    return leaders;
+  }
+
+  static List<Integer> ids(Collection<Node> brokers) {
+    return brokers.stream().map(Node::id).toList();
+  }
+
+  static int partitionCount(Admin admin, String topic)
+      throws ExecutionException, InterruptedException {
+    return partitions(describe(admin, List.of(topic))).size();
+  }
+
+  /**
+   * @param count of the topic's partitions
+   * @throws CommandFailure when the topic has no such partition
+   */
+  static TopicPartition partition(String topic, int index, int count) {
+    if (index < 0 || index >= count) {
+      throw noPartition("" + index, topic, "" + count);
+    }
+    return new TopicPartition(topic, index);
+  }
+
+  static CommandFailure noPartition(String partition, String topic, String count) {
+    return new CommandFailure(
+        "Topic %2$s has no partition %1$s: it has %3$s, numbered from 0."
+            .formatted(partition, topic, count));
+  }
+}

@@ -1,0 +1,37 @@
+package milena.kafka.lag;
+
+import java.util.Collection;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A group of any type as its coordinator describes it.
+ *
+ * @param error why there is no description, or NONE
+ * @param assignor empty if unknown
+ */
+public record GroupDescription(
+    GroupListing listing, Errors error, String assignor, List<Member> members) {
+
+  /** The state of a classic group that doesn't exist. */
+  private static final String DEAD = "Dead";
+
+  /**
+   * @param instance the static member's name; null for others
+   * @param host its address, which may begin with a slash
+   * @param awaited whether others wait for it: to rejoin, or to let go of a partition
+   */
+  public record Member(
+      String id,
+      String instance,
+      String client,
+      String host,
+      Collection<TopicPartition> partitions,
+      boolean awaited) {}
+
+  /** Whether the coordinator knows the group. */
+  public boolean exists() {
+    return error == Errors.NONE && !listing.state().equals(DEAD);
+  }
+}
