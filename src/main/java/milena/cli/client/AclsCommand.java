@@ -1,12 +1,13 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
@@ -25,9 +26,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "acls",
     description = "Lists, adds and deletes access rules.",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    usageHelpAutoWidth = true,
     synopsisSubcommandLabel = "(list | allow | deny | delete)",
     footer = {
       "",
@@ -112,15 +110,12 @@ public final class AclsCommand extends ClusterCommandGroup {
   @Command(name = "list", description = "Lists rules: all, or those that apply to a resource.")
   static final class ListThem extends OfSome {
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        List<AclBinding> rules = new ArrayList<>();
-        for (AclBindingFilter filter : filters(PatternType.MATCH)) {
-          rules.addAll(admin.describeAcls(filter).values().get());
-        }
-        show(table(rules.stream().distinct().toList()));
-        return 0;
+    void run() {
+      List<AclBinding> rules = new ArrayList<>();
+      for (AclBindingFilter filter : filters(PatternType.MATCH)) {
+        rules.addAll(await(admin().describeAcls(filter).values()));
       }
+      show(table(rules.stream().distinct().toList()));
     }
   }
 
@@ -152,7 +147,7 @@ public final class AclsCommand extends ClusterCommandGroup {
     }
 
     @Override
-    int run() throws Exception {
+    void run() {
       if (resources.patterns().isEmpty()) {
         throw new UsageError("Name what the rule is about, for example with --topic NAME.");
       }
@@ -165,11 +160,8 @@ public final class AclsCommand extends ClusterCommandGroup {
                   new AccessControlEntry(principal(user), host, operation(operation), permission)));
         }
       }
-      try (Admin admin = admin()) {
-        admin.createAcls(rules).all().get();
-      }
+      await(admin().createAcls(rules).all());
       show(table(rules));
-      return 0;
     }
 
     private static AclOperation operation(String name) {
@@ -202,18 +194,16 @@ public final class AclsCommand extends ClusterCommandGroup {
       description = "Deletes the rules of a user, of resources, or of a user on resources.")
   static final class Delete extends OfSome {
     @Override
-    int run() throws Exception {
+    void run() {
       if (isForAll()) {
         throw new UsageError("Say whose rules to delete, with --user NAME or --topic NAME.");
       }
-      try (Admin admin = admin()) {
-        Collection<AclBinding> deleted = admin.deleteAcls(filters(PatternType.LITERAL)).all().get();
-        if (deleted.isEmpty()) {
-          tell("There are no such rules.", Map.of("deleted", List.of()));
-        } else {
-          show(table(deleted));
-        }
-        return 0;
+      Collection<AclBinding> deleted =
+          await(admin().deleteAcls(filters(PatternType.LITERAL)).all());
+      if (deleted.isEmpty()) {
+        tell("There are no such rules.", Map.of("deleted", List.of()));
+      } else {
+        show(table(deleted));
       }
     }
   }

@@ -1,12 +1,13 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import milena.common.FileErrors;
 import milena.log.DurableFiles;
@@ -50,10 +51,11 @@ public final class BackupCommand extends ClientCommand {
   private Path controller;
 
   @Override
-  int run() throws Exception {
+  void run() {
     long nowMs = System.currentTimeMillis();
     Progress progress = new Progress(err());
-    try (Admin admin = admin()) {
+    Admin admin = admin();
+    try {
       // Positions first: what they point at is then in the copy.
       Map<String, Map<TopicPartition, OffsetAndMetadata>> positions = positions(admin);
       BackupMetadata metadata = BackupMetadata.read(admin, controller, nowMs);
@@ -79,7 +81,6 @@ public final class BackupCommand extends ClientCommand {
               .formatted(
                   progress.count(), metadata.image().topics().size(), positions.size(), directory),
           Map.of("records", progress.count()));
-      return 0;
     } catch (LogDirectory.InUseException e) {
       throw new CommandFailure("Another command is using " + directory + ".");
     } catch (IOException e) {
@@ -96,15 +97,14 @@ public final class BackupCommand extends ClientCommand {
   }
 
   /** The groups' positions. Share groups have none that another cluster could use. */
-  private static Map<String, Map<TopicPartition, OffsetAndMetadata>> positions(Admin admin)
-      throws ExecutionException, InterruptedException {
+  private static Map<String, Map<TopicPartition, OffsetAndMetadata>> positions(Admin admin) {
     Map<String, ListConsumerGroupOffsetsSpec> groups = new HashMap<>();
-    for (GroupListing group : admin.listGroups().all().get()) {
+    for (GroupListing group : await(admin.listGroups().all())) {
       if (group.type().filter(GroupType.SHARE::equals).isEmpty()) {
         groups.put(group.groupId(), new ListConsumerGroupOffsetsSpec());
       }
     }
-    return groups.isEmpty() ? Map.of() : admin.listConsumerGroupOffsets(groups).all().get();
+    return groups.isEmpty() ? Map.of() : await(admin.listConsumerGroupOffsets(groups).all());
   }
 
   /** Refuses a directory with something else in it. */

@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import milena.cli.client.PartitionCopy.Extent;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
@@ -57,15 +58,14 @@ record BackupMetadata(
   /**
    * @param controller the settings of a controller whose files have the users; null for no users
    */
-  static BackupMetadata read(Admin admin, Path controller, long nowMs)
-      throws ExecutionException, InterruptedException {
+  static BackupMetadata read(Admin admin, Path controller, long nowMs) {
     Set<String> names = Topics.all(admin);
     names.removeAll(LEFT_OUT);
     Collection<TopicDescription> topics =
-        admin.describeTopics(names).allTopicNames().get().values();
+        await(admin.describeTopics(names).allTopicNames()).values();
     Map<TopicPartition, Extent> extents = extents(admin, topics);
     List<MetadataEvent> events = new ArrayList<>();
-    String clusterId = admin.describeCluster().clusterId().get();
+    String clusterId = await(admin.describeCluster().clusterId());
     events.add(new ClusterNamed(clusterId));
     // More than the cluster can have given away: a new cluster must not give an id twice.
     events.add(new ProducerIdsAllocated(nowMs));
@@ -78,17 +78,13 @@ record BackupMetadata(
     if (controller != null) {
       events.addAll(StoredUsers.read(controller, clusterId));
     }
-    admin
-        .describeClientQuotas(ClientQuotaFilter.all())
-        .entities()
-        .get()
+    await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
         .forEach((entity, limits) -> events.add(new QuotaReplaced(entity, limits)));
     return new BackupMetadata(ClusterImage.EMPTY.applyAll(events), extents, compacted(settings));
   }
 
   private static Map<TopicPartition, Extent> extents(
-      Admin admin, Collection<TopicDescription> topics)
-      throws ExecutionException, InterruptedException {
+      Admin admin, Collection<TopicDescription> topics) {
     Map<TopicPartition, OffsetSpec> first = new HashMap<>();
     Map<TopicPartition, OffsetSpec> last = new HashMap<>();
     for (TopicPartition name : Topics.partitions(topics).keySet()) {
@@ -97,11 +93,8 @@ record BackupMetadata(
     }
     Map<TopicPartition, Extent> extents = new HashMap<>();
     if (!first.isEmpty()) {
-      Map<TopicPartition, ListOffsetsResultInfo> starts = admin.listOffsets(first).all().get();
-      admin
-          .listOffsets(last, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
-          .all()
-          .get()
+      Map<TopicPartition, ListOffsetsResultInfo> starts = await(admin.listOffsets(first).all());
+      await(admin.listOffsets(last, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED)).all())
           .forEach(
               (name, end) ->
                   extents.put(
@@ -115,13 +108,9 @@ record BackupMetadata(
   }
 
   /** Which of the newer group protocols are on. */
-  private static List<MetadataEvent> groupProtocols(Admin admin)
-      throws ExecutionException, InterruptedException {
+  private static List<MetadataEvent> groupProtocols(Admin admin) {
     Map<String, Short> levels = new HashMap<>();
-    admin
-        .describeFeatures()
-        .featureMetadata()
-        .get()
+    await(admin.describeFeatures().featureMetadata())
         .finalizedFeatures()
         .forEach((feature, range) -> levels.put(feature, range.maxVersionLevel()));
     levels.keySet().retainAll(FeatureLevels.GROUP_PROTOCOLS.keySet());
@@ -147,12 +136,11 @@ record BackupMetadata(
   }
 
   /** The settings of topics, and of all brokers. */
-  private static Map<ConfigResource, Config> settings(Admin admin, Set<String> topics)
-      throws ExecutionException, InterruptedException {
+  private static Map<ConfigResource, Config> settings(Admin admin, Set<String> topics) {
     List<ConfigResource> resources = new ArrayList<>();
     resources.add(new ConfigResource(ConfigResource.Type.BROKER, ""));
     topics.forEach(name -> resources.add(Configs.topic(name)));
-    return admin.describeConfigs(resources).all().get();
+    return await(admin.describeConfigs(resources).all());
   }
 
   /** What is set for the resource itself. */
@@ -183,17 +171,13 @@ record BackupMetadata(
     return compacted;
   }
 
-  private static List<AclCreated> rules(Admin admin)
-      throws ExecutionException, InterruptedException {
+  private static List<AclCreated> rules(Admin admin) {
     try {
-      return admin.describeAcls(AclBindingFilter.ANY).values().get().stream()
+      return await(admin.describeAcls(AclBindingFilter.ANY).values()).stream()
           .map(AclCreated::new)
           .toList();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof SecurityDisabledException) {
-        return List.of();
-      }
-      throw e;
+    } catch (SecurityDisabledException e) {
+      return List.of();
     }
   }
 }

@@ -1,11 +1,12 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -27,30 +28,25 @@ final class BrokerChecks {
   private BrokerChecks() {}
 
   /** Describes the cluster, with its fenced brokers where it reports them. */
-  static DescribeClusterResult describe(Admin admin)
-      throws ExecutionException, InterruptedException {
+  static DescribeClusterResult describe(Admin admin) {
     DescribeClusterResult all =
         admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
     try {
-      all.nodes().get();
+      await(all.nodes());
       return all;
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof UnsupportedVersionException) {
-        return admin.describeCluster();
-      }
-      throw e;
+    } catch (UnsupportedVersionException e) {
+      return admin.describeCluster();
     }
   }
 
   /** All brokers by ascending id, also those that are down. */
-  static Map<Integer, Node> byId(Admin admin) throws ExecutionException, InterruptedException {
+  static Map<Integer, Node> byId(Admin admin) {
     return byId(describe(admin));
   }
 
-  static Map<Integer, Node> byId(DescribeClusterResult cluster)
-      throws ExecutionException, InterruptedException {
+  static Map<Integer, Node> byId(DescribeClusterResult cluster) {
     Map<Integer, Node> nodes = new TreeMap<>();
-    cluster.nodes().get().forEach(node -> nodes.put(node.id(), node));
+    await(cluster.nodes()).forEach(node -> nodes.put(node.id(), node));
     return nodes;
   }
 
@@ -63,7 +59,7 @@ final class BrokerChecks {
   /**
    * @throws CommandFailure when there is no such broker, or it is down
    */
-  static void requireUp(Admin admin, int id) throws ExecutionException, InterruptedException {
+  static void requireUp(Admin admin, int id) {
     Map<Integer, Node> nodes = byId(admin);
     if (!nodes.containsKey(id)) {
       throw noBroker(id, nodes.keySet());
@@ -77,7 +73,7 @@ final class BrokerChecks {
   /**
    * @throws CommandFailure when consumer groups can't work because too few brokers are up
    */
-  static void requireGroups(Admin admin) throws ExecutionException, InterruptedException {
+  static void requireGroups(Admin admin) {
     Optional<String> obstacle = whyGroupsFail(admin);
     if (obstacle.isPresent()) {
       throw new CommandFailure("Consumer groups don't work yet: " + obstacle.get() + ".");
@@ -88,34 +84,25 @@ final class BrokerChecks {
    * Why the offsets topic is missing and can't be created; empty if it exists or the reason is
    * unknown.
    */
-  static Optional<String> whyGroupsFail(Admin admin)
-      throws ExecutionException, InterruptedException {
+  static Optional<String> whyGroupsFail(Admin admin) {
     try {
       return hasOffsetsTopic(admin) ? Optional.empty() : tooFewFor(admin);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof AuthorizationException) {
-        return Optional.empty();
-      }
-      throw e;
+    } catch (AuthorizationException e) {
+      return Optional.empty();
     }
   }
 
-  private static boolean hasOffsetsTopic(Admin admin)
-      throws ExecutionException, InterruptedException {
+  private static boolean hasOffsetsTopic(Admin admin) {
     try {
-      admin.describeTopics(List.of(OFFSETS_TOPIC)).allTopicNames().get();
+      await(admin.describeTopics(List.of(OFFSETS_TOPIC)).allTopicNames());
       return true;
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-        return false;
-      }
-      throw e;
+    } catch (UnknownTopicOrPartitionException e) {
+      return false;
     }
   }
 
-  private static Optional<String> tooFewFor(Admin admin)
-      throws ExecutionException, InterruptedException {
-    Collection<Node> up = admin.describeCluster().nodes().get();
+  private static Optional<String> tooFewFor(Admin admin) {
+    Collection<Node> up = await(admin.describeCluster().nodes());
     if (up.isEmpty()) {
       return Optional.of("no broker is up");
     }

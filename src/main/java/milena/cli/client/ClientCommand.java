@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.PrintWriter;
@@ -11,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import milena.common.ClientText;
@@ -55,7 +56,12 @@ abstract class ClientCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print JSON instead of tables and text.")
   boolean json;
 
-  @Spec CommandSpec spec;
+  @Spec private CommandSpec spec;
+
+  /** Null until the command needs it. */
+  private Admin admin;
+
+  private boolean hasFoundProblem;
 
   @Override
   public final Integer call() throws Exception {
@@ -66,19 +72,37 @@ abstract class ClientCommand implements Callable<Integer> {
       cluster.complete(noun.cluster);
     }
     try {
-      return run();
-    } catch (ExecutionException | CompletionException e) {
+      run();
+      return hasFoundProblem ? 1 : 0;
+    } catch (CompletionException e) {
       throw e.getCause() instanceof CommandFailure known ? known : complaint(e.getCause());
     } catch (KafkaException | FileSystemException e) {
       throw complaint(e);
+    } finally {
+      if (admin != null) {
+        admin.close();
+      }
     }
   }
 
-  /** Runs the command and returns the exit code. */
-  abstract int run() throws Exception;
+  /**
+   * Runs the command. Failures of Kafka's clients and of files become one line for the user.
+   *
+   * @throws CommandFailure with a line of the command's own
+   */
+  abstract void run() throws Exception;
 
+  /** Makes the exit code 1 if a check has found a problem, which the output shows. */
+  void exitWithProblemIf(boolean isFound) {
+    hasFoundProblem = isFound;
+  }
+
+  /** The command's admin client, which is closed when the command ends. */
   Admin admin() {
-    return cluster.admin();
+    if (admin == null) {
+      admin = cluster.admin();
+    }
+    return admin;
   }
 
   PrintWriter out() {
@@ -145,17 +169,16 @@ abstract class ClientCommand implements Callable<Integer> {
       String done,
       String field,
       Map<String, ? extends KafkaFuture<?>> answers,
-      Set<Class<? extends Throwable>> fine)
-      throws InterruptedException {
+      Set<Class<? extends Throwable>> fine) {
     List<String> names = new ArrayList<>();
     List<String> complaints = new ArrayList<>();
     for (Map.Entry<String, ? extends KafkaFuture<?>> answer : new TreeMap<>(answers).entrySet()) {
       try {
-        answer.getValue().get();
+        await(answer.getValue());
         names.add(answer.getKey());
-      } catch (ExecutionException e) {
-        if (!fine.contains(e.getCause().getClass())) {
-          complaints.add(about(answer.getKey(), e.getCause()));
+      } catch (KafkaException e) {
+        if (!fine.contains(e.getClass())) {
+          complaints.add(about(answer.getKey(), e));
         }
       }
     }

@@ -1,12 +1,13 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -27,16 +28,14 @@ final class Configs {
   }
 
   /** All settings in force. */
-  static Config of(Admin admin, ConfigResource resource)
-      throws ExecutionException, InterruptedException {
+  static Config of(Admin admin, ConfigResource resource) {
     return Topics.known(
         resource.name(), admin.describeConfigs(List.of(resource)).values().get(resource));
   }
 
   /** Sets some settings, and resets others to their defaults. */
   static void alter(
-      Admin admin, ConfigResource resource, Map<String, String> set, Collection<String> unset)
-      throws ExecutionException, InterruptedException {
+      Admin admin, ConfigResource resource, Map<String, String> set, Collection<String> unset) {
     List<AlterConfigOp> changes = new ArrayList<>();
     set.forEach(
         (name, value) ->
@@ -49,14 +48,10 @@ final class Configs {
 
   /** The settings that were changed on each resource, by name. */
   static Map<ConfigResource, Map<String, String>> overridden(
-      Admin admin, Collection<ConfigResource> resources)
-      throws ExecutionException, InterruptedException {
+      Admin admin, Collection<ConfigResource> resources) {
     Map<ConfigResource, Map<String, String>> all = new HashMap<>();
     if (!resources.isEmpty()) {
-      admin
-          .describeConfigs(resources)
-          .all()
-          .get()
+      await(admin.describeConfigs(resources).all())
           .forEach(
               (resource, config) -> {
                 Map<String, String> set = new TreeMap<>();

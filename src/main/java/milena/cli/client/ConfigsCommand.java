@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -18,9 +17,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "configs",
     description = "Shows and changes the settings of topics, brokers and groups.",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    usageHelpAutoWidth = true,
     synopsisSubcommandLabel = "(show | set | unset)",
     footer = {
       "",
@@ -63,7 +59,7 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     /**
      * @throws CommandFailure when the resource is a broker that is down
      */
-    ConfigResource resource(Admin admin) throws ExecutionException, InterruptedException {
+    ConfigResource resource(Admin admin) {
       if (kind == Kind.broker && name.equals("default")) {
         return new ConfigResource(ConfigResource.Type.BROKER, "");
       }
@@ -84,23 +80,21 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     private boolean all;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        ConfigResource resource = resource(admin);
-        Config config = Configs.of(admin, resource);
-        Rows rows = new Rows("name", "value", "source");
-        config.entries().stream()
-            .filter(e -> all || Configs.isSet(resource, e))
-            .sorted(Comparator.comparing(ConfigEntry::name))
-            .forEach(
-                e ->
-                    rows.add(
-                        e.name(),
-                        e.isSensitive() ? "(secret)" : e.value(),
-                        e.source().name().toLowerCase(Locale.ROOT).replace('_', ' ')));
-        show(rows, "Nothing is set for " + what() + "; --all shows the defaults.");
-        return 0;
-      }
+    void run() {
+      Admin admin = admin();
+      ConfigResource resource = resource(admin);
+      Config config = Configs.of(admin, resource);
+      Rows rows = new Rows("name", "value", "source");
+      config.entries().stream()
+          .filter(e -> all || Configs.isSet(resource, e))
+          .sorted(Comparator.comparing(ConfigEntry::name))
+          .forEach(
+              e ->
+                  rows.add(
+                      e.name(),
+                      e.isSensitive() ? "(secret)" : e.value(),
+                      e.source().name().toLowerCase(Locale.ROOT).replace('_', ' ')));
+      show(rows, "Nothing is set for " + what() + "; --all shows the defaults.");
     }
   }
 
@@ -114,12 +108,10 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Configs.alter(admin, resource(admin), settings, List.of());
-        tell("Set " + settings.keySet() + " of " + what() + ".", Map.of("set", settings));
-        return 0;
-      }
+    void run() {
+      Admin admin = admin();
+      Configs.alter(admin, resource(admin), settings, List.of());
+      tell("Set " + settings.keySet() + " of " + what() + ".", Map.of("set", settings));
     }
   }
 
@@ -129,23 +121,20 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     private List<String> settings;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        ConfigResource resource = resource(admin);
-        Config before = Configs.of(admin, resource);
-        Configs.alter(admin, resource, Map.of(), settings);
-        List<String> unset =
-            settings.stream()
-                .filter(
-                    name -> before.get(name) != null && Configs.isSet(resource, before.get(name)))
-                .toList();
-        tell(
-            unset.isEmpty()
-                ? settings + " of " + what() + " wasn't set."
-                : "Unset " + unset + " of " + what() + ".",
-            Map.of("unset", unset));
-        return 0;
-      }
+    void run() {
+      Admin admin = admin();
+      ConfigResource resource = resource(admin);
+      Config before = Configs.of(admin, resource);
+      Configs.alter(admin, resource, Map.of(), settings);
+      List<String> unset =
+          settings.stream()
+              .filter(name -> before.get(name) != null && Configs.isSet(resource, before.get(name)))
+              .toList();
+      tell(
+          unset.isEmpty()
+              ? settings + " of " + what() + " wasn't set."
+              : "Unset " + unset + " of " + what() + ".",
+          Map.of("unset", unset));
     }
   }
 }

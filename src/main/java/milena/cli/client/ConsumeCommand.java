@@ -107,7 +107,7 @@ public final class ConsumeCommand extends ClientCommand {
           StandardCharsets.UTF_8);
 
   @Override
-  int run() throws Exception {
+  void run() {
     Numbers.requirePositive(max, "--max");
     RecordFormat shape = RecordFormat.parse(format == null ? (json ? "json" : "value") : format);
     Properties config = cluster.properties();
@@ -139,10 +139,9 @@ public final class ConsumeCommand extends ClientCommand {
     } finally {
       done.countDown();
     }
-    return 0;
   }
 
-  private void join(KafkaConsumer<byte[], byte[]> consumer) throws Exception {
+  private void join(KafkaConsumer<byte[], byte[]> consumer) {
     if (from != null || !partitions.isEmpty()) {
       throw new UsageError(
           "With --group, the group decides where to read: leave out --from and --partition, or use"
@@ -150,7 +149,7 @@ public final class ConsumeCommand extends ClientCommand {
     }
     // Fail early: the group would wait for a misspelt topic or missing brokers.
     topics.forEach(topic -> Positions.partitionsOf(consumer, topic));
-    try (Admin admin = admin()) {
+    try (Admin admin = cluster.admin()) {
       BrokerChecks.requireGroups(admin);
     }
     consumer.subscribe(
@@ -184,7 +183,7 @@ public final class ConsumeCommand extends ClientCommand {
     }
   }
 
-  private void assign(KafkaConsumer<byte[], byte[]> consumer) throws Exception {
+  private void assign(KafkaConsumer<byte[], byte[]> consumer) {
     List<TopicPartition> mine = new ArrayList<>();
     for (String topic : topics) {
       List<TopicPartition> all = Positions.partitionsOf(consumer, topic);
@@ -197,7 +196,7 @@ public final class ConsumeCommand extends ClientCommand {
     String place = from == null ? (follow ? "end" : "beginning") : from;
     StartingPoint point =
         StartingPoint.parse(place, System.currentTimeMillis(), ZoneId.systemDefault());
-    try (Admin admin = admin()) {
+    try (Admin admin = cluster.admin()) {
       Positions.resolve(admin, point, Positions.ranges(admin, mine)).forEach(consumer::seek);
     }
   }

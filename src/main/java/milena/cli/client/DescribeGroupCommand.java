@@ -33,17 +33,15 @@ final class DescribeGroupCommand extends ClientCommand {
   private String group;
 
   @Override
-  int run() throws Exception {
-    try (Admin admin = admin()) {
-      BrokerChecks.requireGroups(admin);
-      GroupDescription described = GroupLookup.find(admin, group);
-      show(described, measured(admin, described));
-      return 0;
-    }
+  void run() throws InterruptedException {
+    Admin admin = admin();
+    BrokerChecks.requireGroups(admin);
+    GroupDescription described = GroupLookup.find(admin, group);
+    show(described, measured(admin, described));
   }
 
   /** The first question makes the leaders measure, and the second gets the result. */
-  private GroupLag measured(Admin admin, GroupDescription described) throws Exception {
+  private GroupLag measured(Admin admin, GroupDescription described) throws InterruptedException {
     GroupLag first = GroupLookup.lag(admin, described);
     Map<TopicPartition, ReaderQuestion> questions = questions(first);
     if (questions.isEmpty()) {

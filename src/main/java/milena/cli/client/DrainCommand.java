@@ -1,12 +1,13 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import milena.common.PartitionOrder;
 import milena.common.config.Cordon;
@@ -14,6 +15,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -53,46 +55,44 @@ final class DrainCommand extends ClientCommand {
   private long reportedNanos = System.nanoTime() - REPORT_NANOS;
 
   @Override
-  int run() throws Exception {
+  void run() throws InterruptedException {
     if (throttle != null) {
       Numbers.requirePositive(throttle, "--throttle");
     }
-    try (Admin admin = admin()) {
-      // Asked first, since it fails for a user who may not describe the cluster.
-      List<ReplicaState> voters = admin.describeMetadataQuorum().quorumInfo().get().voters();
-      Map<Integer, Node> nodes = BrokerChecks.byId(admin);
-      if (left(admin) == 0 && !nodes.containsKey(broker)) {
-        throw BrokerChecks.noBroker(broker, nodes.keySet());
-      }
-      ReassignmentPlan first = plan(admin); // nothing has changed if this fails
-      isCordoned = nodes.containsKey(broker) && !nodes.get(broker).isFenced() && cordon(admin);
-      start(admin, first);
-      for (int left = left(admin); left > 0; left = left(admin)) {
-        report(left);
-        Thread.sleep(POLL_MS + left);
-        requireMoving(admin);
-        start(admin, plan(admin)); // for topics that were created meanwhile
-      }
-      if (throttle != null && admin.listPartitionReassignments().reassignments().get().isEmpty()) {
-        MoveThrottles.clear(admin, Topics.all(admin));
-      }
-      if (!started.isEmpty()) {
-        // A partition for which this fails keeps a working leader.
-        admin.electLeaders(ElectionType.PREFERRED, started.keySet()).partitions().get();
-      }
-      return finish(admin, voters);
+    Admin admin = admin();
+    // Asked first, since it fails for a user who may not describe the cluster.
+    List<ReplicaState> voters = await(admin.describeMetadataQuorum().quorumInfo()).voters();
+    Map<Integer, Node> nodes = BrokerChecks.byId(admin);
+    if (left(admin) == 0 && !nodes.containsKey(broker)) {
+      throw BrokerChecks.noBroker(broker, nodes.keySet());
     }
+    ReassignmentPlan first = plan(admin); // nothing has changed if this fails
+    isCordoned = nodes.containsKey(broker) && !nodes.get(broker).isFenced() && cordon(admin);
+    start(admin, first);
+    for (int left = left(admin); left > 0; left = left(admin)) {
+      report(left);
+      Thread.sleep(POLL_MS + left);
+      requireMoving(admin);
+      start(admin, plan(admin)); // for topics that were created meanwhile
+    }
+    if (throttle != null && await(admin.listPartitionReassignments().reassignments()).isEmpty()) {
+      MoveThrottles.clear(admin, Topics.all(admin));
+    }
+    if (!started.isEmpty()) {
+      // A partition for which this fails keeps a working leader.
+      await(admin.electLeaders(ElectionType.PREFERRED, started.keySet()).partitions());
+    }
+    finish(admin, voters);
   }
 
   /** Keeps new topics off the broker. Returns false if the cluster is too old for that. */
-  private boolean cordon(Admin admin) throws Exception {
+  private boolean cordon(Admin admin) {
     try {
       Configs.alter(admin, Configs.broker(broker), Map.of(Cordon.SETTING, Cordon.ALL), List.of());
       return true;
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof AuthorizationException) {
-        throw e;
-      }
+    } catch (AuthorizationException e) {
+      throw e;
+    } catch (KafkaException e) {
       return false;
     }
   }
@@ -101,8 +101,8 @@ final class DrainCommand extends ClientCommand {
    * Fails when somebody has cancelled the moves. A broker that lags gets time to learn of their
    * end.
    */
-  private void requireMoving(Admin admin) throws Exception {
-    if (!admin.listPartitionReassignments().reassignments().get().isEmpty()) {
+  private void requireMoving(Admin admin) {
+    if (!await(admin.listPartitionReassignments().reassignments()).isEmpty()) {
       movingNanos = System.nanoTime();
     } else if (System.nanoTime() - movingNanos > REPORT_NANOS && left(admin) > 0) {
       throw new CommandFailure(
@@ -120,15 +120,14 @@ final class DrainCommand extends ClientCommand {
   }
 
   /** All topics, but for those that are deleted meanwhile. */
-  private static Collection<TopicDescription> topics(Admin admin) throws Exception {
+  private static Collection<TopicDescription> topics(Admin admin) {
     List<TopicDescription> topics = new ArrayList<>();
     for (var answer : admin.describeTopics(Topics.all(admin)).topicNameValues().values()) {
       try {
-        topics.add(answer.get());
-      } catch (ExecutionException e) {
-        if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-          throw e;
-        }
+        topics.add(await(answer));
+      } catch (UnknownTopicOrPartitionException e) {
+        // It has no replicas to move any more.
+
       }
     }
     return topics;
@@ -139,8 +138,8 @@ final class DrainCommand extends ClientCommand {
    *
    * @throws CommandFailure when one of them would wait for a broker that is down
    */
-  private int left(Admin admin) throws Exception {
-    List<Integer> up = Topics.ids(admin.describeCluster().nodes().get());
+  private int left(Admin admin) {
+    List<Integer> up = Topics.ids(await(admin.describeCluster().nodes()));
     int left = 0;
     for (var each : Topics.partitions(topics(admin)).entrySet()) {
       TopicPartitionInfo partition = each.getValue();
@@ -162,13 +161,13 @@ final class DrainCommand extends ClientCommand {
   }
 
   /** The moves that are still to be started. */
-  private ReassignmentPlan plan(Admin admin) throws Exception {
+  private ReassignmentPlan plan(Admin admin) {
     Map<TopicPartition, List<Integer>> now = Moves.wanted(admin, () -> topics(admin)).replicas();
     now.replaceAll(started::getOrDefault); // a broker may still tell of a move that has ended
     if (now.values().stream().noneMatch(brokers -> brokers.contains(broker))) {
       return new ReassignmentPlan(Map.of());
     }
-    Collection<Node> up = admin.describeCluster().nodes().get();
+    Collection<Node> up = await(admin.describeCluster().nodes());
     Map<Integer, String> targets = Moves.targets(admin, up);
     targets.remove(broker);
     // Partitions of other brokers count for the shares, if they can stay where they are.
@@ -179,7 +178,7 @@ final class DrainCommand extends ClientCommand {
     return plan;
   }
 
-  private void start(Admin admin, ReassignmentPlan plan) throws Exception {
+  private void start(Admin admin, ReassignmentPlan plan) {
     if (throttle != null && !plan.replicas().isEmpty()) {
       Map<TopicPartition, List<Integer>> all = new HashMap<>(started);
       all.putAll(plan.replicas());
@@ -194,7 +193,7 @@ final class DrainCommand extends ClientCommand {
     started.putAll(plan.replicas());
   }
 
-  private int finish(Admin admin, List<ReplicaState> voters) throws Exception {
+  private void finish(Admin admin, List<ReplicaState> voters) throws InterruptedException {
     Node node = BrokerChecks.byId(admin).get(broker);
     boolean isDown = node == null || node.isFenced();
     ReplicaState voter =
@@ -203,7 +202,7 @@ final class DrainCommand extends ClientCommand {
     List<String> lines = new ArrayList<>();
     if (isDown) {
       if (node != null) {
-        admin.unregisterBroker(broker).all().get();
+        await(admin.unregisterBroker(broker).all());
       }
       lines.add("Broker %d has no replicas and is down. The cluster has forgotten it.");
     } else if (mayStop) {
@@ -238,11 +237,11 @@ final class DrainCommand extends ClientCommand {
     } else {
       lines.forEach(line -> say(line.formatted(broker)));
     }
-    return mayStop ? 0 : 1;
+    exitWithProblemIf(!mayStop);
   }
 
   /** Topics that the user may not see are missing from every list, except that of the disks. */
-  private void awaitEmptyDisks(Admin admin) throws Exception {
+  private void awaitEmptyDisks(Admin admin) throws InterruptedException {
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
     Collection<TopicPartition> held = Moves.bytes(admin, List.of(broker)).keySet();
     while (!held.isEmpty()) {

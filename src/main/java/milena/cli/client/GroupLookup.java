@@ -1,12 +1,13 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import milena.kafka.lag.GroupDescription;
@@ -26,6 +27,7 @@ import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -41,32 +43,28 @@ final class GroupLookup {
   private GroupLookup() {}
 
   /** Describes a group of any type. */
-  static GroupDescription find(Admin admin, String name)
-      throws ExecutionException, InterruptedException {
+  static GroupDescription find(Admin admin, String name) {
     List<String> names = List.of(name);
     try {
-      return consumers(admin.describeConsumerGroups(names).all().get().get(name));
-    } catch (ExecutionException e) {
-      if (!(e.getCause() instanceof GroupIdNotFoundException)) {
-        throw e;
-      }
+      return consumers(await(admin.describeConsumerGroups(names).all()).get(name));
+    } catch (GroupIdNotFoundException e) {
       KafkaFuture<StreamsGroupDescription> streams =
           admin.describeStreamsGroups(names).describedGroups().get(name);
       KafkaFuture<ShareGroupDescription> shared =
           admin.describeShareGroups(names).describedGroups().get(name);
       if (exists(streams)) {
-        return streams(admin, streams.get());
+        return streams(admin, await(streams));
       } else if (exists(shared)) {
-        return shared(shared.get());
+        return shared(await(shared));
       }
       throw e;
     }
   }
 
-  private static boolean exists(KafkaFuture<?> group) throws InterruptedException {
+  private static boolean exists(KafkaFuture<?> group) {
     try {
-      return group.get() != null;
-    } catch (ExecutionException e) {
+      return await(group) != null;
+    } catch (KafkaException e) {
       return false; // or the cluster doesn't know groups of this type
     }
   }
@@ -101,8 +99,7 @@ final class GroupLookup {
     return new GroupDescription(listing, Errors.NONE, "", members);
   }
 
-  private static GroupDescription streams(Admin admin, StreamsGroupDescription group)
-      throws ExecutionException, InterruptedException {
+  private static GroupDescription streams(Admin admin, StreamsGroupDescription group) {
     Map<String, Set<TopicPartition>> inputs =
         group.members().isEmpty() ? Map.of() : inputs(admin, group);
     List<Member> members = new ArrayList<>();
@@ -121,8 +118,8 @@ final class GroupLookup {
   }
 
   /** The partitions that each subtopology reads. */
-  private static Map<String, Set<TopicPartition>> inputs(Admin admin, StreamsGroupDescription group)
-      throws ExecutionException, InterruptedException {
+  private static Map<String, Set<TopicPartition>> inputs(
+      Admin admin, StreamsGroupDescription group) {
     Map<String, Set<TopicPartition>> inputs = new HashMap<>();
     for (var subtopology : group.subtopologies()) {
       List<String> topics = new ArrayList<>(subtopology.sourceTopics());
@@ -144,8 +141,7 @@ final class GroupLookup {
   }
 
   /** The group's lag at this moment. */
-  static GroupLag lag(Admin admin, GroupDescription described)
-      throws ExecutionException, InterruptedException {
+  static GroupLag lag(Admin admin, GroupDescription described) {
     GroupListing group = described.listing();
     Map<TopicPartition, Long> positions =
         group.isShared() ? startOffsets(admin, group.name()) : committed(admin, group.name());
@@ -153,19 +149,17 @@ final class GroupLookup {
     return GroupLag.of(group, described.members(), positions, Positions.ends(admin, all));
   }
 
-  static Map<TopicPartition, Long> committed(Admin admin, String group)
-      throws ExecutionException, InterruptedException {
+  static Map<TopicPartition, Long> committed(Admin admin, String group) {
     return offsets(
-        admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get(),
+        await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()),
         OffsetAndMetadata::offset);
   }
 
-  private static Map<TopicPartition, Long> startOffsets(Admin admin, String group)
-      throws ExecutionException, InterruptedException {
+  private static Map<TopicPartition, Long> startOffsets(Admin admin, String group) {
     ListShareGroupOffsetsResult answer =
         admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()));
     return offsets(
-        answer.partitionsToOffsetInfo(group).get(), SharePartitionOffsetInfo::startOffset);
+        await(answer.partitionsToOffsetInfo(group)), SharePartitionOffsetInfo::startOffset);
   }
 
   /** The client has null for a partition without an offset. */

@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -7,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import milena.kafka.lag.OffsetReset;
 import org.apache.kafka.clients.admin.Admin;
@@ -24,9 +25,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "groups",
     description = "Lists, describes and deletes consumer groups, and resets their offsets.",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    usageHelpAutoWidth = true,
     synopsisSubcommandLabel = "(list | describe | reset-offsets | delete)",
     footer = {
       "",
@@ -47,21 +45,18 @@ public final class GroupsCommand extends ClusterCommandGroup {
   @Command(name = "list", description = "Lists the groups.")
   static final class ListThem extends ClientCommand {
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Rows rows = new Rows("group", "state", "type", "protocol");
-        admin.listGroups().all().get().stream()
-            .sorted(Comparator.comparing(GroupListing::groupId))
-            .forEach(
-                g ->
-                    rows.add(
-                        g.groupId(),
-                        g.groupState().map(GroupState::toString).orElse(null),
-                        g.type().map(Object::toString).orElse(null),
-                        g.protocol()));
-        show(rows);
-        return 0;
-      }
+    void run() {
+      Rows rows = new Rows("group", "state", "type", "protocol");
+      await(admin().listGroups().all()).stream()
+          .sorted(Comparator.comparing(GroupListing::groupId))
+          .forEach(
+              g ->
+                  rows.add(
+                      g.groupId(),
+                      g.groupState().map(GroupState::toString).orElse(null),
+                      g.type().map(Object::toString).orElse(null),
+                      g.protocol()));
+      show(rows);
     }
   }
 
@@ -102,55 +97,48 @@ public final class GroupsCommand extends ClusterCommandGroup {
     private boolean execute;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        BrokerChecks.requireGroups(admin);
-        Map<TopicPartition, Long> committed = GroupLookup.committed(admin, group);
-        Map<TopicPartition, OffsetReset.Range> ranges =
-            Positions.ranges(admin, partitions(admin, committed));
-        Map<TopicPartition, Long> wanted =
-            target.place == null
-                ? Map.of()
-                : Positions.resolve(
-                    admin,
-                    StartingPoint.parse(
-                        target.place, System.currentTimeMillis(), ZoneId.systemDefault()),
-                    ranges);
-        OffsetReset plan =
-            OffsetReset.plan(
-                committed, ranges, wanted, target.records == null ? 0 : target.records);
-        if (execute) {
-          Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-          plan.moves().forEach(m -> offsets.put(m.partition(), new OffsetAndMetadata(m.to())));
-          admin.alterConsumerGroupOffsets(group, offsets).all().get();
+    void run() {
+      Admin admin = admin();
+      BrokerChecks.requireGroups(admin);
+      Map<TopicPartition, Long> committed = GroupLookup.committed(admin, group);
+      Map<TopicPartition, OffsetReset.Range> ranges =
+          Positions.ranges(admin, partitions(admin, committed));
+      Map<TopicPartition, Long> wanted =
+          target.place == null
+              ? Map.of()
+              : Positions.resolve(
+                  admin,
+                  StartingPoint.parse(
+                      target.place, System.currentTimeMillis(), ZoneId.systemDefault()),
+                  ranges);
+      OffsetReset plan =
+          OffsetReset.plan(committed, ranges, wanted, target.records == null ? 0 : target.records);
+      if (execute) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        plan.moves().forEach(m -> offsets.put(m.partition(), new OffsetAndMetadata(m.to())));
+        await(admin.alterConsumerGroupOffsets(group, offsets).all());
+      }
+      Rows rows = new Rows("topic", "partition", "from", "to", "change");
+      for (OffsetReset.Move move : plan.moves()) {
+        rows.add(
+            move.partition().topic(),
+            move.partition().partition(),
+            move.from(),
+            move.to(),
+            move.distance());
+      }
+      if (json) {
+        showJson(
+            Json.object().put("group", group).put("executed", execute).putPOJO("partitions", rows));
+      } else {
+        rows.print(out());
+        if (!execute) {
+          say("Nothing was changed. Add --execute to commit these offsets.");
         }
-        Rows rows = new Rows("topic", "partition", "from", "to", "change");
-        for (OffsetReset.Move move : plan.moves()) {
-          rows.add(
-              move.partition().topic(),
-              move.partition().partition(),
-              move.from(),
-              move.to(),
-              move.distance());
-        }
-        if (json) {
-          showJson(
-              Json.object()
-                  .put("group", group)
-                  .put("executed", execute)
-                  .putPOJO("partitions", rows));
-        } else {
-          rows.print(out());
-          if (!execute) {
-            say("Nothing was changed. Add --execute to commit these offsets.");
-          }
-        }
-        return 0;
       }
     }
 
-    private List<TopicPartition> partitions(Admin admin, Map<TopicPartition, Long> committed)
-        throws ExecutionException, InterruptedException {
+    private List<TopicPartition> partitions(Admin admin, Map<TopicPartition, Long> committed) {
       if (topics.isEmpty()) {
         if (committed.isEmpty()) {
           throw new UsageError(
@@ -182,13 +170,11 @@ public final class GroupsCommand extends ClusterCommandGroup {
     private List<String> groups;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        BrokerChecks.requireGroups(admin);
-        reportEach(
-            "Deleted", "deleted", admin.deleteConsumerGroups(groups).deletedGroups(), Set.of());
-        return 0;
-      }
+    void run() {
+      Admin admin = admin();
+      BrokerChecks.requireGroups(admin);
+      reportEach(
+          "Deleted", "deleted", admin.deleteConsumerGroups(groups).deletedGroups(), Set.of());
     }
   }
 }

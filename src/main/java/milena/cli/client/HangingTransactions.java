@@ -1,9 +1,10 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.ProducerState;
@@ -41,8 +42,7 @@ final class HangingTransactions {
   private HangingTransactions() {}
 
   /** Those in these partitions whose last record is older than this time. */
-  static List<Open> find(Admin admin, Collection<TopicPartition> partitions, long beforeMs)
-      throws ExecutionException, InterruptedException {
+  static List<Open> find(Admin admin, Collection<TopicPartition> partitions, long beforeMs) {
     List<Open> open = new ArrayList<>(open(admin, partitions));
     open.removeIf(o -> o.producer().lastTimestamp() >= beforeMs);
     if (open.isEmpty()) {
@@ -52,7 +52,7 @@ final class HangingTransactions {
         new ListTransactionsOptions()
             .filterProducerIds(open.stream().map(o -> o.producer().producerId()).toList());
     List<String> ids =
-        admin.listTransactions(ofThem).all().get().stream()
+        await(admin.listTransactions(ofThem).all()).stream()
             .map(TransactionListing::transactionalId)
             .toList();
     Collection<TransactionDescription> known = TransactionsCommand.describe(admin, ids).values();
@@ -63,13 +63,9 @@ final class HangingTransactions {
     return open;
   }
 
-  private static List<Open> open(Admin admin, Collection<TopicPartition> partitions)
-      throws ExecutionException, InterruptedException {
+  private static List<Open> open(Admin admin, Collection<TopicPartition> partitions) {
     List<Open> open = new ArrayList<>();
-    admin
-        .describeProducers(partitions)
-        .all()
-        .get()
+    await(admin.describeProducers(partitions).all())
         .forEach(
             (partition, producers) ->
                 producers.activeProducers().stream()

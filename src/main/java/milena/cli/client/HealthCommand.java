@@ -1,7 +1,6 @@
 package milena.cli.client;
 
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 
 /** Says whether the cluster is well, and if not, why. */
@@ -16,14 +15,12 @@ import picocli.CommandLine.Command;
     })
 final class HealthCommand extends ClientCommand {
   @Override
-  int run() throws Exception {
+  void run() {
     Findings findings = new Findings();
     try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
       if (new HealthCheck(brokers, findings).run()) {
-        try (Admin admin = admin()) {
-          BrokerChecks.whyGroupsFail(admin)
-              .ifPresent(why -> findings.add(Findings.ERROR, "no groups", why));
-        }
+        BrokerChecks.whyGroupsFail(admin())
+            .ifPresent(why -> findings.add(Findings.ERROR, "no groups", why));
       }
     }
     Rows rows = findings.rows(!json);
@@ -32,6 +29,6 @@ final class HealthCommand extends ClientCommand {
     } else {
       show(rows, "All is well.");
     }
-    return findings.isHealthy() ? 0 : 1;
+    exitWithProblemIf(!findings.isHealthy());
   }
 }

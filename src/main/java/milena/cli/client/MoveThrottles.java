@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +34,7 @@ final class MoveThrottles {
       Admin admin,
       ReassignmentPlan plan,
       Map<TopicPartition, List<Integer>> before,
-      long bytesPerSecond)
-      throws Exception {
+      long bytesPerSecond) {
     Set<Integer> brokers = new TreeSet<>();
     Map<String, TreeSet<String>> sources = new TreeMap<>();
     Map<String, TreeSet<String>> targets = new TreeMap<>();
@@ -71,8 +72,8 @@ final class MoveThrottles {
   }
 
   /** Removes the throttle from all brokers and these topics. */
-  static void clear(Admin admin, Collection<String> topics) throws Exception {
-    for (Node node : admin.describeCluster().nodes().get()) {
+  static void clear(Admin admin, Collection<String> topics) {
+    for (Node node : await(admin.describeCluster().nodes())) {
       clear(admin, Configs.broker(node.id()), BROKER_SETTINGS);
     }
     for (String topic : topics) {
@@ -80,8 +81,7 @@ final class MoveThrottles {
     }
   }
 
-  private static void clear(Admin admin, ConfigResource resource, List<String> names)
-      throws Exception {
+  private static void clear(Admin admin, ConfigResource resource, List<String> names) {
     Set<String> set =
         new TreeSet<>(Configs.overridden(admin, List.of(resource)).get(resource).keySet());
     set.retainAll(names);

@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -7,9 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import milena.common.config.Cordon;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -30,27 +31,24 @@ final class Moves {
   private Moves() {}
 
   /** The replicas of these topics, as they will be when the moves in progress have ended. */
-  static ReassignmentPlan wanted(Admin admin, Callable<Collection<TopicDescription>> topics)
-      throws Exception {
+  static ReassignmentPlan wanted(Admin admin, Supplier<Collection<TopicDescription>> topics) {
     return replicas(admin, topics, PartitionReassignment::removingReplicas);
   }
 
   /** The replicas of these topics, as they were before the moves in progress began. */
-  static ReassignmentPlan settled(Admin admin, Callable<Collection<TopicDescription>> topics)
-      throws Exception {
+  static ReassignmentPlan settled(Admin admin, Supplier<Collection<TopicDescription>> topics) {
     return replicas(admin, topics, PartitionReassignment::addingReplicas);
   }
 
   private static ReassignmentPlan replicas(
       Admin admin,
-      Callable<Collection<TopicDescription>> topics,
-      Function<PartitionReassignment, List<Integer>> without)
-      throws Exception {
+      Supplier<Collection<TopicDescription>> topics,
+      Function<PartitionReassignment, List<Integer>> without) {
     // Asked first: a move that ends meanwhile is then known in one way or the other.
     Map<TopicPartition, PartitionReassignment> moving =
         ifAllowed(admin.listPartitionReassignments().reassignments());
     Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
-    for (var partition : Topics.partitions(topics.call()).entrySet()) {
+    for (var partition : Topics.partitions(topics.get()).entrySet()) {
       PartitionReassignment move = moving.get(partition.getKey());
       replicas.put(
           partition.getKey(),
@@ -62,8 +60,7 @@ final class Moves {
   }
 
   /** The largest replica of each partition on these brokers; empty if the user may not ask. */
-  static Map<TopicPartition, Long> bytes(Admin admin, Collection<Integer> brokers)
-      throws Exception {
+  static Map<TopicPartition, Long> bytes(Admin admin, Collection<Integer> brokers) {
     Map<TopicPartition, Long> bytes = new HashMap<>();
     for (var directories : ifAllowed(admin.describeLogDirs(brokers).allDescriptions()).values()) {
       for (var directory : directories.values()) {
@@ -76,7 +73,7 @@ final class Moves {
   }
 
   /** Those of the brokers that aren't being taken out, with their racks. */
-  static Map<Integer, String> targets(Admin admin, Collection<Node> up) throws Exception {
+  static Map<Integer, String> targets(Admin admin, Collection<Node> up) {
     Map<Integer, String> racks = new TreeMap<>();
     up.forEach(node -> racks.put(node.id(), node.rack()));
     List<ConfigResource> brokers = up.stream().map(node -> Configs.broker(node.id())).toList();
@@ -91,40 +88,36 @@ final class Moves {
     return racks;
   }
 
-  private static <K, V> Map<K, V> ifAllowed(KafkaFuture<Map<K, V>> answer) throws Exception {
+  private static <K, V> Map<K, V> ifAllowed(KafkaFuture<Map<K, V>> answer) {
     try {
-      return answer.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof AuthorizationException) {
-        return Map.of();
-      }
-      throw e;
+      return await(answer);
+    } catch (AuthorizationException e) {
+      return Map.of();
     }
   }
 
   /** Begins to move partitions to these brokers. */
-  static void start(Admin admin, ReassignmentPlan plan) throws Exception {
+  static void start(Admin admin, ReassignmentPlan plan) {
     alter(
         admin,
         plan.replicas().keySet(),
         p -> Optional.of(new NewPartitionReassignment(plan.replicas().get(p))));
   }
 
-  static void cancel(Admin admin, Collection<TopicPartition> partitions) throws Exception {
+  static void cancel(Admin admin, Collection<TopicPartition> partitions) {
     alter(admin, partitions, any -> Optional.empty());
   }
 
   private static void alter(
       Admin admin,
       Collection<TopicPartition> partitions,
-      Function<TopicPartition, Optional<NewPartitionReassignment>> target)
-      throws Exception {
+      Function<TopicPartition, Optional<NewPartitionReassignment>> target) {
     List<TopicPartition> all = new ArrayList<>(partitions);
     for (int first = 0; first < all.size(); first += PARTITIONS_PER_REQUEST) {
       Map<TopicPartition, Optional<NewPartitionReassignment>> some = new HashMap<>();
       all.subList(first, Math.min(all.size(), first + PARTITIONS_PER_REQUEST))
           .forEach(partition -> some.put(partition, target.apply(partition)));
-      admin.alterPartitionReassignments(some).all().get();
+      await(admin.alterPartitionReassignments(some).all());
     }
   }
 }

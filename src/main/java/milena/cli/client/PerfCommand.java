@@ -26,9 +26,6 @@ import picocli.CommandLine.Parameters;
     name = "perf",
     description =
         "Measures the throughput of producing and consuming, and the latency between them.",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    usageHelpAutoWidth = true,
     synopsisSubcommandLabel = "(produce | consume | latency)",
     footer = {
       "",
@@ -117,7 +114,7 @@ public final class PerfCommand extends ClusterCommandGroup {
     private Double rate;
 
     @Override
-    int run() throws Exception {
+    void run() throws Exception {
       if (rate != null) {
         Numbers.requirePositive(rate, "--rate");
       }
@@ -149,7 +146,6 @@ public final class PerfCommand extends ClusterCommandGroup {
         throw failure.get();
       }
       report(latencies, size);
-      return 0;
     }
   }
 
@@ -158,7 +154,7 @@ public final class PerfCommand extends ClusterCommandGroup {
       description = "Consumes from the beginning as fast as possible; shows throughput.")
   static final class Consume extends Measurement {
     @Override
-    int run() throws Exception {
+    void run() throws Exception {
       long read = 0;
       long bytes = 0;
       try (KafkaConsumer<byte[], byte[]> consumer = consumer(config(), topic, true)) {
@@ -193,7 +189,6 @@ public final class PerfCommand extends ClusterCommandGroup {
         }
         Throughput whole = new Throughput(read, bytes, (System.nanoTime() - start) / 1e9);
         tell(whole.text(), whole.asJson());
-        return 0;
       }
     }
   }
@@ -210,7 +205,7 @@ public final class PerfCommand extends ClusterCommandGroup {
     private double rate;
 
     @Override
-    int run() throws Exception {
+    void run() throws Exception {
       Numbers.requirePositive(rate, "--rate");
       byte[] payload = payload();
       Latencies latencies = new Latencies();
@@ -249,7 +244,6 @@ public final class PerfCommand extends ClusterCommandGroup {
         }
       }
       report(latencies, size);
-      return 0;
     }
 
     private void write(

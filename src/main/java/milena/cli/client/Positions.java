@@ -1,10 +1,11 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import milena.kafka.lag.OffsetReset;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -18,8 +19,7 @@ final class Positions {
   private Positions() {}
 
   static Map<TopicPartition, OffsetReset.Range> ranges(
-      Admin admin, Collection<TopicPartition> partitions)
-      throws ExecutionException, InterruptedException {
+      Admin admin, Collection<TopicPartition> partitions) {
     Map<TopicPartition, Long> starts = list(admin, partitions, OffsetSpec.earliest());
     Map<TopicPartition, Long> ends = ends(admin, partitions);
     Map<TopicPartition, OffsetReset.Range> ranges = new HashMap<>();
@@ -27,15 +27,13 @@ final class Positions {
     return ranges;
   }
 
-  static Map<TopicPartition, Long> ends(Admin admin, Collection<TopicPartition> partitions)
-      throws ExecutionException, InterruptedException {
+  static Map<TopicPartition, Long> ends(Admin admin, Collection<TopicPartition> partitions) {
     return list(admin, partitions, OffsetSpec.latest());
   }
 
   /** The offset of the starting point in each partition, within its log. */
   static Map<TopicPartition, Long> resolve(
-      Admin admin, StartingPoint point, Map<TopicPartition, OffsetReset.Range> ranges)
-      throws ExecutionException, InterruptedException {
+      Admin admin, StartingPoint point, Map<TopicPartition, OffsetReset.Range> ranges) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     Map<TopicPartition, Long> atTime =
         point instanceof StartingPoint.Time time
@@ -61,13 +59,12 @@ final class Positions {
   }
 
   private static Map<TopicPartition, Long> list(
-      Admin admin, Collection<TopicPartition> partitions, OffsetSpec which)
-      throws ExecutionException, InterruptedException {
+      Admin admin, Collection<TopicPartition> partitions, OffsetSpec which) {
     Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
     partitions.forEach(p -> asked.put(p, which));
     Map<TopicPartition, Long> offsets = new HashMap<>();
     if (!asked.isEmpty()) {
-      admin.listOffsets(asked).all().get().forEach((p, info) -> offsets.put(p, info.offset()));
+      await(admin.listOffsets(asked).all()).forEach((p, info) -> offsets.put(p, info.offset()));
     }
     return offsets;
   }

@@ -113,7 +113,7 @@ public final class ProduceCommand extends ClientCommand {
   }
 
   @Override
-  int run() throws Exception {
+  void run() throws Exception {
     Properties config = cluster.properties();
 
     config.putIfAbsent("linger.ms", "5");
@@ -170,7 +170,6 @@ public final class ProduceCommand extends ClientCommand {
       progress.end();
       report();
     }
-    return 0;
   }
 
   private void sendLines(

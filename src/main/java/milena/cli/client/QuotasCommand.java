@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -7,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -20,9 +21,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "quotas",
     description = "Shows and changes the quotas of users, client ids and IP addresses.",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    usageHelpAutoWidth = true,
     synopsisSubcommandLabel = "(list | set | unset)",
     footer = {
       "",
@@ -49,22 +47,19 @@ public final class QuotasCommand extends ClusterCommandGroup {
   @Command(name = "list", description = "Lists all quotas.")
   static final class ListThem extends ClientCommand {
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Rows rows = new Rows("user", "client", "ip", "quota", "value");
-        admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get().entrySet().stream()
-            .sorted(Comparator.comparing(quota -> names(quota.getKey()).toString()))
-            .forEach(
-                quota -> {
-                  List<String> names = names(quota.getKey());
-                  new TreeMap<>(quota.getValue())
-                      .forEach(
-                          (key, value) ->
-                              rows.add(names.get(0), names.get(1), names.get(2), key, value));
-                });
-        show(rows);
-        return 0;
-      }
+    void run() {
+      Rows rows = new Rows("user", "client", "ip", "quota", "value");
+      await(admin().describeClientQuotas(ClientQuotaFilter.all()).entities()).entrySet().stream()
+          .sorted(Comparator.comparing(quota -> names(quota.getKey()).toString()))
+          .forEach(
+              quota -> {
+                List<String> names = names(quota.getKey());
+                new TreeMap<>(quota.getValue())
+                    .forEach(
+                        (key, value) ->
+                            rows.add(names.get(0), names.get(1), names.get(2), key, value));
+              });
+      show(rows);
     }
 
     private static List<String> names(ClientQuotaEntity entity) {
@@ -122,13 +117,11 @@ public final class QuotasCommand extends ClusterCommandGroup {
   abstract static class Changing extends ClientCommand {
     @Mixin Entity entity;
 
-    void alter(List<ClientQuotaAlteration.Op> changes) throws Exception {
-      try (Admin admin = admin()) {
-        admin
-            .alterClientQuotas(List.of(new ClientQuotaAlteration(entity.parse(), changes)))
-            .all()
-            .get();
-      }
+    void alter(List<ClientQuotaAlteration.Op> changes) {
+      await(
+          admin()
+              .alterClientQuotas(List.of(new ClientQuotaAlteration(entity.parse(), changes)))
+              .all());
     }
   }
 
@@ -138,12 +131,11 @@ public final class QuotasCommand extends ClusterCommandGroup {
     private Map<String, Double> quotas = new LinkedHashMap<>();
 
     @Override
-    int run() throws Exception {
+    void run() {
       List<ClientQuotaAlteration.Op> changes = new ArrayList<>();
       quotas.forEach((key, value) -> changes.add(new ClientQuotaAlteration.Op(key, value)));
       alter(changes);
       tell("Set " + String.join(", ", quotas.keySet()) + ".", Map.of("set", quotas));
-      return 0;
     }
   }
 
@@ -153,16 +145,11 @@ public final class QuotasCommand extends ClusterCommandGroup {
     private List<String> quotas;
 
     @Override
-    int run() throws Exception {
+    void run() {
       Map<String, Double> before;
-      try (Admin admin = admin()) {
-        before =
-            admin
-                .describeClientQuotas(ClientQuotaFilter.all())
-                .entities()
-                .get()
-                .getOrDefault(entity.parse(), Map.of());
-      }
+      before =
+          await(admin().describeClientQuotas(ClientQuotaFilter.all()).entities())
+              .getOrDefault(entity.parse(), Map.of());
       alter(quotas.stream().map(key -> new ClientQuotaAlteration.Op(key, null)).toList());
       List<String> unset = quotas.stream().filter(before::containsKey).toList();
       tell(
@@ -170,7 +157,6 @@ public final class QuotasCommand extends ClusterCommandGroup {
               ? "There was no such quota; 'milena quotas list' shows all."
               : "Unset " + String.join(", ", unset) + ".",
           Map.of("unset", unset));
-      return 0;
     }
   }
 }

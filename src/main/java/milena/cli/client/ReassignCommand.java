@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,9 +27,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reassign",
     description = "Moves replicas between running brokers.",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    usageHelpAutoWidth = true,
     synopsisSubcommandLabel = "(plan | start | status | cancel | drain)",
     footer = {
       "",
@@ -67,24 +66,22 @@ public final class ReassignCommand extends ClusterCommandGroup {
     private Set<Integer> brokers = Set.of();
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Collection<Node> up = admin.describeCluster().nodes().get();
-        Map<Integer, String> racks = brokers.isEmpty() ? Moves.targets(admin, up) : new TreeMap<>();
-        up.stream()
-            .filter(node -> brokers.contains(node.id()))
-            .forEach(node -> racks.put(node.id(), node.rack()));
-        Set<Integer> missing = new TreeSet<>(brokers);
-        missing.removeAll(racks.keySet());
-        if (!missing.isEmpty()) {
-          throw new CommandFailure("These brokers are not up: " + missing + ".");
-        }
-        Collection<String> which = topics.isEmpty() ? admin.listTopics().names().get() : topics;
-        Map<TopicPartition, Long> bytes = Moves.bytes(admin, Topics.ids(up));
-        showJson(
-            Moves.wanted(admin, () -> Topics.describe(admin, which)).spread(bytes, racks).asJson());
-        return 0;
+    void run() {
+      Admin admin = admin();
+      Collection<Node> up = await(admin.describeCluster().nodes());
+      Map<Integer, String> racks = brokers.isEmpty() ? Moves.targets(admin, up) : new TreeMap<>();
+      up.stream()
+          .filter(node -> brokers.contains(node.id()))
+          .forEach(node -> racks.put(node.id(), node.rack()));
+      Set<Integer> missing = new TreeSet<>(brokers);
+      missing.removeAll(racks.keySet());
+      if (!missing.isEmpty()) {
+        throw new CommandFailure("These brokers are not up: " + missing + ".");
       }
+      Collection<String> which = topics.isEmpty() ? await(admin.listTopics().names()) : topics;
+      Map<TopicPartition, Long> bytes = Moves.bytes(admin, Topics.ids(up));
+      showJson(
+          Moves.wanted(admin, () -> Topics.describe(admin, which)).spread(bytes, racks).asJson());
     }
   }
 
@@ -106,35 +103,32 @@ public final class ReassignCommand extends ClusterCommandGroup {
     private Path rollback;
 
     @Override
-    int run() throws Exception {
+    void run() throws IOException {
       ReassignmentPlan plan = readPlan(file);
       if (throttle != null) {
         Numbers.requirePositive(throttle, "--throttle");
       }
-      try (Admin admin = admin()) {
-        Map<TopicPartition, List<Integer>> before =
-            Moves.settled(admin, () -> Topics.describe(admin, topicsOf(plan.replicas().keySet())))
-                .replicas();
-        before.keySet().retainAll(plan.replicas().keySet());
-        for (TopicPartition each : plan.replicas().keySet()) {
-          if (!before.containsKey(each)) {
-            throw new CommandFailure(
-                "The plan names " + each + ", but there is no such partition.");
-          }
+      Admin admin = admin();
+      Map<TopicPartition, List<Integer>> before =
+          Moves.settled(admin, () -> Topics.describe(admin, topicsOf(plan.replicas().keySet())))
+              .replicas();
+      before.keySet().retainAll(plan.replicas().keySet());
+      for (TopicPartition each : plan.replicas().keySet()) {
+        if (!before.containsKey(each)) {
+          throw new CommandFailure("The plan names " + each + ", but there is no such partition.");
         }
-        if (rollback != null) {
-          Files.writeString(rollback, Json.pretty(new ReassignmentPlan(before).asJson()) + "\n");
-        }
-        if (throttle != null) {
-          MoveThrottles.set(admin, plan, before, throttle);
-        }
-        Moves.start(admin, plan);
-        int count = plan.replicas().size();
-        tell(
-            "Started to move " + count + " partitions; see 'milena reassign status'.",
-            Map.of("started", count));
-        return 0;
       }
+      if (rollback != null) {
+        Files.writeString(rollback, Json.pretty(new ReassignmentPlan(before).asJson()) + "\n");
+      }
+      if (throttle != null) {
+        MoveThrottles.set(admin, plan, before, throttle);
+      }
+      Moves.start(admin, plan);
+      int count = plan.replicas().size();
+      tell(
+          "Started to move " + count + " partitions; see 'milena reassign status'.",
+          Map.of("started", count));
     }
   }
 
@@ -146,27 +140,25 @@ public final class ReassignCommand extends ClusterCommandGroup {
     private boolean clear;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Map<TopicPartition, PartitionReassignment> moving =
-            admin.listPartitionReassignments().reassignments().get();
-        Rows rows = new Rows("topic", "partition", "replicas", "adding", "removing");
-        moving.entrySet().stream()
-            .sorted(Map.Entry.comparingByKey(PartitionOrder.BY_NAME))
-            .forEach(
-                e ->
-                    rows.add(
-                        e.getKey().topic(),
-                        e.getKey().partition(),
-                        e.getValue().replicas(),
-                        e.getValue().addingReplicas(),
-                        e.getValue().removingReplicas()));
-        if (moving.isEmpty() && clear) {
-          MoveThrottles.clear(admin, Topics.all(admin));
-        }
-        show(rows, "No moves in progress.");
-        return 0;
+    void run() {
+      Admin admin = admin();
+      Map<TopicPartition, PartitionReassignment> moving =
+          await(admin.listPartitionReassignments().reassignments());
+      Rows rows = new Rows("topic", "partition", "replicas", "adding", "removing");
+      moving.entrySet().stream()
+          .sorted(Map.Entry.comparingByKey(PartitionOrder.BY_NAME))
+          .forEach(
+              e ->
+                  rows.add(
+                      e.getKey().topic(),
+                      e.getKey().partition(),
+                      e.getValue().replicas(),
+                      e.getValue().addingReplicas(),
+                      e.getValue().removingReplicas()));
+      if (moving.isEmpty() && clear) {
+        MoveThrottles.clear(admin, Topics.all(admin));
       }
+      show(rows, "No moves in progress.");
     }
   }
 
@@ -186,28 +178,26 @@ public final class ReassignCommand extends ClusterCommandGroup {
     private boolean preserve;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Set<TopicPartition> moving =
-            new HashSet<>(admin.listPartitionReassignments().reassignments().get().keySet());
-        Set<TopicPartition> others = new HashSet<>();
-        Set<String> topics = topicsOf(moving);
-        if (file != null) {
-          Set<TopicPartition> planned = readPlan(file).replicas().keySet();
-          others.addAll(moving);
-          others.removeAll(planned);
-          moving.retainAll(planned);
-          topics.addAll(topicsOf(planned));
-        }
-        Moves.cancel(admin, moving);
-        if (!preserve && others.isEmpty()) {
-          MoveThrottles.clear(admin, topics);
-        }
-        tell(
-            "Cancelled the moves of " + moving.size() + " partitions.",
-            Map.of("cancelled", moving.size()));
-        return 0;
+    void run() {
+      Admin admin = admin();
+      Set<TopicPartition> moving =
+          new HashSet<>(await(admin.listPartitionReassignments().reassignments()).keySet());
+      Set<TopicPartition> others = new HashSet<>();
+      Set<String> topics = topicsOf(moving);
+      if (file != null) {
+        Set<TopicPartition> planned = readPlan(file).replicas().keySet();
+        others.addAll(moving);
+        others.removeAll(planned);
+        moving.retainAll(planned);
+        topics.addAll(topicsOf(planned));
       }
+      Moves.cancel(admin, moving);
+      if (!preserve && others.isEmpty()) {
+        MoveThrottles.clear(admin, topics);
+      }
+      tell(
+          "Cancelled the moves of " + moving.size() + " partitions.",
+          Map.of("cancelled", moving.size()));
     }
   }
 

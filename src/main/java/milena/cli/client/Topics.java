@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -8,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -24,8 +25,7 @@ final class Topics {
   private Topics() {}
 
   /** Describes topics, sorted by name. */
-  static Collection<TopicDescription> describe(Admin admin, Collection<String> names)
-      throws ExecutionException, InterruptedException {
+  static Collection<TopicDescription> describe(Admin admin, Collection<String> names) {
     if (names.isEmpty()) {
       return List.of();
     }
@@ -43,21 +43,17 @@ final class Topics {
    *
    * @throws CommandFailure when the topic doesn't exist
    */
-  static <T> T known(String name, KafkaFuture<T> answer)
-      throws ExecutionException, InterruptedException {
+  static <T> T known(String name, KafkaFuture<T> answer) {
     try {
-      return answer.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-        throw new CommandFailure("There is no topic " + name + ".");
-      }
-      throw e;
+      return await(answer);
+    } catch (UnknownTopicOrPartitionException e) {
+      throw new CommandFailure("There is no topic " + name + ".");
     }
   }
 
   /** The names of all topics that the user may see, also the internal ones. */
-  static Set<String> all(Admin admin) throws ExecutionException, InterruptedException {
-    return admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+  static Set<String> all(Admin admin) {
+    return await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
   }
 
   /** The partitions of these topics, in their order. */
@@ -73,8 +69,7 @@ final class Topics {
   }
 
   /** The leaders of these topics' partitions; those without one are missing. */
-  static Map<TopicPartition, Node> leaders(Admin admin, Collection<String> names)
-      throws ExecutionException, InterruptedException {
+  static Map<TopicPartition, Node> leaders(Admin admin, Collection<String> names) {
     Map<TopicPartition, Node> leaders = new HashMap<>();
     partitions(describe(admin, names)).forEach((name, each) -> leaders.put(name, each.leader()));
     leaders.values().removeIf(leader -> leader == null || leader.isEmpty());
@@ -85,8 +80,7 @@ final class Topics {
     return brokers.stream().map(Node::id).toList();
   }
 
-  static int partitionCount(Admin admin, String topic)
-      throws ExecutionException, InterruptedException {
+  static int partitionCount(Admin admin, String topic) {
     return partitions(describe(admin, List.of(topic))).size();
   }
 

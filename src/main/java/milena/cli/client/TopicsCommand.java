@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,9 +24,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "topics",
     description = "Lists, creates, describes, alters and deletes topics.",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    usageHelpAutoWidth = true,
     synopsisSubcommandLabel = "(list | create | describe | alter | delete)",
     footer = {
       "",
@@ -48,23 +47,19 @@ public final class TopicsCommand extends ClusterCommandGroup {
     private boolean all;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Collection<String> names =
-            admin.listTopics(new ListTopicsOptions().listInternal(all)).names().get();
-        Rows rows = new Rows("topic", "partitions", "replication_factor", "out_of_sync");
-        for (TopicDescription topic : Topics.describe(admin, names)) {
-          rows.add(
-              topic.name(),
-              topic.partitions().size(),
-              topic.partitions().isEmpty() ? 0 : topic.partitions().get(0).replicas().size(),
-              topic.partitions().stream()
-                  .filter(p -> p.isr().size() < p.replicas().size())
-                  .count());
-        }
-        show(rows);
-        return 0;
+    void run() {
+      Admin admin = admin();
+      Collection<String> names =
+          await(admin.listTopics(new ListTopicsOptions().listInternal(all)).names());
+      Rows rows = new Rows("topic", "partitions", "replication_factor", "out_of_sync");
+      for (TopicDescription topic : Topics.describe(admin, names)) {
+        rows.add(
+            topic.name(),
+            topic.partitions().size(),
+            topic.partitions().isEmpty() ? 0 : topic.partitions().get(0).replicas().size(),
+            topic.partitions().stream().filter(p -> p.isr().size() < p.replicas().size()).count());
       }
+      show(rows);
     }
   }
 
@@ -96,22 +91,19 @@ public final class TopicsCommand extends ClusterCommandGroup {
     private boolean unlessThere;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Map<String, NewTopic> asked = new LinkedHashMap<>();
-        for (String name : names) {
-          asked.put(
-              name,
-              new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
-                  .configs(configs));
-        }
-        reportEach(
-            "Created",
-            "created",
-            admin.createTopics(asked.values()).values(),
-            unlessThere ? Set.of(TopicExistsException.class) : Set.of());
-        return 0;
+    void run() {
+      Map<String, NewTopic> asked = new LinkedHashMap<>();
+      for (String name : names) {
+        asked.put(
+            name,
+            new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
+                .configs(configs));
       }
+      reportEach(
+          "Created",
+          "created",
+          admin().createTopics(asked.values()).values(),
+          unlessThere ? Set.of(TopicExistsException.class) : Set.of());
     }
   }
 
@@ -124,22 +116,20 @@ public final class TopicsCommand extends ClusterCommandGroup {
     private List<String> names = List.of();
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Collection<String> which = names.isEmpty() ? admin.listTopics().names().get() : names;
-        Collection<TopicDescription> topics = Topics.describe(admin, which);
-        Map<ConfigResource, Map<String, String>> configs =
-            Configs.overridden(admin, which.stream().map(Configs::topic).toList());
-        List<ReplicaTable> pictures = new ArrayList<>();
-        for (TopicDescription topic : topics) {
-          pictures.add(new ReplicaTable(topic, configs.get(Configs.topic(topic.name()))));
-        }
-        if (json) {
-          showJson(pictures.stream().map(ReplicaTable::asJson).toList());
-        } else {
-          pictures.forEach(picture -> picture.print(out()));
-        }
-        return 0;
+    void run() {
+      Admin admin = admin();
+      Collection<String> which = names.isEmpty() ? await(admin.listTopics().names()) : names;
+      Collection<TopicDescription> topics = Topics.describe(admin, which);
+      Map<ConfigResource, Map<String, String>> configs =
+          Configs.overridden(admin, which.stream().map(Configs::topic).toList());
+      List<ReplicaTable> pictures = new ArrayList<>();
+      for (TopicDescription topic : topics) {
+        pictures.add(new ReplicaTable(topic, configs.get(Configs.topic(topic.name()))));
+      }
+      if (json) {
+        showJson(pictures.stream().map(ReplicaTable::asJson).toList());
+      } else {
+        pictures.forEach(picture -> picture.print(out()));
       }
     }
   }
@@ -168,20 +158,18 @@ public final class TopicsCommand extends ClusterCommandGroup {
     private List<String> unset = List.of();
 
     @Override
-    int run() throws Exception {
+    void run() {
       if (partitions == null && set.isEmpty() && unset.isEmpty()) {
         throw new UsageError("Nothing to alter: give --partitions, --config or --delete-config.");
       }
-      try (Admin admin = admin()) {
-        if (partitions != null) {
-          admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all().get();
-        }
-        if (!set.isEmpty() || !unset.isEmpty()) {
-          Configs.alter(admin, Configs.topic(name), set, unset);
-        }
-        tell("Altered " + name + ".", Map.of("altered", name));
-        return 0;
+      Admin admin = admin();
+      if (partitions != null) {
+        await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());
       }
+      if (!set.isEmpty() || !unset.isEmpty()) {
+        Configs.alter(admin, Configs.topic(name), set, unset);
+      }
+      tell("Altered " + name + ".", Map.of("altered", name));
     }
   }
 
@@ -191,11 +179,8 @@ public final class TopicsCommand extends ClusterCommandGroup {
     private List<String> names;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        reportEach("Deleted", "deleted", admin.deleteTopics(names).topicNameValues(), Set.of());
-        return 0;
-      }
+    void run() {
+      reportEach("Deleted", "deleted", admin().deleteTopics(names).topicNameValues(), Set.of());
     }
   }
 }

@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -10,14 +12,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import milena.common.PartitionOrder;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
@@ -29,9 +29,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "transactions",
     description = "Lists and describes transactions, and finds and aborts hanging ones.",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    usageHelpAutoWidth = true,
     synopsisSubcommandLabel = "(list | describe | find-hanging | abort)",
     footer = {
       "",
@@ -58,25 +55,23 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       description = "Lists the transactional ids, and how long their transactions have been open.")
   static final class ListThem extends ClientCommand {
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        List<TransactionListing> listed = new ArrayList<>(admin.listTransactions().all().get());
-        listed.sort(Comparator.comparing(TransactionListing::transactionalId));
-        Map<String, TransactionDescription> open =
-            describe(
-                admin,
-                listed.stream()
-                    .filter(listing -> UNDER_WAY.contains(listing.state()))
-                    .map(TransactionListing::transactionalId)
-                    .toList());
-        Rows rows = new Rows("transactional_id", "state", "open_seconds", "producer_id");
-        for (TransactionListing listing : listed) {
-          String id = listing.transactionalId();
-          rows.add(id, listing.state().toString(), openSeconds(open.get(id)), listing.producerId());
-        }
-        show(rows);
-        return 0;
+    void run() {
+      Admin admin = admin();
+      List<TransactionListing> listed = new ArrayList<>(await(admin.listTransactions().all()));
+      listed.sort(Comparator.comparing(TransactionListing::transactionalId));
+      Map<String, TransactionDescription> open =
+          describe(
+              admin,
+              listed.stream()
+                  .filter(listing -> UNDER_WAY.contains(listing.state()))
+                  .map(TransactionListing::transactionalId)
+                  .toList());
+      Rows rows = new Rows("transactional_id", "state", "open_seconds", "producer_id");
+      for (TransactionListing listing : listed) {
+        String id = listing.transactionalId();
+        rows.add(id, listing.state().toString(), openSeconds(open.get(id)), listing.producerId());
       }
+      show(rows);
     }
   }
 
@@ -91,39 +86,36 @@ public final class TransactionsCommand extends ClusterCommandGroup {
     private String id;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        TransactionDescription described = describe(admin, List.of(id)).get(id);
-        if (described == null) {
-          throw new CommandFailure("There is no transactional id " + id + ".");
-        }
-        Rows rows = new Rows("topic", "partition");
-        described.topicPartitions().stream()
-            .sorted(PartitionOrder.BY_NAME)
-            .forEach(p -> rows.add(p.topic(), p.partition()));
-        Long seconds = openSeconds(described);
-        show(
-            "%s  %s%s, time-out %s s, producer %d in epoch %d, coordinator %d"
-                .formatted(
-                    id,
-                    described.state(),
-                    seconds == null ? "" : " for " + seconds + " s",
-                    described.transactionTimeoutMs() / 1000.0,
-                    described.producerId(),
-                    described.producerEpoch(),
-                    described.coordinatorId()),
-            rows,
-            Json.object()
-                .put("transactional_id", id)
-                .put("state", described.state().toString())
-                .put("open_seconds", seconds)
-                .put("timeout_ms", described.transactionTimeoutMs())
-                .put("producer_id", described.producerId())
-                .put("producer_epoch", described.producerEpoch())
-                .put("coordinator", described.coordinatorId())
-                .putPOJO("partitions", rows));
-        return 0;
+    void run() {
+      TransactionDescription described = describe(admin(), List.of(id)).get(id);
+      if (described == null) {
+        throw new CommandFailure("There is no transactional id " + id + ".");
       }
+      Rows rows = new Rows("topic", "partition");
+      described.topicPartitions().stream()
+          .sorted(PartitionOrder.BY_NAME)
+          .forEach(p -> rows.add(p.topic(), p.partition()));
+      Long seconds = openSeconds(described);
+      show(
+          "%s  %s%s, time-out %s s, producer %d in epoch %d, coordinator %d"
+              .formatted(
+                  id,
+                  described.state(),
+                  seconds == null ? "" : " for " + seconds + " s",
+                  described.transactionTimeoutMs() / 1000.0,
+                  described.producerId(),
+                  described.producerEpoch(),
+                  described.coordinatorId()),
+          rows,
+          Json.object()
+              .put("transactional_id", id)
+              .put("state", described.state().toString())
+              .put("open_seconds", seconds)
+              .put("timeout_ms", described.transactionTimeoutMs())
+              .put("producer_id", described.producerId())
+              .put("producer_epoch", described.producerEpoch())
+              .put("coordinator", described.coordinatorId())
+              .putPOJO("partitions", rows));
     }
   }
 
@@ -143,37 +135,34 @@ public final class TransactionsCommand extends ClusterCommandGroup {
     private List<String> topics = List.of();
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Collection<String> names = topics.isEmpty() ? Topics.all(admin) : topics;
-        long now = System.currentTimeMillis();
-        Rows rows = new Rows("topic", "partition", "start_offset", "last_written", "producer_id");
-        Set<TopicPartition> led = Topics.leaders(admin, names).keySet();
-        HangingTransactions.find(admin, led, now - largestTimeoutMs(admin)).stream()
-            .sorted(
-                Comparator.comparing(HangingTransactions.Open::partition, PartitionOrder.BY_NAME))
-            .forEach(
-                open ->
-                    rows.add(
-                        open.partition().topic(),
-                        open.partition().partition(),
-                        open.startOffset(),
-                        Instant.ofEpochMilli(open.producer().lastTimestamp())
-                            .truncatedTo(ChronoUnit.SECONDS)
-                            .toString(),
-                        open.producer().producerId()));
-        show(rows, "No transaction hangs.");
-        return rows.isEmpty() ? 0 : 1;
-      }
+    void run() {
+      Admin admin = admin();
+      Collection<String> names = topics.isEmpty() ? Topics.all(admin) : topics;
+      long now = System.currentTimeMillis();
+      Rows rows = new Rows("topic", "partition", "start_offset", "last_written", "producer_id");
+      Set<TopicPartition> led = Topics.leaders(admin, names).keySet();
+      HangingTransactions.find(admin, led, now - largestTimeoutMs(admin)).stream()
+          .sorted(Comparator.comparing(HangingTransactions.Open::partition, PartitionOrder.BY_NAME))
+          .forEach(
+              open ->
+                  rows.add(
+                      open.partition().topic(),
+                      open.partition().partition(),
+                      open.startOffset(),
+                      Instant.ofEpochMilli(open.producer().lastTimestamp())
+                          .truncatedTo(ChronoUnit.SECONDS)
+                          .toString(),
+                      open.producer().producerId()));
+      show(rows, "No transaction hangs.");
+      exitWithProblemIf(!rows.isEmpty());
     }
 
-    private static long largestTimeoutMs(Admin admin)
-        throws ExecutionException, InterruptedException {
+    private static long largestTimeoutMs(Admin admin) {
       List<ConfigResource> brokers =
-          admin.describeCluster().nodes().get().stream()
+          await(admin.describeCluster().nodes()).stream()
               .map(node -> Configs.broker(node.id()))
               .toList();
-      return admin.describeConfigs(brokers).all().get().values().stream()
+      return await(admin.describeConfigs(brokers).all()).values().stream()
           .mapToLong(config -> Long.parseLong(config.get("transaction.max.timeout.ms").value()))
           .max()
           .orElse(0);
@@ -205,32 +194,30 @@ public final class TransactionsCommand extends ClusterCommandGroup {
     private long startOffset;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        TopicPartition at = Topics.partition(topic, partition, Topics.partitionCount(admin, topic));
-        HangingTransactions.Open hanging =
-            HangingTransactions.find(admin, List.of(at), Long.MAX_VALUE).stream()
-                .filter(open -> open.startOffset() == startOffset)
-                .findFirst()
-                .orElseThrow(
-                    () ->
-                        new CommandFailure(
-                            "No hanging transaction begins at offset %d of %s."
-                                .formatted(startOffset, at)));
-        admin
-            .abortTransaction(
-                new AbortTransactionSpec(
-                    at,
-                    hanging.producer().producerId(),
-                    (short) hanging.producer().producerEpoch(),
-                    hanging.producer().coordinatorEpoch().orElse(0)))
-            .all()
-            .get();
-        tell(
-            "Aborted the transaction at offset %d of %s.".formatted(startOffset, at),
-            Map.of("topic", topic, "partition", partition, "start_offset", startOffset));
-        return 0;
-      }
+    void run() {
+      Admin admin = admin();
+      TopicPartition at = Topics.partition(topic, partition, Topics.partitionCount(admin, topic));
+      HangingTransactions.Open hanging =
+          HangingTransactions.find(admin, List.of(at), Long.MAX_VALUE).stream()
+              .filter(open -> open.startOffset() == startOffset)
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new CommandFailure(
+                          "No hanging transaction begins at offset %d of %s."
+                              .formatted(startOffset, at)));
+      await(
+          admin
+              .abortTransaction(
+                  new AbortTransactionSpec(
+                      at,
+                      hanging.producer().producerId(),
+                      (short) hanging.producer().producerEpoch(),
+                      hanging.producer().coordinatorEpoch().orElse(0)))
+              .all());
+      tell(
+          "Aborted the transaction at offset %d of %s.".formatted(startOffset, at),
+          Map.of("topic", topic, "partition", partition, "start_offset", startOffset));
     }
   }
 
@@ -244,18 +231,16 @@ public final class TransactionsCommand extends ClusterCommandGroup {
   }
 
   /** Describes transactional ids, without those that have expired. */
-  static Map<String, TransactionDescription> describe(Admin admin, Collection<String> ids)
-      throws ExecutionException, InterruptedException {
+  static Map<String, TransactionDescription> describe(Admin admin, Collection<String> ids) {
     Map<String, TransactionDescription> described = new LinkedHashMap<>();
     var answers = admin.describeTransactions(ids);
     for (String id : ids) {
-      KafkaFuture<TransactionDescription> answer = answers.description(id);
+
       try {
-        described.put(id, answer.get());
-      } catch (ExecutionException e) {
-        if (!(e.getCause() instanceof TransactionalIdNotFoundException)) {
-          throw e;
-        }
+        described.put(id, await(answers.description(id)));
+      } catch (TransactionalIdNotFoundException e) {
+        // It has expired since it was listed.
+
       }
     }
     return described;

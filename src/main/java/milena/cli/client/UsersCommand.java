@@ -1,5 +1,7 @@
 package milena.cli.client;
 
+import static milena.cli.client.Results.await;
+
 import java.io.Console;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,9 +24,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "users",
     description = "Lists, adds and deletes users who log in with SCRAM.",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    usageHelpAutoWidth = true,
     synopsisSubcommandLabel = "(list | set | delete)",
     footer = {
       "",
@@ -43,18 +42,15 @@ public final class UsersCommand extends ClusterCommandGroup {
   @Command(name = "list", description = "Lists the users.")
   static final class ListThem extends ClientCommand {
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Rows rows = new Rows("user", "mechanism", "iterations");
-        for (UserScramCredentialsDescription user :
-            new TreeMap<>(admin.describeUserScramCredentials().all().get()).values()) {
-          for (ScramCredentialInfo info : user.credentialInfos()) {
-            rows.add(user.name(), info.mechanism().mechanismName(), info.iterations());
-          }
+    void run() {
+      Rows rows = new Rows("user", "mechanism", "iterations");
+      for (UserScramCredentialsDescription user :
+          new TreeMap<>(await(admin().describeUserScramCredentials().all())).values()) {
+        for (ScramCredentialInfo info : user.credentialInfos()) {
+          rows.add(user.name(), info.mechanism().mechanismName(), info.iterations());
         }
-        show(rows);
-        return 0;
       }
+      show(rows);
     }
   }
 
@@ -76,7 +72,7 @@ public final class UsersCommand extends ClusterCommandGroup {
     private int iterations;
 
     @Override
-    int run() throws Exception {
+    void run() throws IOException {
       String password = password();
       if (password == null || password.isEmpty()) {
         throw new UsageError("The password is empty.");
@@ -88,14 +84,11 @@ public final class UsersCommand extends ClusterCommandGroup {
             new UserScramCredentialUpsertion(
                 user, new ScramCredentialInfo(mechanism, iterations), password));
       }
-      try (Admin admin = admin()) {
-        // Apache Kafka refuses two changes of a user in one request.
-        for (UserScramCredentialAlteration change : changes) {
-          admin.alterUserScramCredentials(List.of(change)).all().get();
-        }
+      // Apache Kafka refuses two changes of a user in one request.
+      for (UserScramCredentialAlteration change : changes) {
+        await(admin().alterUserScramCredentials(List.of(change)).all());
       }
       tell("Set the password of " + user + ".", Map.of("set", user));
-      return 0;
     }
 
     private static String password() throws IOException {
@@ -114,28 +107,26 @@ public final class UsersCommand extends ClusterCommandGroup {
     private List<String> users;
 
     @Override
-    int run() throws Exception {
-      try (Admin admin = admin()) {
-        Map<String, UserScramCredentialsDescription> known =
-            admin.describeUserScramCredentials().all().get();
-        List<String> found = users.stream().distinct().filter(known::containsKey).toList();
-        for (String user : found) {
-          for (ScramCredentialInfo info : known.get(user).credentialInfos()) {
-            admin
-                .alterUserScramCredentials(
-                    List.of(new UserScramCredentialDeletion(user, info.mechanism())))
-                .all()
-                .get();
-          }
+    void run() {
+      Admin admin = admin();
+      Map<String, UserScramCredentialsDescription> known =
+          await(admin.describeUserScramCredentials().all());
+      List<String> found = users.stream().distinct().filter(known::containsKey).toList();
+      for (String user : found) {
+        for (ScramCredentialInfo info : known.get(user).credentialInfos()) {
+          await(
+              admin
+                  .alterUserScramCredentials(
+                      List.of(new UserScramCredentialDeletion(user, info.mechanism())))
+                  .all());
         }
-        if (!found.isEmpty()) {
-          tell("Deleted " + String.join(", ", found) + ".", Map.of("deleted", found));
-        }
-        List<String> missing = users.stream().filter(user -> !found.contains(user)).toList();
-        if (!missing.isEmpty()) {
-          throw new CommandFailure("There is no user " + String.join(", ", missing) + ".");
-        }
-        return 0;
+      }
+      if (!found.isEmpty()) {
+        tell("Deleted " + String.join(", ", found) + ".", Map.of("deleted", found));
+      }
+      List<String> missing = users.stream().filter(user -> !found.contains(user)).toList();
+      if (!missing.isEmpty()) {
+        throw new CommandFailure("There is no user " + String.join(", ", missing) + ".");
       }
     }
   }

@@ -1,0 +1,25 @@
+package milena.cli.client;
+
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+
+/** Waits for the results of Kafka's admin client. */
+final class Results {
+
+  private Results() {}
+
+  /**
+   * Waits no longer than the client's time-out.
+   *
+   * @throws KafkaException the cluster's error or the client's, so that callers can catch its type
+   * @throws CompletionException around any other failure
+   */
+  static <T> T await(KafkaFuture<T> result) {
+    try {
+      return result.toCompletionStage().toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof KafkaException known ? known : e;
+    }
+  }
+}
