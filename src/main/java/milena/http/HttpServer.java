@@ -15,7 +15,6 @@ import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import milena.common.PortErrors;
 import milena.kafka.server.EventLoops;
@@ -63,11 +62,6 @@ public final class HttpServer implements AutoCloseable {
   public static HttpServer bind(InetSocketAddress address, HostNames names, Proxies proxies)
       throws IOException {
     return new HttpServer(address, names, proxies);
-  }
-
-  /** Binds a port that has no names and no proxies. */
-  public static HttpServer bind(InetSocketAddress address) throws IOException {
-    return bind(address, new HostNames(List.of()), new Proxies(List.of()));
   }
 
   /**

@@ -9,17 +9,29 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import milena.kafka.api.RequestSender;
 import milena.kafka.lag.ClusterOffsets;
 import milena.kafka.lag.GroupSurvey;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.TopicImage;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeQuorumRequestData.PartitionData;
+import org.apache.kafka.common.message.DescribeQuorumRequestData.TopicData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Waits for brokers' answers, on the console's own threads. */
 final class Asking {
   /** A page with a gap is better than one that comes late. */
   private static final long PATIENCE_MS = 3_000;
+
+  private static final short DIRECTORIES_VERSION = 4;
+  private static final short QUORUM_VERSION = 2;
 
   private Asking() {}
 
@@ -54,6 +66,50 @@ final class Asking {
           }
         });
     return answers;
+  }
+
+  /**
+   * The log directories of the brokers that answer.
+   *
+   * @param topics whose replicas are listed; null for all
+   */
+  static Map<Integer, DescribeLogDirsResponseData> directories(
+      ClusterAccess cluster, Collection<Integer> brokers, List<TopicImage> topics) {
+    return each(
+        brokers, broker -> cluster.ask(broker, directoriesRequest(topics), DIRECTORIES_VERSION));
+  }
+
+  private static DescribeLogDirsRequestData directoriesRequest(List<TopicImage> topics) {
+    DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
+    if (topics == null) {
+      return request.setTopics(null);
+    }
+    for (TopicImage topic : topics) {
+      List<Integer> all = IntStream.range(0, topic.partitions().size()).boxed().toList();
+      request.topics().add(new DescribableLogDirTopic().setTopic(topic.name()).setPartitions(all));
+    }
+    return request;
+  }
+
+  /** What leaders know about their followers in some partitions of a topic. */
+  static Collection<DescribeQuorumResponseData> followers(
+      ClusterAccess cluster, String topic, Map<Integer, List<Integer>> partitionsByLeader) {
+    Map<Integer, DescribeQuorumResponseData> answers =
+        each(
+            partitionsByLeader.keySet(),
+            leader -> {
+              TopicData asked = new TopicData().setTopicName(topic);
+              partitionsByLeader
+                  .get(leader)
+                  .forEach(
+                      index ->
+                          asked.partitions().add(new PartitionData().setPartitionIndex(index)));
+              return cluster.ask(
+                  leader,
+                  new DescribeQuorumRequestData().setTopics(List.of(asked)),
+                  QUORUM_VERSION);
+            });
+    return answers.values();
   }
 
   /** Asks the cluster for offsets. Brokers that fail or are too slow are left out. */

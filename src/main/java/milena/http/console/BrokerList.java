@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import milena.common.Problem;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
@@ -30,8 +29,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param voters the nodes that keep the metadata
  */
 record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
-  private static final short DIRECTORIES_VERSION = 4;
-  private static final short QUORUM_VERSION = 2;
 
   /**
    * @param behind entries of the metadata log that it lacks; null if unknown
@@ -65,14 +62,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
     }
     Map<Integer, DescribeLogDirsResponseData> answers =
         TopicList.seesDisks(cluster)
-            ? Asking.each(
-                Asking.live(image),
-                broker ->
-                    cluster.ask(
-                        broker,
-                        new DescribeLogDirsRequestData()
-                            .setTopics(new DescribableLogDirTopicCollection()),
-                        DIRECTORIES_VERSION))
+            ? Asking.directories(cluster, Asking.live(image), List.of())
             : Map.of();
     List<Row> rows = new ArrayList<>();
     for (BrokerImage broker : new TreeMap<>(image.brokers()).values()) {
@@ -110,8 +100,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
     return shown.values().stream()
         .map(endpoint -> endpoint.host() + ":" + endpoint.port())
         .distinct()
-        .reduce((one, other) -> one + ", " + other)
-        .orElse("");
+        .collect(Collectors.joining(", "));
   }
 
   private static List<Disk> disks(DescribeLogDirsResponseData answer) {
@@ -133,21 +122,9 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
       return new BrokerList(null, List.of(), rows);
     }
     List<Integer> live = Asking.live(cluster.image());
-    Map<Integer, DescribeQuorumResponseData> answers =
-        Asking.each(
-            live.subList(0, Math.min(1, live.size())),
-            broker ->
-                cluster.ask(
-                    broker,
-                    new DescribeQuorumRequestData()
-                        .setTopics(
-                            List.of(
-                                new DescribeQuorumRequestData.TopicData()
-                                    .setTopicName("__cluster_metadata")
-                                    .setPartitions(
-                                        List.of(new DescribeQuorumRequestData.PartitionData())))),
-                    QUORUM_VERSION));
-    for (DescribeQuorumResponseData answer : answers.values()) {
+    Map<Integer, List<Integer>> asked = live.isEmpty() ? Map.of() : Map.of(live.get(0), List.of(0));
+    for (DescribeQuorumResponseData answer :
+        Asking.followers(cluster, Topic.CLUSTER_METADATA_TOPIC_NAME, asked)) {
       if (answer.errorCode() == Errors.NONE.code() && !answer.topics().isEmpty()) {
         var quorum = answer.topics().get(0).partitions().get(0);
         long end =

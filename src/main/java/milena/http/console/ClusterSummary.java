@@ -1,6 +1,5 @@
 package milena.http.console;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import milena.common.Problem.Kind;
@@ -32,13 +31,12 @@ record ClusterSummary(
 
   static ClusterSummary of(ClusterAccess cluster) {
     ClusterImage image = cluster.image();
-    List<Integer> down = new ArrayList<>();
-    for (BrokerImage broker : image.brokers().values()) {
-      if (broker.fenced()) {
-        down.add(broker.id());
-      }
-    }
-    down.sort(null);
+    List<Integer> down =
+        image.brokers().values().stream()
+            .filter(BrokerImage::fenced)
+            .map(BrokerImage::id)
+            .sorted()
+            .toList();
     Set<String> visible = TopicList.visible(cluster, image.topics().values());
     int[] counts = new int[PartitionHealth.values().length];
     for (TopicImage topic : image.topics().values()) {

@@ -7,7 +7,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 
@@ -20,8 +19,6 @@ final class DiskUse {
 
   /** A first page comes without sizes rather than late. */
   private static final long PATIENCE_MS = 100;
-
-  private static final short VERSION = 4;
 
   private final ClusterAccess cluster;
   private final Executor executor;
@@ -57,10 +54,7 @@ final class DiskUse {
   private Map<String, Long> read() {
     Map<TopicPartition, Long> largest = new HashMap<>();
     Map<Integer, DescribeLogDirsResponseData> answers =
-        Asking.each(
-            Asking.live(cluster.image()),
-            broker ->
-                cluster.ask(broker, new DescribeLogDirsRequestData().setTopics(null), VERSION));
+        Asking.directories(cluster, Asking.live(cluster.image()), null);
     for (DescribeLogDirsResponseData answer : answers.values()) {
       for (var directory : answer.results()) {
         for (DescribeLogDirsTopic topic : directory.topics()) {

@@ -2,15 +2,12 @@ package milena.http.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import milena.kafka.lag.ClusterOffsets;
 import milena.kafka.lag.OffsetReset;
-import milena.metadata.TopicImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -48,8 +45,8 @@ record GroupReset(boolean executed, List<Move> moves) {
         Asking.one(offsets.committed(coordinator, List.of(group)));
     Map<TopicPartition, Long> positions = committed.getOrDefault(group, Map.of());
     String only = body.path("topic").asText("");
-    Set<TopicPartition> partitions =
-        only.isEmpty() ? positions.keySet() : partitions(TopicList.find(cluster, only));
+    Collection<TopicPartition> partitions =
+        only.isEmpty() ? positions.keySet() : TopicList.partitions(TopicList.find(cluster, only));
     Map<TopicPartition, Long> starts = Asking.one(offsets.starts(partitions));
     Map<TopicPartition, Long> ends = Asking.one(offsets.ends(partitions));
     Map<TopicPartition, Long> wanted =
@@ -69,12 +66,6 @@ record GroupReset(boolean executed, List<Move> moves) {
     }
     List<OffsetReset.Move> moves = OffsetReset.plan(positions, ranges, wanted, 0).moves();
     return new GroupReset(false, moves.stream().map(Move::new).toList());
-  }
-
-  private static Set<TopicPartition> partitions(TopicImage topic) {
-    return IntStream.range(0, topic.partitions().size())
-        .mapToObj(index -> new TopicPartition(topic.name(), index))
-        .collect(Collectors.toSet());
   }
 
   private static long time(JsonNode body) {

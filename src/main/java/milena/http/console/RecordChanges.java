@@ -1,7 +1,6 @@
 package milena.http.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,16 +8,15 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
-import milena.record.BatchBuilder;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
 /** Sends a record. */
@@ -54,38 +52,18 @@ final class RecordChanges {
     body.path("headers")
         .properties()
         .forEach(each -> headers.add(new RecordHeader(each.getKey(), bytes(each.getValue()))));
-    ByteBuffer batch;
-    try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
-      byte[] value = bytes(body.path("value"));
-      batch =
-          builder
-              .append(
-                  nowMs,
-                  key == null ? null : ByteBuffer.wrap(key),
-                  value == null ? null : ByteBuffer.wrap(value),
-                  headers.toArray(Header[]::new))
-              .build();
-    }
-    ProduceResponseData answer =
-        Asking.one(
-            cluster.ask(
-                partition.leader(),
-                new ProduceRequestData()
-                    .setAcks((short) -1)
-                    .setTimeoutMs(TIMEOUT_MS)
-                    .setTopicData(
-                        new TopicProduceDataCollection(
-                            List.of(
-                                    new TopicProduceData()
-                                        .setTopicId(topic.id())
-                                        .setPartitionData(
-                                            List.of(
-                                                new PartitionProduceData()
-                                                    .setIndex(index)
-                                                    .setRecords(
-                                                        MemoryRecords.readableRecords(batch)))))
-                                .iterator())),
-                VERSION));
+    SimpleRecord record =
+        new SimpleRecord(nowMs, key, bytes(body.path("value")), headers.toArray(Header[]::new));
+    PartitionProduceData data =
+        new PartitionProduceData()
+            .setIndex(index)
+            .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+    ProduceRequestData request =
+        new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
+    request
+        .topicData()
+        .add(new TopicProduceData().setTopicId(topic.id()).setPartitionData(List.of(data)));
+    ProduceResponseData answer = Asking.one(cluster.ask(partition.leader(), request, VERSION));
     var produced = answer.responses().iterator().next().partitionResponses().get(0);
     HttpFailure.check(produced.errorCode(), produced.errorMessage());
     return Map.of("partition", index, "offset", produced.baseOffset());

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import milena.common.TopicIdPartition;
 import milena.kafka.lag.ClusterOffsets;
 import milena.metadata.PartitionImage;
@@ -51,7 +50,7 @@ final class RecordSearch {
 
   Found search(ClusterAccess cluster, String name, Query query) {
     TopicImage topic = TopicList.find(cluster, name);
-    if (cluster.allowed(AclOperation.READ, ResourceType.TOPIC, List.of(name)).isEmpty()) {
+    if (!cluster.may(AclOperation.READ, ResourceType.TOPIC, name)) {
       throw new HttpFailure(
           403, "No rule lets you read the records of " + name + ". Ask for the operation READ.");
     }
@@ -164,10 +163,7 @@ final class RecordSearch {
               .formatted(count, PARTITIONS_MAX));
     }
     List<TopicPartition> partitions =
-        IntStream.range(0, count)
-            .filter(index -> only < 0 || index == only)
-            .mapToObj(index -> new TopicPartition(topic.name(), index))
-            .toList();
+        only < 0 ? TopicList.partitions(topic) : List.of(new TopicPartition(topic.name(), only));
     ClusterOffsets offsets = Asking.offsets(cluster);
     Map<TopicPartition, Long> starts = Asking.one(offsets.starts(partitions));
     Map<TopicPartition, Long> ends = Asking.one(offsets.ends(partitions));

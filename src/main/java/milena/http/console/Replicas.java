@@ -10,19 +10,13 @@ import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The replicas of a partition, and why one isn't in sync. */
 final class Replicas {
-  private static final short DIRECTORIES_VERSION = 4;
-  private static final short QUORUM_VERSION = 2;
 
   /** Followers fetch several times a second. */
   private static final long SILENT_MS = 5_000;
@@ -107,25 +101,8 @@ final class Replicas {
     TreeSet<Integer> brokers = new TreeSet<>();
     topic.partitions().forEach(partition -> brokers.addAll(partition.replicas()));
     brokers.retainAll(Asking.live(cluster.image()));
-    List<Integer> indexes = new ArrayList<>();
-    for (int i = 0; i < topic.partitions().size(); i++) {
-      indexes.add(i);
-    }
     Map<Integer, DescribeLogDirsResponseData> answers =
-        Asking.each(
-            brokers,
-            broker ->
-                cluster.ask(
-                    broker,
-                    new DescribeLogDirsRequestData()
-                        .setTopics(
-                            new DescribableLogDirTopicCollection(
-                                List.of(
-                                        new DescribableLogDirTopic()
-                                            .setTopic(topic.name())
-                                            .setPartitions(indexes))
-                                    .iterator())),
-                    DIRECTORIES_VERSION));
+        Asking.directories(cluster, brokers, List.of(topic));
     Map<Integer, Map<Integer, Long>> sizes = new HashMap<>();
     answers.forEach(
         (broker, answer) ->
@@ -144,30 +121,16 @@ final class Replicas {
   /** The followers' distances by partition and broker, from the leaders that answer. */
   static Map<Integer, Map<Integer, Distance>> distances(
       ClusterAccess cluster, TopicImage topic, List<Integer> partitions) {
-    Map<Integer, List<DescribeQuorumRequestData.PartitionData>> byLeader = new HashMap<>();
+    Map<Integer, List<Integer>> byLeader = new HashMap<>();
     for (int index : partitions) {
       PartitionImage partition = topic.partition(index);
       if (partition.hasLeader() && partition.replicas().size() > 1) {
-        byLeader
-            .computeIfAbsent(partition.leader(), any -> new ArrayList<>())
-            .add(new DescribeQuorumRequestData.PartitionData().setPartitionIndex(index));
+        byLeader.computeIfAbsent(partition.leader(), any -> new ArrayList<>()).add(index);
       }
     }
-    Map<Integer, DescribeQuorumResponseData> answers =
-        Asking.each(
-            byLeader.keySet(),
-            leader ->
-                cluster.ask(
-                    leader,
-                    new DescribeQuorumRequestData()
-                        .setTopics(
-                            List.of(
-                                new DescribeQuorumRequestData.TopicData()
-                                    .setTopicName(topic.name())
-                                    .setPartitions(byLeader.get(leader)))),
-                    QUORUM_VERSION));
+
     Map<Integer, Map<Integer, Distance>> distances = new HashMap<>();
-    for (DescribeQuorumResponseData answer : answers.values()) {
+    for (DescribeQuorumResponseData answer : Asking.followers(cluster, topic.name(), byLeader)) {
       answer.topics().stream()
           .flatMap(each -> each.partitions().stream())
           .filter(partition -> partition.errorCode() == Errors.NONE.code())

@@ -1,19 +1,16 @@
 package milena.http.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
 import java.util.Map;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCollection;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
@@ -58,14 +55,9 @@ final class TopicChanges {
               (name, value) ->
                   topic.configs().add(new CreatableTopicConfig().setName(name).setValue(value)));
     }
-    CreateTopicsResponseData answer =
-        Asking.one(
-            cluster.ask(
-                self,
-                new CreateTopicsRequestData()
-                    .setTimeoutMs(TIMEOUT_MS)
-                    .setTopics(new CreatableTopicCollection(List.of(topic).iterator())),
-                CREATE_VERSION));
+    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
+    request.topics().add(topic);
+    CreateTopicsResponseData answer = Asking.one(cluster.ask(self, request, CREATE_VERSION));
     CreatableTopicResult created = answer.topics().iterator().next();
     HttpFailure.check(created.errorCode(), created.errorMessage());
     return Map.of("name", created.name());
@@ -92,13 +84,10 @@ final class TopicChanges {
             .setResourceType(type.id())
             .setResourceName(name)
             .setConfigs(changes);
+    IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+    request.resources().add(resource);
     IncrementalAlterConfigsResponseData answer =
-        Asking.one(
-            cluster.ask(
-                broker,
-                new IncrementalAlterConfigsRequestData()
-                    .setResources(new AlterConfigsResourceCollection(List.of(resource).iterator())),
-                ALTER_VERSION));
+        Asking.one(cluster.ask(broker, request, ALTER_VERSION));
     var altered = answer.responses().get(0);
     HttpFailure.check(altered.errorCode(), altered.errorMessage());
     return Map.of("name", name);

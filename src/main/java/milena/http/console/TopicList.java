@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.Resource;
@@ -78,6 +80,13 @@ final class TopicList {
   static Set<String> visible(ClusterAccess cluster, Collection<TopicImage> topics) {
     return cluster.allowed(
         AclOperation.DESCRIBE, ResourceType.TOPIC, topics.stream().map(TopicImage::name).toList());
+  }
+
+  /** The names of a topic's partitions, by number. */
+  static List<TopicPartition> partitions(TopicImage topic) {
+    return IntStream.range(0, topic.partitions().size())
+        .mapToObj(index -> new TopicPartition(topic.name(), index))
+        .toList();
   }
 
   static boolean seesDisks(ClusterAccess cluster) {

@@ -58,8 +58,7 @@ record TopicPage(
     TopicImage topic = TopicList.find(cluster, name);
     LogConfig settings = cluster.settingsOf(name);
     int count = topic.partitions().size();
-    List<TopicPartition> all =
-        IntStream.range(0, count).mapToObj(index -> new TopicPartition(name, index)).toList();
+    List<TopicPartition> all = TopicList.partitions(topic);
     ClusterOffsets offsets = Asking.offsets(cluster);
     Map<TopicPartition, Long> starts = Asking.one(offsets.starts(all));
     Map<TopicPartition, Long> ends = Asking.one(offsets.ends(all));

@@ -1,12 +1,10 @@
 package milena.http.console;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import milena.metadata.TopicImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
@@ -50,13 +48,10 @@ final class Traffic {
   }
 
   private List<TopicPartition> partitions() {
-    List<TopicPartition> all = new ArrayList<>();
-    for (TopicImage topic : cluster.image().topics().values()) {
-      for (int i = 0; !Topic.isInternal(topic.name()) && i < topic.partitions().size(); i++) {
-        all.add(new TopicPartition(topic.name(), i));
-      }
-    }
-    return all;
+    return cluster.image().topics().values().stream()
+        .filter(topic -> !Topic.isInternal(topic.name()))
+        .flatMap(topic -> TopicList.partitions(topic).stream())
+        .toList();
   }
 
   private Map<String, Double> rates(Map<TopicPartition, Long> before, double seconds) {

@@ -21,40 +21,21 @@ import milena.metrics.Samples;
  * the first page has none.
  */
 public final class LagMetrics implements Metrics.Source {
-  private static final String[] LABELS = {"consumergroup", "topic", "partition"};
+
   private static final Family OFFSET =
-      Family.own(
-          Kind.GAUGE,
-          "kafka_consumergroup_current_offset",
-          "The offset that a consumer group has committed.",
-          LABELS);
+      group("current_offset", "The offset that a consumer group has committed.");
   private static final Family LAG =
-      Family.own(
-          Kind.GAUGE,
-          "kafka_consumergroup_lag",
-          "How many records a consumer group has yet to read.",
-          LABELS);
+      group("lag", "How many records a consumer group has yet to read.");
   private static final Family SECONDS =
-      Family.own(
-          Kind.GAUGE,
-          "kafka_consumergroup_lag_seconds",
-          "The age of the next record that a consumer group will read; 0 if it has read all.",
-          LABELS);
+      group(
+          "lag_seconds",
+          "The age of the next record that a consumer group will read; 0 if it has read all.");
 
   private static final Family OFFSET_SUM =
-      Family.own(
-          Kind.GAUGE,
-          "kafka_consumergroup_current_offset_sum",
-          "The sum of a group's offsets in a topic.",
-          LABELS);
+      group("current_offset_sum", "The sum of a group's offsets in a topic.");
   private static final Family LAG_SUM =
-      Family.own(
-          Kind.GAUGE,
-          "kafka_consumergroup_lag_sum",
-          "How many records of a topic a group has yet to read.",
-          LABELS);
-  private static final Family MEMBERS =
-      Family.own(Kind.GAUGE, "kafka_consumergroup_members", "The members of a group.", LABELS);
+      group("lag_sum", "How many records of a topic a group has yet to read.");
+  private static final Family MEMBERS = group("members", "The members of a group.");
 
   private static final Family BROKER =
       Family.own(Kind.GAUGE, "kafka_broker_info", "This broker.", "id");
@@ -85,6 +66,11 @@ public final class LagMetrics implements Metrics.Source {
     this.survey = new LagSurvey(nodeId, brokers, images, System::currentTimeMillis);
     this.nodeId = nodeId;
     this.timer = timer;
+  }
+
+  private static Family group(String name, String help) {
+    return Family.own(
+        Kind.GAUGE, "kafka_consumergroup_" + name, help, "consumergroup", "topic", "partition");
   }
 
   @Override

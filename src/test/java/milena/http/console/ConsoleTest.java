@@ -29,7 +29,9 @@ import milena.common.Problem;
 import milena.common.Problem.Kind;
 import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
+import milena.http.HostNames;
 import milena.http.HttpServer;
+import milena.http.Proxies;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Test;
@@ -45,7 +47,11 @@ public class ConsoleTest extends JUnitSuite {
 
   @Before
   public void start() throws Exception {
-    server = HttpServer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    server =
+        HttpServer.bind(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            new HostNames(List.of()),
+            new Proxies(List.of()));
     serve(false);
   }
 

@@ -15,7 +15,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import milena.http.HostNames;
 import milena.http.HttpServer;
+import milena.http.Proxies;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
@@ -37,7 +39,10 @@ public class MetricsPageTest extends JUnitSuite {
         });
     List<Socket> slow = new ArrayList<>();
     try (HttpServer server =
-        HttpServer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+        HttpServer.bind(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            new HostNames(List.of()),
+            new Proxies(List.of()))) {
       server.serve("/metrics", new MetricsPage(metrics));
       for (int i = 0; i < 4; i++) {
         Socket socket = new Socket(server.address().getAddress(), server.address().getPort());
