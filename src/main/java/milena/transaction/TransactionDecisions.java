@@ -1,6 +1,7 @@
 package milena.transaction;
 
 import static milena.transaction.message.TransactionMetadata.NO_PRODUCER_ID;
+import static milena.transaction.message.TransactionRequest.EPOCH_PER_TRANSACTION;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -34,9 +35,6 @@ import org.apache.kafka.common.protocol.Errors;
  * answer waits until that is stored.
  */
 public final class TransactionDecisions {
-  /** From this level of {@code transaction.version} on, the epoch grows with each transaction. */
-  private static final short EPOCH_PER_TRANSACTION = 2;
-
   /** Clients never get the largest epoch: it is kept for fencing the one before. */
   private static final short LAST_EPOCH = Short.MAX_VALUE - 1;
 

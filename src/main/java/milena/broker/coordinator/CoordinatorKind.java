@@ -39,7 +39,9 @@ public interface CoordinatorKind<Q, R, V> {
    *
    * @param isDeleted by topic name, for what is stored without the topic's id
    */
-  Q topicsDeleted(Predicate<String> isDeleted);
+  default Q topicsDeleted(Predicate<String> isDeleted) {
+    return null;
+  }
 
   /** Builds the state of a partition from its records, which come in log order. */
   interface Loading<Q, R, V> {
@@ -48,8 +50,8 @@ public interface CoordinatorKind<Q, R, V> {
      */
     void record(RecordBatch batch, RecordCursor record);
 
-    /** The end of a transaction. */
-    void marker(RecordBatch batch, ControlRecord marker);
+    /** The end of a transaction, for topics that producers write to in transactions. */
+    default void marker(RecordBatch batch, ControlRecord marker) {}
 
     /** All that exist, by id. */
     Map<String, Coordinated<Q, R, V>> loaded();

@@ -10,6 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import milena.common.ProducerIdAndEpoch;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicImage;
 import milena.record.ControlRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
@@ -34,6 +36,17 @@ public class Coordinators<Q, R, V> {
   /** The partition of the internal topic that an id belongs to, by Kafka's rule. */
   public static int partitionFor(String id, int count) {
     return Utils.abs(id.hashCode()) % count;
+  }
+
+  /**
+   * The broker that coordinates an id; {@link PartitionImage#NO_LEADER} for none.
+   *
+   * @param topic the internal topic; null while it doesn't exist
+   */
+  public static int brokerFor(String id, TopicImage topic) {
+    return topic == null
+        ? PartitionImage.NO_LEADER
+        : topic.partition(partitionFor(id, topic.partitions().size())).leader();
   }
 
   /**

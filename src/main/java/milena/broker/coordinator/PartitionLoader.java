@@ -9,6 +9,7 @@ import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,14 +47,9 @@ final class PartitionLoader {
   private static ByteBuffer read(LogSlice slice, ByteBuffer reused) throws IOException {
     int size = slice.sizeInBytes();
     ByteBuffer buffer = reused.capacity() < size ? ByteBuffer.allocate(size) : reused.clear();
-    buffer.limit(size);
-    long position = slice.position();
-    while (buffer.hasRemaining()) {
-      int count = slice.channel().read(buffer, position);
-      if (count < 0) {
-        throw new EOFException("The segment ends before its last batch");
-      }
-      position += count;
+    Utils.readFully(slice.channel(), buffer.limit(size), slice.position());
+    if (buffer.hasRemaining()) {
+      throw new EOFException("The segment ends before its last batch");
     }
     return buffer.flip();
   }

@@ -66,7 +66,7 @@ final class PartitionWriter {
     private boolean isBroken;
   }
 
-  private sealed interface Entry {
+  sealed interface Entry {
     Outcome outcome();
   }
 
@@ -93,15 +93,7 @@ final class PartitionWriter {
     this.onLost = onLost;
   }
 
-  void write(Write write) {
-    add(write);
-  }
-
-  void write(Marker marker) {
-    add(marker);
-  }
-
-  private void add(Entry entry) {
+  void write(Entry entry) {
     synchronized (this) {
       if (isClosed) {
         return;

@@ -3,10 +3,8 @@ package milena.broker.transaction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.CoordinatorKind;
-import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import milena.transaction.TransactionRecords;
@@ -18,7 +16,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Transactional ids, stored in {@code __transaction_state} in Kafka's formats.
+ * Transactional ids, stored in {@code __transaction_state} in Kafka's formats. The sender of
+ * markers completes transactions with deleted partitions.
  *
  * @param wallMs milliseconds since 1970
  * @param steadyMs the clock of the coordinators' deadlines
@@ -53,12 +52,6 @@ public record TransactionKind(LongSupplier wallMs, LongSupplier steadyMs, int ma
     return response instanceof Refused;
   }
 
-  /** The sender of markers completes transactions with deleted partitions. */
-  @Override
-  public TransactionRequest topicsDeleted(Predicate<String> isDeleted) {
-    return null;
-  }
-
   private final class LoadedTransactions
       implements Loading<TransactionRequest, TransactionResponse, TransactionView> {
     private final int leaderEpoch;
@@ -71,7 +64,7 @@ public record TransactionKind(LongSupplier wallMs, LongSupplier steadyMs, int ma
 
     @Override
     public void record(RecordBatch batch, RecordCursor record) {
-      TransactionRecords.read(record.key(), record.hasValue() ? record.value() : null)
+      TransactionRecords.read(record.key(), record.value())
           .ifPresent(
               stored -> {
                 if (stored.metadata() == null) {
@@ -86,11 +79,6 @@ public record TransactionKind(LongSupplier wallMs, LongSupplier steadyMs, int ma
                           stored.metadata()));
                 }
               });
-    }
-
-    @Override
-    public void marker(RecordBatch batch, ControlRecord marker) {
-      // Nobody writes to this topic in transactions.
     }
 
     @Override

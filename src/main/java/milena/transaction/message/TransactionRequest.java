@@ -9,10 +9,14 @@ import org.apache.kafka.common.TopicPartition;
  * and whether the id is empty.
  *
  * <p>{@code transactionVersion} is the level of the feature {@code transaction.version} that the
- * client follows, as its API version tells: 2 from Produce v12, TxnOffsetCommit v5 and EndTxn v5
- * on, else 0.
+ * client follows, as its API version tells.
  */
 public sealed interface TransactionRequest {
+  /** The level at which a producer keeps its epoch from one transaction to the next. */
+  short SAME_EPOCH = 0;
+
+  /** The level of Produce v12, TxnOffsetCommit v5 and EndTxn v5 and later. */
+  short EPOCH_PER_TRANSACTION = 2;
 
   /**
    * InitProducerId. Answered with {@link TransactionResponse.Identity}. An open transaction is

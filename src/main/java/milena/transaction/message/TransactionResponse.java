@@ -11,6 +11,11 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public sealed interface TransactionResponse {
 
+  /** NONE unless the request was refused. */
+  default Errors error() {
+    return Errors.NONE;
+  }
+
   /**
    * The request failed. PRODUCER_FENCED is told as such; handlers convert it for clients that don't
    * know it.

@@ -3,10 +3,9 @@ package milena.broker.share.state;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.CoordinatorKind;
-import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import milena.share.state.SharePartitionKey;
@@ -19,7 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The states of share groups, stored in {@code __share_group_state} in Kafka's formats. A state is
- * its last snapshot with all updates since, so the log is read in order and never compacted.
+ * its last snapshot with all updates since, so the log is read in order and never compacted. {@link
+ * ShareStateUpkeep} deletes the states of deleted topics.
  *
  * @param updatesPerSnapshot after so many updates, a snapshot follows
  * @param wallMs milliseconds since 1970
@@ -52,19 +52,13 @@ record ShareStateKind(int updatesPerSnapshot, LongSupplier wallMs)
     return response instanceof Refused;
   }
 
-  /** {@link ShareStateUpkeep} deletes the states of deleted topics. */
-  @Override
-  public ShareStateRequest topicsDeleted(Predicate<String> isDeleted) {
-    return null;
-  }
-
   private final class LoadedStates
       implements Loading<ShareStateRequest, ShareStateResponse, ShareStateView> {
     private final Map<SharePartitionKey, StoredShareState> found = new HashMap<>();
 
     @Override
     public void record(RecordBatch batch, RecordCursor record) {
-      ShareStateRecords.read(record.key(), record.hasValue() ? record.value() : null)
+      ShareStateRecords.read(record.key(), record.value())
           .ifPresent(
               read ->
                   found
@@ -74,22 +68,11 @@ record ShareStateKind(int updatesPerSnapshot, LongSupplier wallMs)
     }
 
     @Override
-    public void marker(RecordBatch batch, ControlRecord marker) {
-      // Nobody writes to this topic in transactions.
-    }
-
-    @Override
     public Map<String, Coordinated<ShareStateRequest, ShareStateResponse, ShareStateView>>
         loaded() {
-      Map<String, Coordinated<ShareStateRequest, ShareStateResponse, ShareStateView>> existing =
-          new HashMap<>();
-      found.forEach(
-          (key, state) -> {
-            if (state.view() != null) {
-              existing.put(key.coordinatorKey(), state);
-            }
-          });
-      return existing;
+      return found.values().stream()
+          .filter(state -> state.view() != null)
+          .collect(Collectors.toMap(state -> state.view().key().coordinatorKey(), state -> state));
     }
   }
 }

@@ -1,5 +1,7 @@
 package milena.kafka.api.transaction;
 
+import static milena.transaction.message.TransactionRequest.SAME_EPOCH;
+
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.broker.coordinator.Coordinators;
@@ -50,14 +52,10 @@ public final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnR
             new AddPartitions(
                 new ProducerIdAndEpoch(request.producerId(), request.producerEpoch()),
                 Set.of(partition),
-                TransactionAccess.transactionVersion(false)))
+                SAME_EPOCH))
         .thenApply(
             response ->
-                new AddOffsetsToTxnResponseData()
-                    .setErrorCode(
-                        TransactionAccess.toClient(
-                                TransactionAccess.errorOf(response),
-                                context.apiVersion() >= WITH_FENCING)
-                            .code()));
+                TransactionAccess.toClient(response.error(), context.apiVersion() >= WITH_FENCING))
+        .thenApply(error -> new AddOffsetsToTxnResponseData().setErrorCode(error.code()));
   }
 }

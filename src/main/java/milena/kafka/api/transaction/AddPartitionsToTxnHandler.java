@@ -1,5 +1,8 @@
 package milena.kafka.api.transaction;
 
+import static milena.transaction.message.TransactionRequest.EPOCH_PER_TRANSACTION;
+import static milena.transaction.message.TransactionRequest.SAME_EPOCH;
+
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -8,6 +11,8 @@ import milena.common.ProducerIdAndEpoch;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.transaction.message.TransactionRequest.AddPartitions;
+import milena.transaction.message.TransactionRequest.VerifyPartitions;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection;
@@ -46,13 +51,12 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
 
   private CompletionStage<AddPartitionsToTxnResponseData> ofClient(
       AddPartitionsToTxnRequestData request, boolean knowsFencing) {
+    ProducerIdAndEpoch producer =
+        new ProducerIdAndEpoch(request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch());
     return partitions
         .add(
             request.v3AndBelowTransactionalId(),
-            new ProducerIdAndEpoch(
-                request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch()),
-            partitions(request.v3AndBelowTopics()),
-            TransactionAccess.transactionVersion(false))
+            new AddPartitions(producer, partitions(request.v3AndBelowTopics()), SAME_EPOCH))
         .thenApply(
             errors ->
                 new AddPartitionsToTxnResponseData()
@@ -74,8 +78,8 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
     ProducerIdAndEpoch producer = new ProducerIdAndEpoch(asked.producerId(), asked.producerEpoch());
     Set<TopicPartition> wanted = partitions(asked.topics());
     return (asked.verifyOnly()
-            ? partitions.verify(id, producer, wanted)
-            : partitions.addNow(id, producer, wanted, TransactionAccess.transactionVersion(true)))
+            ? partitions.verify(id, new VerifyPartitions(producer, wanted))
+            : partitions.addNow(id, new AddPartitions(producer, wanted, EPOCH_PER_TRANSACTION)))
         .thenApply(
             errors ->
                 new AddPartitionsToTxnResult()

@@ -1,6 +1,7 @@
 package milena.kafka.api.transaction;
 
 import static java.util.stream.Collectors.toMap;
+import static milena.transaction.message.TransactionRequest.EPOCH_PER_TRANSACTION;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,11 +11,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import milena.broker.coordinator.Coordinators;
 import milena.common.ProducerIdAndEpoch;
 import milena.kafka.api.RequestSender;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
+import milena.metadata.TopicImage;
+import milena.transaction.message.TransactionRequest.AddPartitions;
+import milena.transaction.message.TransactionRequest.VerifyPartitions;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -65,7 +71,8 @@ public final class CoordinatorVerifier implements TransactionVerifier {
     if (mode == Mode.VERIFY && !verifies.getAsBoolean()) {
       return CompletableFuture.completedFuture(TransactionPartitions.all(all, Errors.NONE));
     }
-    int coordinator = CoordinatorPlacement.brokerOf(transactionalId, images.current());
+    TopicImage states = images.current().topic(Topic.TRANSACTION_STATE_TOPIC_NAME);
+    int coordinator = Coordinators.brokerFor(transactionalId, states);
     CompletionStage<Map<TopicPartition, Errors>> errors;
     if (coordinator == PartitionImage.NO_LEADER) {
       errors =
@@ -74,10 +81,9 @@ public final class CoordinatorVerifier implements TransactionVerifier {
     } else if (coordinator != nodeId) {
       errors = ask(coordinator, new PendingVerification(transactionalId, producer, all, mode));
     } else if (mode == Mode.VERIFY) {
-      errors = local.verify(transactionalId, producer, all);
+      errors = local.verify(transactionalId, new VerifyPartitions(producer, all));
     } else {
-      short transactionVersion = TransactionAccess.transactionVersion(true);
-      errors = local.add(transactionalId, producer, all, transactionVersion);
+      errors = local.add(transactionalId, new AddPartitions(producer, all, EPOCH_PER_TRANSACTION));
     }
     return errors.thenApply(CoordinatorVerifier::toProducer);
   }

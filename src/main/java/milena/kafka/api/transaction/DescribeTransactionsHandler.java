@@ -42,7 +42,7 @@ public final class DescribeTransactionsHandler
   private static TransactionState state(String id, TransactionResponse response) {
     TransactionState state = new TransactionState().setTransactionalId(id);
     if (!(response instanceof Described described)) {
-      return state.setErrorCode(TransactionAccess.errorOf(response).code());
+      return state.setErrorCode(response.error().code());
     }
     TransactionMetadata metadata = described.metadata();
     state

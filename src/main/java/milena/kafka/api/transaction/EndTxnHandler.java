@@ -1,5 +1,8 @@
 package milena.kafka.api.transaction;
 
+import static milena.transaction.message.TransactionRequest.EPOCH_PER_TRANSACTION;
+import static milena.transaction.message.TransactionRequest.SAME_EPOCH;
+
 import java.util.concurrent.CompletionStage;
 import milena.common.ProducerIdAndEpoch;
 import milena.kafka.api.ApiHandler;
@@ -9,6 +12,7 @@ import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Identity;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * EndTxn: commits or aborts a transaction. Answered when the outcome is stored; the partitions get
@@ -34,17 +38,13 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
             new TransactionRequest.End(
                 new ProducerIdAndEpoch(request.producerId(), request.producerEpoch()),
                 request.committed(),
-                TransactionAccess.transactionVersion(version >= WITH_NEXT_EPOCH)))
+                version >= WITH_NEXT_EPOCH ? EPOCH_PER_TRANSACTION : SAME_EPOCH))
         .thenApply(response -> answer(response, version));
   }
 
   private static EndTxnResponseData answer(TransactionResponse response, short version) {
-    EndTxnResponseData answer =
-        new EndTxnResponseData()
-            .setErrorCode(
-                TransactionAccess.toClient(
-                        TransactionAccess.errorOf(response), version >= WITH_FENCING)
-                    .code());
+    Errors error = TransactionAccess.toClient(response.error(), version >= WITH_FENCING);
+    EndTxnResponseData answer = new EndTxnResponseData().setErrorCode(error.code());
     if (version >= WITH_NEXT_EPOCH && response instanceof Identity next) {
       answer
           .setProducerId(next.producer().producerId())

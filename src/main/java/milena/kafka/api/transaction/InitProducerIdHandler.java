@@ -58,7 +58,7 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
       TransactionResponse response, boolean knowsFencing) {
     return response instanceof Identity identity
         ? answer(identity.producer())
-        : refused(TransactionAccess.toClient(TransactionAccess.errorOf(response), knowsFencing));
+        : refused(TransactionAccess.toClient(response.error(), knowsFencing));
   }
 
   private static InitProducerIdResponseData answer(ProducerIdAndEpoch producer) {

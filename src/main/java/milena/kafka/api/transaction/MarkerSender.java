@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import milena.broker.coordinator.Coordinators;
 import milena.kafka.api.RequestSender;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
@@ -28,6 +29,7 @@ import milena.transaction.message.TransactionRequest.MarkersWritten;
 import milena.transaction.message.TransactionResponse.Done;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.slf4j.Logger;
@@ -205,7 +207,8 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
 
   /** Whether the transaction is complete, or another node coordinates it now. */
   private boolean isOver(EndedTransaction transaction, ClusterImage image) {
-    if (CoordinatorPlacement.brokerOf(transaction.id(), image) != nodeId) {
+    TopicImage states = image.topic(Topic.TRANSACTION_STATE_TOPIC_NAME);
+    if (Coordinators.brokerFor(transaction.id(), states) != nodeId) {
       transactions.remove(transaction.id(), transaction);
     }
     return transactions.get(transaction.id()) != transaction;

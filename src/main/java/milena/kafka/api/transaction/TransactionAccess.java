@@ -71,17 +71,4 @@ public final class TransactionAccess {
   static Errors toClient(Errors error, boolean knowsFencing) {
     return error == Errors.PRODUCER_FENCED && !knowsFencing ? Errors.INVALID_PRODUCER_EPOCH : error;
   }
-
-  /**
-   * The level of the feature {@code transaction.version} that a client follows.
-   *
-   * @param ownEpochs whether each of its transactions has an epoch of its own
-   */
-  static short transactionVersion(boolean ownEpochs) {
-    return (short) (ownEpochs ? 2 : 0);
-  }
-
-  static Errors errorOf(TransactionResponse response) {
-    return response instanceof Refused refused ? refused.error() : Errors.NONE;
-  }
 }

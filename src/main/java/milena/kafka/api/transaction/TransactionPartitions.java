@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import milena.common.ProducerIdAndEpoch;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
@@ -16,11 +15,15 @@ import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.AddPartitions;
 import milena.transaction.message.TransactionRequest.AfterMarkers;
 import milena.transaction.message.TransactionRequest.VerifyPartitions;
+import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Verified;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Adds partitions to the transactions that this node coordinates. */
+/**
+ * Adds partitions to the transactions that this node coordinates. Answers with an error for each
+ * partition.
+ */
 public final class TransactionPartitions {
   private final ImageSource images;
   private final TransactionAccess transactions;
@@ -30,58 +33,35 @@ public final class TransactionPartitions {
     this.transactions = transactions;
   }
 
-  /**
-   * Adds all partitions or none; completes with an error for each. Waits while the last transaction
-   * is being completed.
-   */
-  CompletionStage<Map<TopicPartition, Errors>> add(
-      String id,
-      ProducerIdAndEpoch producer,
-      Set<TopicPartition> partitions,
-      short transactionVersion) {
-    return add(
-        id,
-        partitions,
-        new AfterMarkers(new AddPartitions(producer, partitions, transactionVersion)));
+  /** Adds all partitions or none. Waits while the last transaction is being completed. */
+  CompletionStage<Map<TopicPartition, Errors>> add(String id, AddPartitions request) {
+    return ask(id, request.partitions(), new AfterMarkers(request));
   }
 
   /** Like {@link #add}, but never waits, since other producers wait for the same response. */
-  CompletionStage<Map<TopicPartition, Errors>> addNow(
-      String id,
-      ProducerIdAndEpoch producer,
-      Set<TopicPartition> partitions,
-      short transactionVersion) {
-    return add(id, partitions, new AddPartitions(producer, partitions, transactionVersion));
+  CompletionStage<Map<TopicPartition, Errors>> addNow(String id, AddPartitions request) {
+    return ask(id, request.partitions(), request);
   }
 
-  private CompletionStage<Map<TopicPartition, Errors>> add(
+  /** Completes with TRANSACTION_ABORTABLE for each partition that isn't in the transaction. */
+  CompletionStage<Map<TopicPartition, Errors>> verify(String id, VerifyPartitions request) {
+    return ask(id, request.partitions(), request);
+  }
+
+  private CompletionStage<Map<TopicPartition, Errors>> ask(
       String id, Set<TopicPartition> partitions, TransactionRequest request) {
     Set<TopicPartition> unknown = unknown(partitions);
     return unknown.isEmpty()
         ? transactions
             .ask(id, request)
-            .thenApply(response -> all(partitions, TransactionAccess.errorOf(response)))
+            .thenApply(response -> errors(partitions, each -> errorOf(each, response)))
         : CompletableFuture.completedFuture(notAttempted(partitions, unknown));
   }
 
-  /** Completes with TRANSACTION_ABORTABLE for each partition that isn't in the transaction. */
-  CompletionStage<Map<TopicPartition, Errors>> verify(
-      String id, ProducerIdAndEpoch producer, Set<TopicPartition> partitions) {
-    Set<TopicPartition> unknown = unknown(partitions);
-    return unknown.isEmpty()
-        ? transactions
-            .ask(id, new VerifyPartitions(producer, partitions))
-            .thenApply(
-                response ->
-                    response instanceof Verified verified
-                        ? errors(
-                            partitions,
-                            each ->
-                                verified.missing().contains(each)
-                                    ? Errors.TRANSACTION_ABORTABLE
-                                    : Errors.NONE)
-                        : all(partitions, TransactionAccess.errorOf(response)))
-        : CompletableFuture.completedFuture(notAttempted(partitions, unknown));
+  private static Errors errorOf(TopicPartition partition, TransactionResponse response) {
+    return response instanceof Verified verified && verified.missing().contains(partition)
+        ? Errors.TRANSACTION_ABORTABLE
+        : response.error();
   }
 
   private Set<TopicPartition> unknown(Set<TopicPartition> partitions) {

@@ -1,6 +1,5 @@
 package milena.kafka.api.transaction;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -8,13 +7,11 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import milena.common.config.BrokerConfig;
+import milena.kafka.api.Answers;
 import milena.transaction.message.TransactionRequest.AbortTimedOut;
 import milena.transaction.message.TransactionRequest.Expire;
 import milena.transaction.message.TransactionView;
@@ -24,22 +21,17 @@ import milena.transaction.message.TransactionView;
  * used for long.
  */
 public final class TransactionSweeper extends AbstractBehavior<TransactionSweeper.Tick> {
-  /** Maximum ids that are forgotten at a time. */
-  private static final int EXPIRE_MAX = 1_000;
-
   enum Tick {
     ABORT,
-    EXPIRE,
-    /** The coordinators have answered. */
-    EXPIRE_MORE
+    EXPIRE
   }
 
   private final TransactionAccess coordinators;
   private final int expiryMs;
   private final LongSupplier clockMs;
 
-  /** The ids that are still to be forgotten. */
-  private final Queue<String> idle = new ArrayDeque<>();
+  /** Completes when the coordinators have answered about all ids that were idle. */
+  private CompletableFuture<?> expiring = CompletableFuture.completedFuture(null);
 
   /**
    * @param clockMs milliseconds since 1970
@@ -78,7 +70,6 @@ public final class TransactionSweeper extends AbstractBehavior<TransactionSweepe
     return newReceiveBuilder()
         .onMessageEquals(Tick.ABORT, this::onAbort)
         .onMessageEquals(Tick.EXPIRE, this::onExpire)
-        .onMessageEquals(Tick.EXPIRE_MORE, this::onExpireMore)
         .build();
   }
 
@@ -100,27 +91,16 @@ public final class TransactionSweeper extends AbstractBehavior<TransactionSweepe
   }
 
   private Behavior<Tick> onExpire() {
-    if (!idle.isEmpty()) {
-      return this;
-    }
-    long nowMs = clockMs.getAsLong();
-    for (TransactionView each : coordinators.coordinators().list()) {
-      if (each.metadata().hasBeenIdleFor(expiryMs, nowMs)) {
-        idle.add(each.id());
-      }
-    }
-    return onExpireMore();
-  }
-
-  private Behavior<Tick> onExpireMore() {
-    List<CompletableFuture<?>> asked = new ArrayList<>();
-    while (asked.size() < EXPIRE_MAX && !idle.isEmpty()) {
-      asked.add(coordinators.ask(idle.remove(), new Expire(expiryMs)).toCompletableFuture());
-    }
-    if (!asked.isEmpty()) {
-      ActorRef<Tick> self = getContext().getSelf();
-      CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-          .whenComplete((done, failure) -> self.tell(Tick.EXPIRE_MORE));
+    if (expiring.isDone()) {
+      long nowMs = clockMs.getAsLong();
+      List<TransactionView> idle =
+          coordinators.coordinators().list().stream()
+              .filter(each -> each.metadata().hasBeenIdleFor(expiryMs, nowMs))
+              .toList();
+      expiring =
+          Answers.inTurns(
+                  idle.stream().map(each -> coordinators.ask(each.id(), new Expire(expiryMs))))
+              .toCompletableFuture();
     }
     return this;
   }

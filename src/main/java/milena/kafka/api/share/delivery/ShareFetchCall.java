@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.broker.share.delivery.Delivery;
@@ -37,6 +38,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
   record Params(int minBytes, int maxBytes, int recordsMax, boolean wholeBatches, int batchSize) {}
 
   private final ShareFetchSources sources;
+  private final ScheduledExecutorService eventLoop;
   private final ShareSession session;
   private final Params params;
   private final Map<TopicIdPartition, Result> results = new LinkedHashMap<>();
@@ -50,6 +52,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
 
   ShareFetchCall(ShareFetchSources sources, ShareSession session, Params params) {
     this.sources = sources;
+    this.eventLoop = sources.context().connection().eventLoop();
     this.session = session;
     this.params = params;
   }
@@ -67,12 +70,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
     if (waitNanos <= 0) {
       isDue = true;
     } else {
-      timeout =
-          sources
-              .context()
-              .connection()
-              .eventLoop()
-              .schedule(this::onTimeout, waitNanos, TimeUnit.NANOSECONDS);
+      timeout = eventLoop.schedule(this::onTimeout, waitNanos, TimeUnit.NANOSECONDS);
     }
     attempt();
     return this;
@@ -141,22 +139,25 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
         .fetch(demand, left / (ready.size() - next))
         .whenComplete(
             (delivery, failure) -> {
-              try {
-                sources
-                    .context()
-                    .connection()
-                    .eventLoop()
-                    .execute(
-                        () -> {
-                          onAnswer(source, delivery, failure);
-                          ask(ready, next + 1);
-                        });
-              } catch (RejectedExecutionException e) {
-                if (delivery != null) {
-                  delivery.close(); // the server has stopped, and this call with it
-                }
+              Runnable goOn =
+                  () -> {
+                    onAnswer(source, delivery, failure);
+                    ask(ready, next + 1);
+                  };
+              if (!runOnEventLoop(goOn) && delivery != null) {
+                delivery.close();
               }
             });
+  }
+
+  /** False if the server has stopped, and this call with it. */
+  private boolean runOnEventLoop(Runnable task) {
+    try {
+      eventLoop.execute(task);
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false;
+    }
   }
 
   private void onAnswer(ShareFetchSources.Source source, Delivery delivery, Throwable failure) {
@@ -196,11 +197,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
   /** Makes the call look again; any thread. */
   private void wake() {
     if (woken.compareAndSet(false, true)) {
-      try {
-        sources.context().connection().eventLoop().execute(this::onWoken);
-      } catch (RejectedExecutionException e) {
-        return; // the server has stopped, and this call with it
-      }
+      runOnEventLoop(this::onWoken);
     }
   }
 

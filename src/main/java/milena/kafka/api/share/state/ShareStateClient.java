@@ -88,8 +88,7 @@ public final class ShareStateClient implements ShareStates {
           ? topic.create().thenApply(created -> new Refused(Errors.COORDINATOR_NOT_AVAILABLE))
           : CompletableFuture.completedFuture(ShareStateDecisions.ofNothing(request));
     }
-    int partition = Coordinators.partitionFor(key.coordinatorKey(), states.partitions().size());
-    int broker = states.partition(partition).leader();
+    int broker = Coordinators.brokerFor(key.coordinatorKey(), states);
     if (broker == PartitionImage.NO_LEADER) {
       return CompletableFuture.completedFuture(new Refused(Errors.COORDINATOR_NOT_AVAILABLE));
     }
