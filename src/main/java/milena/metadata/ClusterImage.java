@@ -73,6 +73,12 @@ public record ClusterImage(
     return topic == null ? null : topic.partition(id.partition());
   }
 
+  /** Whether this incarnation of the broker is the registered one. */
+  public boolean hasBroker(int id, long epoch) {
+    BrokerImage broker = brokers.get(id);
+    return broker != null && broker.epoch() == epoch;
+  }
+
   /** The dynamic settings of a resource; empty when it has none. */
   public Map<String, String> config(ConfigResource resource) {
     PMap<String, String> settings = configs.get(resource);
@@ -99,7 +105,7 @@ public record ClusterImage(
 
   BrokerImage brokerWithEpoch(int id, long epoch) {
     BrokerImage broker = brokers.get(id);
-    if (broker == null || broker.epoch() != epoch) {
+    if (!hasBroker(id, epoch)) {
       throw new IllegalStateException(
           "Broker %d has no incarnation %d: %s".formatted(id, epoch, broker));
     }

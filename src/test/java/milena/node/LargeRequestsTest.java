@@ -123,7 +123,7 @@ public class LargeRequestsTest extends JUnitSuite {
             (term, former) -> controller(),
             Duration.ofSeconds(1),
             voter -> peers.gateway(system, voter),
-            NodeProbe.NONE);
+            (host, port) -> CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED));
     return AskPattern.<SpawnProtocol.Command, ActorRef<Command>>ask(
             system,
             replyTo ->

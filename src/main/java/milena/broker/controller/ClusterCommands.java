@@ -2,9 +2,12 @@ package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
 import java.util.Map;
+import java.util.function.Consumer;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
+import milena.metadata.ClusterImage;
 import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.Proposal;
 import milena.metadata.decision.ReadableMetadata;
 
 /**
@@ -17,9 +20,14 @@ public final class ClusterCommands {
   /** Changes the levels of {@link FeatureLevels#GROUP_PROTOCOLS}. */
   public record ChangeGroupProtocols(
       Map<String, Short> levels, ActorRef<GroupProtocolsChanged> replyTo)
-      implements Controller.Command {
+      implements DecidingCommand<GroupProtocolsChanged> {
     public ChangeGroupProtocols {
       levels = Map.copyOf(levels);
+    }
+
+    @Override
+    public Proposal<GroupProtocolsChanged> decide(ClusterImage image, Deciders deciders) {
+      return FeatureLevels.changeGroupProtocols(image, levels).map(GroupProtocolsChanged::new);
     }
 
     @Override
@@ -37,13 +45,17 @@ public final class ClusterCommands {
   public record GroupProtocolsChanged(Outcome outcome) implements CborSerializable {}
 
   /**
-   * Lets a running controller vote, or removes one that is gone for good. The controller's gateway
-   * carries it out.
+   * Lets a running controller vote, or removes one that is gone for good.
    *
    * @param votes whether the node shall be a voter
    */
   public record ChangeVoter(int nodeId, boolean votes, ActorRef<VoterChanged> replyTo)
       implements Controller.Command {
+    @Override
+    public void arrive(QuorumLeader quorum, Consumer<Controller.Command> controller) {
+      quorum.changeVoter(nodeId, votes).thenApply(VoterChanged::new).thenAccept(replyTo::tell);
+    }
+
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new VoterChanged(outcome));

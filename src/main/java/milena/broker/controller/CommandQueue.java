@@ -9,7 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
 import milena.broker.controller.Controller.Command;
 import milena.common.Outcome;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,7 +22,11 @@ import org.apache.kafka.common.protocol.Errors;
 final class CommandQueue extends AbstractBehavior<Object> {
   private static final int MAX_IN_FLIGHT = 64;
 
-  private final int capacity;
+  /**
+   * The most commands that wait; further ones are refused with NOT_CONTROLLER, and clients retry.
+   */
+  static final int MAX_WAITING = 10_000;
+
   private final ControllerCounts counts;
   private final ActorRef<Command> controller;
   private final Queue<Command> waiting = new ArrayDeque<>();
@@ -34,31 +38,31 @@ final class CommandQueue extends AbstractBehavior<Object> {
 
   private record Taken(long nanos) {}
 
+  /** Creates the controller. */
+  interface Child {
+    /**
+     * @param onTaken to be run, on any thread, once for each command that it starts to handle
+     */
+    Behavior<Command> create(ActorContext<Command> context, Runnable onTaken);
+  }
+
   /**
-   * @param capacity the most commands that wait; further ones are refused with NOT_CONTROLLER, and
-   *     clients retry
    * @param counts counts how long commands wait
-   * @param controller creates the controller, which runs its argument, on any thread, once for each
-   *     command it starts to handle
    */
-  static Behavior<Command> create(
-      int capacity, ControllerCounts counts, Function<Runnable, Behavior<Command>> controller) {
-    return Behaviors.<Object>setup(
-            context -> new CommandQueue(context, capacity, counts, controller))
+  static Behavior<Command> create(ControllerCounts counts, Child controller) {
+    return Behaviors.<Object>setup(context -> new CommandQueue(context, counts, controller))
         .narrow();
   }
 
-  private CommandQueue(
-      ActorContext<Object> context,
-      int capacity,
-      ControllerCounts counts,
-      Function<Runnable, Behavior<Command>> controller) {
+  private CommandQueue(ActorContext<Object> context, ControllerCounts counts, Child controller) {
+
     super(context);
-    this.capacity = capacity;
+
     this.counts = counts;
     ActorRef<Object> self = context.getSelf();
+    Runnable onTaken = () -> self.tell(new Taken(System.nanoTime()));
     this.controller =
-        context.spawnAnonymous(controller.apply(() -> self.tell(new Taken(System.nanoTime()))));
+        context.spawnAnonymous(Behaviors.setup(own -> controller.create(own, onTaken)));
     context.watch(this.controller);
   }
 
@@ -75,7 +79,7 @@ final class CommandQueue extends AbstractBehavior<Object> {
     if (inFlight < MAX_IN_FLIGHT) {
       inFlight++;
       controller.tell(command);
-    } else if (waiting.size() < capacity) {
+    } else if (waiting.size() < MAX_WAITING) {
       waiting.add(command);
     } else {
       command.refuse(Outcome.of(Errors.NOT_CONTROLLER));
@@ -86,7 +90,7 @@ final class CommandQueue extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onTaken(Taken taken) {
-    counts.queued(taken.nanos() - arrivals.remove());
+    counts.queueMicros.record(TimeUnit.NANOSECONDS.toMicros(taken.nanos() - arrivals.remove()));
     if (waiting.isEmpty()) {
       inFlight--;
     } else {

@@ -1,15 +1,18 @@
 package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.AlteredConfig;
 import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.InSyncChange;
@@ -18,9 +21,17 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
+import milena.metadata.decision.BrokerDecisions.Candidate;
+import milena.metadata.decision.BrokerDecisions.Heartbeat;
+import milena.metadata.decision.BrokerDecisions.Standing;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
+import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.MembershipDecisions;
+import milena.metadata.decision.ProducerIds;
+import milena.metadata.decision.Proposal;
 import milena.metadata.decision.ReadableMetadata;
+import milena.quota.MutationQuotas.Admitted;
 import milena.quota.QuotaLimit;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
@@ -29,15 +40,24 @@ import org.apache.kafka.common.Uuid;
  * Decides all changes of the cluster's metadata. Commands come from any node through its {@link
  * ControllerGateway}. A reply is sent when the events are committed, or at once if there are none.
  *
- * <p>This class has the messages between nodes, {@link ControllerBehavior} handles them. Nodes of
- * different releases exchange them, so the names of their classes and fields never change, and a
- * new field may be missing.
+ * <p>This class has the messages between nodes. Each command says itself what it does, most as a
+ * {@link DecidingCommand}. Nodes of different releases exchange them, so the names of their classes
+ * and fields never change, and a new field may be missing.
  */
 public final class Controller {
 
   private Controller() {}
 
+  /** A message to the controller. Methods named like getters would become fields on the wire. */
   public interface Command extends CborSerializable {
+
+    /**
+     * Called by the gateway of the controller's node. A command about the quorum is carried out
+     * here; any other goes on to the controller.
+     */
+    default void arrive(QuorumLeader quorum, Consumer<Command> controller) {
+      controller.accept(this);
+    }
 
     /** Replies with an error: the command was not carried out, or may not have been. */
     void refuse(Outcome outcome);
@@ -64,10 +84,21 @@ public final class Controller {
       List<Uuid> directories,
       PreviousStop previousStop,
       ActorRef<Registered> replyTo)
-      implements Command {
+      implements DecidingCommand<Registered> {
     public RegisterBroker {
       listeners = Map.copyOf(listeners);
       directories = List.copyOf(directories);
+    }
+
+    @Override
+    public Proposal<Registered> decide(ClusterImage image, Deciders deciders) {
+      Candidate candidate =
+          new Candidate(
+              brokerId, incarnation, clusterId, listeners, rack, directories, previousStop);
+      return deciders
+          .liveness
+          .register(image, candidate)
+          .map(result -> new Registered(result.outcome(), result.epoch()));
     }
 
     @Override
@@ -95,9 +126,23 @@ public final class Controller {
       boolean wantShutDown,
       List<Uuid> offlineDirectories,
       ActorRef<HeartbeatReply> replyTo)
-      implements Command {
+      implements DecidingCommand<HeartbeatReply> {
     public BrokerHeartbeat {
       offlineDirectories = List.copyOf(offlineDirectories);
+    }
+
+    @Override
+    public void arrive(QuorumLeader quorum, Consumer<Command> controller) {
+      quorum.heardBroker(brokerId, appliedSequence);
+      controller.accept(this);
+    }
+
+    @Override
+    public Proposal<HeartbeatReply> decide(ClusterImage image, Deciders deciders) {
+      Heartbeat beat =
+          new Heartbeat(
+              brokerId, brokerEpoch, appliedSequence, wantFence, wantShutDown, offlineDirectories);
+      return deciders.liveness.heartbeat(image, beat).map(HeartbeatReply::of);
     }
 
     @Override
@@ -109,14 +154,27 @@ public final class Controller {
   /** The broker's state. */
   public record HeartbeatReply(
       Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown)
-      implements CborSerializable {}
+      implements CborSerializable {
+    private static HeartbeatReply of(Standing now) {
+      return new HeartbeatReply(now.outcome(), now.caughtUp(), now.fenced(), now.mayShutDown());
+    }
+  }
 
   /** Creates topics; one that fails doesn't affect the others. */
   public record CreateTopics(
       List<NewTopic> topics, boolean validateOnly, ActorRef<TopicsCreated> replyTo)
-      implements Command {
+      implements DecidingCommand<TopicsCreated> {
     public CreateTopics {
       topics = List.copyOf(topics);
+    }
+
+    @Override
+    public Proposal<TopicsCreated> decide(ClusterImage image, Deciders deciders) {
+      return deciders
+          .topics
+          .create(image, topics, deciders.random)
+          .unless(validateOnly)
+          .map(TopicsCreated::new);
     }
 
     @Override
@@ -136,9 +194,14 @@ public final class Controller {
 
   /** Deletes topics. */
   public record DeleteTopics(List<Uuid> topicIds, ActorRef<TopicsDeleted> replyTo)
-      implements Command {
+      implements DecidingCommand<TopicsDeleted> {
     public DeleteTopics {
       topicIds = List.copyOf(topicIds);
+    }
+
+    @Override
+    public Proposal<TopicsDeleted> decide(ClusterImage image, Deciders deciders) {
+      return deciders.topics.delete(image, topicIds).map(TopicsDeleted::new);
     }
 
     @Override
@@ -157,9 +220,18 @@ public final class Controller {
   /** Adds partitions to topics. */
   public record CreatePartitions(
       List<NewPartitions> topics, boolean validateOnly, ActorRef<PartitionsCreated> replyTo)
-      implements Command {
+      implements DecidingCommand<PartitionsCreated> {
     public CreatePartitions {
       topics = List.copyOf(topics);
+    }
+
+    @Override
+    public Proposal<PartitionsCreated> decide(ClusterImage image, Deciders deciders) {
+      return deciders
+          .topics
+          .grow(image, topics, deciders.random)
+          .unless(validateOnly)
+          .map(PartitionsCreated::new);
     }
 
     @Override
@@ -178,9 +250,14 @@ public final class Controller {
   /** Changes dynamic settings. For each resource, all changes are made or none. */
   public record AlterConfigs(
       List<ConfigChange> changes, boolean validateOnly, ActorRef<ConfigsAltered> replyTo)
-      implements Command {
+      implements DecidingCommand<ConfigsAltered> {
     public AlterConfigs {
       changes = List.copyOf(changes);
+    }
+
+    @Override
+    public Proposal<ConfigsAltered> decide(ClusterImage image, Deciders deciders) {
+      return deciders.configs.alter(image, changes).unless(validateOnly).map(ConfigsAltered::new);
     }
 
     @Override
@@ -202,7 +279,13 @@ public final class Controller {
 
   /** Changes the level of the feature {@code transaction.version}. */
   public record ChangeTransactionVersion(short level, ActorRef<TransactionVersionChanged> replyTo)
-      implements Command {
+      implements DecidingCommand<TransactionVersionChanged> {
+    @Override
+    public Proposal<TransactionVersionChanged> decide(ClusterImage image, Deciders deciders) {
+      return FeatureLevels.changeTransactionVersion(image, level)
+          .map(TransactionVersionChanged::new);
+    }
+
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new TransactionVersionChanged(outcome));
@@ -220,9 +303,14 @@ public final class Controller {
   /** Changes the in-sync replicas of partitions that this broker leads, each on its own. */
   public record AlterInSync(
       int brokerId, long brokerEpoch, List<InSyncChange> changes, ActorRef<InSyncAltered> replyTo)
-      implements Command {
+      implements DecidingCommand<InSyncAltered> {
     public AlterInSync {
       changes = List.copyOf(changes);
+    }
+
+    @Override
+    public Proposal<InSyncAltered> decide(ClusterImage image, Deciders deciders) {
+      return deciders.inSync.alter(image, brokerId, brokerEpoch, changes).map(InSyncAltered::new);
     }
 
     @Override
@@ -244,9 +332,17 @@ public final class Controller {
       long brokerEpoch,
       List<AssignedReplica> replicas,
       ActorRef<ReplicasAssigned> replyTo)
-      implements Command {
+      implements DecidingCommand<ReplicasAssigned> {
     public AssignReplicas {
       replicas = List.copyOf(replicas);
+    }
+
+    @Override
+    public Proposal<ReplicasAssigned> decide(ClusterImage image, Deciders deciders) {
+      return deciders
+          .directories
+          .assign(image, brokerId, brokerEpoch, replicas)
+          .map(ReplicasAssigned::new);
     }
 
     @Override
@@ -269,9 +365,17 @@ public final class Controller {
    */
   public record AlterReassignments(
       List<NewReplicas> replicas, boolean mayChangeFactor, ActorRef<ReassignmentsAltered> replyTo)
-      implements Command {
+      implements DecidingCommand<ReassignmentsAltered> {
     public AlterReassignments {
       replicas = List.copyOf(replicas);
+    }
+
+    @Override
+    public Proposal<ReassignmentsAltered> decide(ClusterImage image, Deciders deciders) {
+      return deciders
+          .reassignments
+          .alter(image, replicas, mayChangeFactor, deciders.random)
+          .map(ReassignmentsAltered::new);
     }
 
     @Override
@@ -294,9 +398,17 @@ public final class Controller {
    */
   public record ElectLeaders(
       ElectionType type, Optional<List<Named>> partitions, ActorRef<LeadersElected> replyTo)
-      implements Command {
+      implements DecidingCommand<LeadersElected> {
     public ElectLeaders {
       partitions = partitions.map(List::copyOf);
+    }
+
+    @Override
+    public Proposal<LeadersElected> decide(ClusterImage image, Deciders deciders) {
+      return deciders
+          .elections
+          .elect(image, type, partitions)
+          .map(elected -> new LeadersElected(Outcome.SUCCESS, elected));
     }
 
     @Override
@@ -314,7 +426,13 @@ public final class Controller {
   }
 
   /** Removes a broker's registration, unless the broker is running. */
-  public record UnregisterBroker(int brokerId, ActorRef<BrokerGone> replyTo) implements Command {
+  public record UnregisterBroker(int brokerId, ActorRef<BrokerGone> replyTo)
+      implements DecidingCommand<BrokerGone> {
+    @Override
+    public Proposal<BrokerGone> decide(ClusterImage image, Deciders deciders) {
+      return deciders.brokers.unregister(image, brokerId).map(BrokerGone::new);
+    }
+
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new BrokerGone(outcome));
@@ -326,7 +444,14 @@ public final class Controller {
 
   /** Allocates a block of producer ids that no other broker gets. */
   public record AllocateProducerIds(
-      int brokerId, long brokerEpoch, ActorRef<ProducerIdBlock> replyTo) implements Command {
+      int brokerId, long brokerEpoch, ActorRef<ProducerIdBlock> replyTo)
+      implements DecidingCommand<ProducerIdBlock> {
+    @Override
+    public Proposal<ProducerIdBlock> decide(ClusterImage image, Deciders deciders) {
+      return ProducerIds.allocate(image, brokerId, brokerEpoch)
+          .map(block -> new ProducerIdBlock(block.outcome(), block.first(), block.count()));
+    }
+
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new ProducerIdBlock(outcome, -1, 0));
@@ -346,10 +471,21 @@ public final class Controller {
    */
   public record AnnounceNode(
       MemberNode node, int metadataVersion, ActorRef<NodeAnnounced> replyTo, long appliedSequence)
-      implements Command {
+      implements DecidingCommand<NodeAnnounced> {
     /** Of a run that has no metadata yet. */
     public AnnounceNode(MemberNode node, int metadataVersion, ActorRef<NodeAnnounced> replyTo) {
       this(node, metadataVersion, replyTo, 0);
+    }
+
+    @Override
+    public void arrive(QuorumLeader quorum, Consumer<Command> controller) {
+      quorum.heardNode(node.id(), appliedSequence);
+      controller.accept(this);
+    }
+
+    @Override
+    public Proposal<NodeAnnounced> decide(ClusterImage image, Deciders deciders) {
+      return deciders.liveness.announce(image, node, metadataVersion).map(NodeAnnounced::new);
     }
 
     @Override
@@ -365,7 +501,8 @@ public final class Controller {
   public record NodeAnnounced(Outcome outcome) implements CborSerializable {}
 
   /**
-   * Reports that a node may be dead; the controller probes it.
+   * Reports that a node may be dead, and has no reply. The controller probes the node; the gateway
+   * does so if it is the controller's own.
    *
    * @param uid the suspected run
    */
@@ -375,7 +512,13 @@ public final class Controller {
   }
 
   /** Tells that a run of a node ends cleanly. */
-  public record NodeEnds(int nodeId, long uid, ActorRef<NodeEnded> replyTo) implements Command {
+  public record NodeEnds(int nodeId, long uid, ActorRef<NodeEnded> replyTo)
+      implements DecidingCommand<NodeEnded> {
+    @Override
+    public Proposal<NodeEnded> decide(ClusterImage image, Deciders deciders) {
+      return MembershipDecisions.gone(image, nodeId, uid).map(NodeEnded::new);
+    }
+
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new NodeEnded(outcome));
@@ -385,8 +528,13 @@ public final class Controller {
   /** The result of {@link NodeEnds}. */
   public record NodeEnded(Outcome outcome) implements CborSerializable {}
 
-  /** Asks for the state of the quorum. The controller's gateway answers. */
+  /** Asks for the state of the quorum. */
   public record DescribeQuorum(ActorRef<QuorumDescribed> replyTo) implements Command {
+    @Override
+    public void arrive(QuorumLeader quorum, Consumer<Command> controller) {
+      replyTo.tell(new QuorumDescribed(Outcome.SUCCESS, quorum.describe()));
+    }
+
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new QuorumDescribed(outcome, QuorumState.UNKNOWN));
@@ -398,9 +546,17 @@ public final class Controller {
 
   /** Asks which settings of a node are not those of the controller, though they should be. */
   public record CompareSettings(Map<String, String> settings, ActorRef<SettingsCompared> replyTo)
-      implements Command {
+      implements DecidingCommand<SettingsCompared> {
     public CompareSettings {
       settings = Map.copyOf(settings);
+    }
+
+    @Override
+    public Proposal<SettingsCompared> decide(ClusterImage image, Deciders deciders) {
+      Map<String, String> different = new HashMap<>(deciders.settings.shared());
+      different.keySet().retainAll(settings.keySet());
+      different.entrySet().removeAll(settings.entrySet());
+      return Proposal.reply(new SettingsCompared(different));
     }
 
     @Override
@@ -430,9 +586,17 @@ public final class Controller {
    */
   public record AdmitMutations(
       QuotaLimit limit, List<Integer> partitions, boolean all, ActorRef<MutationsAdmitted> replyTo)
-      implements Command {
+      implements DecidingCommand<MutationsAdmitted> {
     public AdmitMutations {
       partitions = List.copyOf(partitions);
+    }
+
+    @Override
+    public Proposal<MutationsAdmitted> decide(ClusterImage image, Deciders deciders) {
+      Admitted admitted =
+          deciders.quotas.take(limit, partitions, all, deciders.clockMs.getAsLong());
+      return Proposal.reply(
+          new MutationsAdmitted(Outcome.SUCCESS, admitted.count(), admitted.pauseMs()));
     }
 
     @Override

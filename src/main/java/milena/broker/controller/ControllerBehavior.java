@@ -17,30 +17,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.function.BiFunction;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
-import milena.broker.controller.ClusterCommands.ChangeGroupProtocols;
-import milena.broker.controller.Controller.AdmitMutations;
-import milena.broker.controller.Controller.AllocateProducerIds;
-import milena.broker.controller.Controller.AlterConfigs;
-import milena.broker.controller.Controller.AlterInSync;
-import milena.broker.controller.Controller.AlterReassignments;
-import milena.broker.controller.Controller.AnnounceNode;
-import milena.broker.controller.Controller.AssignReplicas;
-import milena.broker.controller.Controller.BrokerHeartbeat;
-import milena.broker.controller.Controller.ChangeTransactionVersion;
 import milena.broker.controller.Controller.Command;
-import milena.broker.controller.Controller.CompareSettings;
-import milena.broker.controller.Controller.CreatePartitions;
-import milena.broker.controller.Controller.CreateTopics;
-import milena.broker.controller.Controller.DeleteTopics;
-import milena.broker.controller.Controller.ElectLeaders;
-import milena.broker.controller.Controller.NodeEnds;
-import milena.broker.controller.Controller.RegisterBroker;
 import milena.broker.controller.Controller.SuspectNode;
-import milena.broker.controller.Controller.UnregisterBroker;
-import milena.broker.controller.FailureDetector.Probed;
+import milena.broker.controller.LivenessDecisions.Probed;
 import milena.broker.raft.ImageSnapshots;
 import milena.broker.raft.RaftJournal;
 import milena.common.Outcome;
@@ -56,7 +38,7 @@ import milena.metadata.decision.SecurityDecisions;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What the {@link Controller} does: asks a pure decider, persists the decision's events, and
+ * What the {@link Controller} does: lets each command decide, persists the proposal's events, and
  * replies. Each lives for one term. Its state is the cluster image, recovered from this node's own.
  */
 final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEvent, ClusterImage> {
@@ -90,14 +72,9 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
       Outcome.of(Errors.POLICY_VIOLATION, "This is too much to change at once: split the request.");
 
   private final ActorContext<Command> context;
-  private final ControllerSettings settings;
-  private final RandomGenerator random;
-  private final MetadataDecisions metadata;
-  private final LivenessDecisions liveness;
-  private final FailureDetector failures;
+  private final Deciders deciders;
   private final ControllerCounts counts;
 
-  /** Tells the {@link CommandQueue} that this actor has started to handle a command. */
   private final Runnable onTaken;
 
   /** The next commits of a decision that is too large for one. Other commands wait for them. */
@@ -110,23 +87,16 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
       long term,
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      ControllerSettings settings,
-      MetadataDecisions metadata,
-      LivenessDecisions liveness,
-      RandomGenerator random,
-      NodeProbe probe,
+      Deciders deciders,
       ControllerCounts counts,
       Runnable onTaken) {
     super(PersistenceId.ofUniqueId(RaftJournal.persistenceId(term)), STOP_SILENTLY);
     context.setLoggerName(Controller.class);
     this.context = context;
-    this.settings = settings;
-    this.metadata = metadata;
-    this.liveness = liveness;
-    this.random = random;
-    this.failures = new FailureDetector(context, liveness, probe, settings.session(), counts);
+    this.deciders = deciders;
     this.counts = counts;
     this.onTaken = onTaken;
+    ControllerSettings settings = deciders.settings;
     Duration check = settings.session().dividedBy(CHECKS_PER_SESSION);
     timers.startTimerWithFixedDelay(Internal.CHECK_SESSIONS, check);
     settings
@@ -158,7 +128,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   }
 
   private void onRecovered(ClusterImage image) {
-    counts.addTerm();
+    counts.terms.increment();
     context
         .getLog()
         .info("This node is the controller, from metadata event {} on", image.lastSequence());
@@ -183,28 +153,11 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
         .onAnyCommand(command -> Effect().stash());
     handlers
         .forAnyState()
-        .onCommand(BrokerHeartbeat.class, decide(liveness::heartbeat))
-        .onCommand(AlterInSync.class, decide(metadata::alterInSync))
-        .onCommand(AssignReplicas.class, decide(metadata::assignReplicas))
-        .onCommand(AlterReassignments.class, decide(metadata::alterReassignments))
-        .onCommand(ElectLeaders.class, decide(metadata::electLeaders))
-        .onCommand(UnregisterBroker.class, decide(metadata::unregisterBroker))
-        .onCommand(AllocateProducerIds.class, decide(metadata::allocateProducerIds))
-        .onCommand(CreateTopics.class, decide(metadata::createTopics))
-        .onCommand(DeleteTopics.class, decide(metadata::deleteTopics))
-        .onCommand(CreatePartitions.class, decide(metadata::createPartitions))
-        .onCommand(AlterConfigs.class, decide(metadata::alterConfigs))
+        .onCommand(DecidingCommand.class, this::onCommand)
+        .onCommand(SuspectNode.class, this::onSuspect)
         .onCommand(
-            ChangeTransactionVersion.class, decide(MetadataDecisions::changeTransactionVersion))
-        .onCommand(ChangeGroupProtocols.class, decide(MetadataDecisions::changeGroupProtocols))
-        .onCommand(SecurityCommand.class, decide(MetadataDecisions::alterSecurity))
-        .onCommand(AdmitMutations.class, decide(metadata::admitMutations))
-        .onCommand(CompareSettings.class, decide(metadata::compareSettings))
-        .onCommand(RegisterBroker.class, decide(liveness::register))
-        .onCommand(AnnounceNode.class, decide(failures::announce))
-        .onCommand(SuspectNode.class, fromQueue(decideInternal(failures::suspect)))
-        .onCommand(NodeEnds.class, decide(liveness::ends))
-        .onCommand(Probed.class, decideInternal(failures::probed))
+            Probed.class,
+            (image, probed) -> persist(image, deciders.liveness.probed(image, probed)))
         .onCommand(Internal.class, this::onInternal);
     return handlers.build();
   }
@@ -214,12 +167,50 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     return ClusterImage::apply;
   }
 
+  private Effect<MetadataEvent, ClusterImage> onCommand(
+      ClusterImage image, DecidingCommand<?> command) {
+    long beganNanos = take();
+    Effect<MetadataEvent, ClusterImage> effect = decide(image, command);
+    counts.handlingMicros.record(microsSince(beganNanos));
+    return effect;
+  }
+
+  /** Persists what a command proposes, then replies. */
+  private <R> Effect<MetadataEvent, ClusterImage> decide(
+      ClusterImage image, DecidingCommand<R> command) {
+    Proposal<R> proposal = command.decide(image, deciders);
+    Outcome allowed = ReadableMetadata.check(image, proposal.events());
+    List<List<MetadataEvent>> commits = CommitParts.of(proposal.events());
+    if (!allowed.ok() || commits.isEmpty()) {
+      command.refuse(allowed.ok() ? TOO_LARGE : allowed);
+      return Effect().none();
+    }
+    return persist(image, commits, () -> command.replyTo().tell(proposal.reply()));
+  }
+
+  private Effect<MetadataEvent, ClusterImage> onSuspect(ClusterImage image, SuspectNode suspect) {
+    long beganNanos = take();
+    deciders.liveness.suspect(image, suspect.uid());
+    counts.handlingMicros.record(microsSince(beganNanos));
+    return Effect().none();
+  }
+
+  /** Tells the {@link CommandQueue} that one of its commands is handled now; returns the time. */
+  private long take() {
+    onTaken.run();
+    return System.nanoTime();
+  }
+
+  private static long microsSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - nanos);
+  }
+
   private Effect<MetadataEvent, ClusterImage> onInternal(ClusterImage image, Internal what) {
     return switch (what) {
       case NAME_CLUSTER -> onNameCluster(image);
       case COMMIT_REST -> Effect().none();
-      case ELECT_MISSING -> persist(image, metadata.electMissing(image), outcome -> {});
-      case CHECK_SESSIONS -> persist(image, failures.check(image), outcome -> {});
+      case ELECT_MISSING -> persist(image, deciders.elections.electMissing(image));
+      case CHECK_SESSIONS -> persist(image, deciders.liveness.check(image));
       case BALANCE -> onBalance(image);
       case EXPIRE_TOKENS -> onExpireTokens(image);
     };
@@ -229,7 +220,8 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     if (image.clusterId().isPresent()) {
       return Effect().none();
     }
-    String name = settings.clusterId().orElseGet(() -> RandomIds.next(random).toString());
+    ControllerSettings settings = deciders.settings;
+    String name = settings.clusterId().orElseGet(() -> RandomIds.next(deciders.random).toString());
     List<MetadataEvent> events = new ArrayList<>();
     events.add(new ClusterEvent.ClusterNamed(name));
     events.add(FeatureLevels.withGroupProtocols());
@@ -239,10 +231,9 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
 
   /** Elects preferred leaders, a limited number at a time. */
   private Effect<MetadataEvent, ClusterImage> onBalance(ClusterImage image) {
-    Proposal<Integer> decision = metadata.balance(image, ELECTIONS_PER_COMMIT);
     return persist(
         image,
-        decision,
+        deciders.elections.balance(image, ELECTIONS_PER_COMMIT),
         moved -> {
           if (moved > 0) {
             context.getLog().info("Elected {} preferred leaders", moved);
@@ -265,44 +256,14 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
         });
   }
 
-  /** Persists the decision of an internal command. */
-  private <C> BiFunction<ClusterImage, C, Effect<MetadataEvent, ClusterImage>> decideInternal(
-      BiFunction<ClusterImage, C, Proposal<Outcome>> rule) {
-    return (image, command) -> persist(image, rule.apply(image, command), outcome -> {});
-  }
-
-  /** Persists the decision on a command, then replies. */
-  private <C extends Command>
-      BiFunction<ClusterImage, C, Effect<MetadataEvent, ClusterImage>> decide(
-          BiFunction<ClusterImage, C, CommandDecision<?>> rule) {
-    return fromQueue(
-        (image, command) -> {
-          CommandDecision<?> result = rule.apply(image, command);
-          Outcome allowed = ReadableMetadata.check(image, result.decision().events());
-          List<List<MetadataEvent>> commits = CommitParts.of(result.decision().events());
-          if (!allowed.ok() || commits.isEmpty()) {
-            command.refuse(allowed.ok() ? TOO_LARGE : allowed);
-            return Effect().none();
-          }
-          return persist(image, commits, result::reply);
-        });
-  }
-
-  /** Wraps the handler of a command that comes from the {@link CommandQueue}. */
-  private <C> BiFunction<ClusterImage, C, Effect<MetadataEvent, ClusterImage>> fromQueue(
-      BiFunction<ClusterImage, C, Effect<MetadataEvent, ClusterImage>> handler) {
-    return (image, command) -> {
-      onTaken.run();
-      long beganNanos = System.nanoTime();
-      Effect<MetadataEvent, ClusterImage> effect = handler.apply(image, command);
-      counts.handled(System.nanoTime() - beganNanos);
-      return effect;
-    };
+  /** Persists a proposal that nobody waits for. */
+  private Effect<MetadataEvent, ClusterImage> persist(ClusterImage image, Proposal<?> proposal) {
+    return persist(image, proposal, reply -> {});
   }
 
   private <R> Effect<MetadataEvent, ClusterImage> persist(
-      ClusterImage image, Proposal<R> decision, Consumer<R> answer) {
-    return persist(image, CommitParts.of(decision.events()), () -> answer.accept(decision.reply()));
+      ClusterImage image, Proposal<R> proposal, Consumer<R> answer) {
+    return persist(image, CommitParts.of(proposal.events()), () -> answer.accept(proposal.reply()));
   }
 
   /** Persists all events, in one commit if possible, and answers when they are committed. */
@@ -328,8 +289,8 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
             .persist(events)
             .thenRun(
                 (ClusterImage after) -> {
-                  counts.committed(System.nanoTime() - beganNanos);
-                  counts.addEligible(eligible);
+                  counts.commitMicros.record(microsSince(beganNanos));
+                  counts.eligible.add(eligible);
                   if (isLast) {
                     answer.run();
                   } else {
@@ -341,7 +302,8 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   }
 
   private void report(RiskyElection election) {
-    long nth = counts.add(election);
+    LongAdder ofItsKind = election.ofLastKnownLeader() ? counts.lastKnownLeader : counts.unclean;
+    ofItsKind.increment();
     context
         .getLog()
         .warn(
@@ -356,6 +318,6 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
             election.before().replicas(),
             election.before().isr(),
             election.before().elr(),
-            nth);
+            ofItsKind.sum());
   }
 }

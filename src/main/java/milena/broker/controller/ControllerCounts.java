@@ -1,89 +1,36 @@
 package milena.broker.controller;
 
-import java.util.concurrent.atomic.AtomicLong;
-import milena.metadata.decision.RiskyElection;
+import java.util.concurrent.atomic.LongAdder;
 import milena.metrics.Distribution;
 
 /** Counts what this node's controllers do, in all terms. Thread-safe. */
 public final class ControllerCounts {
-  private static final long NANOS_PER_MICRO = 1_000;
 
-  private final AtomicLong unclean = new AtomicLong();
-  private final AtomicLong lastKnownLeader = new AtomicLong();
-  private final AtomicLong eligible = new AtomicLong();
-  private final AtomicLong terms = new AtomicLong();
-  private final AtomicLong silent = new AtomicLong();
-  private final Distribution queued = new Distribution();
-  private final Distribution handled = new Distribution();
-  private final Distribution committed = new Distribution();
+  /** Committed elections of replicas that were neither in sync nor the last known leader. */
+  final LongAdder unclean = new LongAdder();
 
-  /**
-   * Counts a committed election that may have lost records. Returns how many of its kind there were
-   * since the node started, this one included.
-   */
-  long add(RiskyElection election) {
-    return (election.ofLastKnownLeader() ? lastKnownLeader : unclean).incrementAndGet();
-  }
+  /** Committed elections of last known leaders, which may have lost records, too. */
+  final LongAdder lastKnownLeader = new LongAdder();
 
-  /** The elections that may have lost records. */
-  long risky() {
-    return unclean.get() + lastKnownLeader.get();
-  }
+  /** Committed elections of eligible replicas, which have all records (KIP-966). */
+  final LongAdder eligible = new LongAdder();
 
-  /** Counts committed elections of eligible replicas, which have all records (KIP-966). */
-  void addEligible(long elections) {
-    eligible.addAndGet(elections);
-  }
+  /** How often this node has become the active controller. */
+  final LongAdder terms = new LongAdder();
 
-  long eligible() {
-    return eligible.get();
-  }
+  /** Brokers that were fenced since their heartbeats stayed away. */
+  final LongAdder silent = new LongAdder();
 
-  /** This node has become the active controller. */
-  void addTerm() {
-    terms.incrementAndGet();
-  }
+  /** How long commands have waited for the controller. */
+  final Distribution queueMicros = new Distribution();
 
-  long terms() {
-    return terms.get();
-  }
+  /** How long the controller has taken to decide on commands. */
+  final Distribution handlingMicros = new Distribution();
 
-  /** Counts brokers that are fenced since their heartbeats stay away. */
-  void addSilent(int brokers) {
-    silent.addAndGet(brokers);
-  }
-
-  long silent() {
-    return silent.get();
-  }
-
-  /** A command has waited so long for the controller. */
-  void queued(long nanos) {
-    queued.record(nanos / NANOS_PER_MICRO);
-  }
-
-  /** The controller has decided on a command. */
-  void handled(long nanos) {
-    handled.record(nanos / NANOS_PER_MICRO);
-  }
-
-  /** Events are in the metadata log. */
-  void committed(long nanos) {
-    committed.record(nanos / NANOS_PER_MICRO);
-  }
-
-  /** Microseconds that commands have waited for the controller. */
-  Distribution queueTimes() {
-    return queued;
-  }
-
-  /** Microseconds that the controller has taken for commands. */
-  Distribution handlingTimes() {
-    return handled;
-  }
+  final Distribution commitMicros = new Distribution();
 
   /** Microseconds that commits have taken. */
   public Distribution commitTimes() {
-    return committed;
+    return commitMicros;
   }
 }

@@ -2,10 +2,14 @@ package milena.broker.controller;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import milena.broker.controller.Controller.Command;
+import milena.broker.controller.LivenessDecisions.Probed;
+import milena.broker.controller.NodeProbe.Finding;
 import milena.common.config.ConfigRules;
+import milena.metadata.MemberNode;
 
 /** Creates the controller of one term. */
 public interface ControllerFactory {
@@ -30,23 +34,19 @@ public interface ControllerFactory {
       ControllerCounts counts) {
     return (term, formerLeader) ->
         CommandQueue.create(
-            ControllerGateway.MAX_WAITING,
             counts,
-            taken ->
-                Behaviors.setup(
-                    context ->
-                        Behaviors.withTimers(
-                            timers ->
-                                new ControllerBehavior(
-                                    term,
-                                    context,
-                                    timers,
-                                    settings,
-                                    new MetadataDecisions(settings, rules, random, clockMs),
-                                    new LivenessDecisions(settings, clockMs, formerLeader),
-                                    random,
-                                    probe,
-                                    counts,
-                                    taken))));
+            (context, taken) -> {
+              Consumer<MemberNode> prober =
+                  node ->
+                      context.pipeToSelf(
+                          probe.probe(node.host(), node.port()),
+                          (finding, failure) ->
+                              new Probed(node, failure == null ? finding : Finding.UNDECIDED));
+              LivenessDecisions liveness =
+                  new LivenessDecisions(settings, clockMs, formerLeader, counts, prober);
+              Deciders deciders = new Deciders(settings, rules, clockMs, random, liveness);
+              return Behaviors.withTimers(
+                  timers -> new ControllerBehavior(term, context, timers, deciders, counts, taken));
+            });
   }
 }

@@ -13,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -49,8 +48,6 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   /** The same for large commands; the configuration assigns it to the large-message stream. */
   public static final String REMOTE_LARGE = "large-door";
 
-  static final int MAX_WAITING = 10_000;
-
   private static final Duration RESTART_DELAY = Duration.ofMillis(100);
   private static final long NOT_LEADING = -1;
   private static final int NO_NODE = -1;
@@ -62,8 +59,8 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   private final IntFunction<Optional<RemoteGateway>> gateways;
   private final NodeProbe probe;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
-  private final ForwardedCommands forwarded = new ForwardedCommands(MAX_WAITING);
-  private final QuorumProgress quorum;
+  private final ForwardedCommands forwarded = new ForwardedCommands();
+  private QuorumLeader quorum;
   private ActorRef<Command> controller;
   private RemoteGateway leaderGateway;
   private long term = NOT_LEADING;
@@ -89,16 +86,6 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     FIND_LEADER,
     RESTART,
     WAIT_TIMEOUT
-  }
-
-  /**
-   * @param log this node's metadata log
-   * @param controllers creates the controller of a term
-   * @param timeout how long a command waits for a controller
-   */
-  public static Behavior<Command> create(
-      MetadataLog log, ControllerFactory controllers, Duration timeout) {
-    return create(log, controllers, timeout, nodeId -> Optional.empty(), NodeProbe.NONE);
   }
 
   /**
@@ -134,7 +121,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     super(context);
     this.timers = timers;
     this.log = log;
-    this.quorum = new QuorumProgress(log);
+
     this.controllers = controllers;
     this.timeout = timeout;
     this.gateways = gateways;
@@ -189,22 +176,13 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onCommand(Command command, boolean isRemote) {
-    if (controller != null && command instanceof Controller.DescribeQuorum ask) {
-      ask.replyTo().tell(new Controller.QuorumDescribed(Outcome.SUCCESS, quorum.describe(nowMs())));
-    } else if (controller != null && command instanceof ClusterCommands.ChangeVoter change) {
-      VoterChanges.carryOut(change, log);
-    } else if (controller != null) {
-      if (command instanceof Controller.BrokerHeartbeat beat) {
-        quorum.heard(beat, nowMs());
-      } else if (command instanceof Controller.AnnounceNode announcement) {
-        quorum.heard(announcement, nowMs());
-      }
-      forward(command, controller::tell);
+    if (controller != null) {
+      command.arrive(quorum, next -> forward(next, controller::tell));
     } else if (command instanceof Controller.SuspectNode suspect && suspect.nodeId() == leader) {
       probeLeader(suspect);
     } else if (leaderGateway != null && !isRemote) {
       forwardToLeader(command);
-    } else if (waiting.size() >= MAX_WAITING) {
+    } else if (waiting.size() >= CommandQueue.MAX_WAITING) {
       refuse(command);
     } else {
       if (waiting.isEmpty()) {
@@ -213,10 +191,6 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
       waiting.add(new Waiting(command, isRemote, System.nanoTime() + timeout.toNanos()));
     }
     return this;
-  }
-
-  private static long nowMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   private void forward(Command command, Consumer<Command> to) {
@@ -243,7 +217,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     refuseForwarded();
     leaderGateway = null;
     isLeaderMissing = false;
-    quorum.forget();
+    quorum = new QuorumLeader(log);
     term = leads.term();
     startController();
     return this;

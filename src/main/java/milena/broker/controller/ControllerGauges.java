@@ -88,8 +88,8 @@ public final class ControllerGauges implements Metrics.Source {
     this.nodeId = nodeId;
     this.log = log;
     this.counts = counts;
-    this.queueTimes = new Recent(MICROS_PER_MS, counts.queueTimes());
-    this.handlingTimes = new Recent(MICROS_PER_MS, counts.handlingTimes());
+    this.queueTimes = new Recent(MICROS_PER_MS, counts.queueMicros);
+    this.handlingTimes = new Recent(MICROS_PER_MS, counts.handlingMicros);
   }
 
   private static Family gauge(String name, String help) {
@@ -106,10 +106,10 @@ public final class ControllerGauges implements Metrics.Source {
     samples.add(ACTIVE, log.quorum().leader() == nodeId ? 1 : 0);
     samples.add(APPLIED, image.lastSequence());
     samples.add(COMMITTED, image.lastSequence());
-    samples.add(TERMS, counts.terms());
-    samples.add(SILENT, counts.silent());
-    samples.add(UNCLEAN, counts.risky());
-    samples.add(ELIGIBLE, counts.eligible());
+    samples.add(TERMS, counts.terms.sum());
+    samples.add(SILENT, counts.silent.sum());
+    samples.add(UNCLEAN, counts.unclean.sum() + counts.lastKnownLeader.sum());
+    samples.add(ELIGIBLE, counts.eligible.sum());
     samples.add(QUEUE_TIME, queueTimes);
     samples.add(HANDLING_TIME, handlingTimes);
     readBrokers(samples, image);

@@ -10,19 +10,15 @@ import milena.broker.controller.Controller.Command;
 final class ForwardedCommands {
   private static final Duration KEPT = Duration.ofSeconds(30);
 
-  private final int capacity;
   private final Deque<Forwarded> forwarded = new ArrayDeque<>();
 
   private record Forwarded(Command command, long forgetNanos) {}
 
-  ForwardedCommands(int capacity) {
-    this.capacity = capacity;
-  }
-
   void add(Command command) {
     long now = System.nanoTime();
     while (!forwarded.isEmpty()
-        && (forwarded.size() >= capacity || forwarded.peek().forgetNanos() - now <= 0)) {
+        && (forwarded.size() >= CommandQueue.MAX_WAITING
+            || forwarded.peek().forgetNanos() - now <= 0)) {
       forwarded.remove();
     }
     forwarded.add(new Forwarded(command, now + KEPT.toNanos()));

@@ -1,16 +1,11 @@
 package milena.broker.controller;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import milena.broker.controller.Controller.AnnounceNode;
-import milena.broker.controller.Controller.BrokerHeartbeat;
-import milena.broker.controller.Controller.HeartbeatReply;
-import milena.broker.controller.Controller.NodeAnnounced;
-import milena.broker.controller.Controller.NodeEnded;
-import milena.broker.controller.Controller.NodeEnds;
-import milena.broker.controller.Controller.RegisterBroker;
-import milena.broker.controller.Controller.Registered;
 import milena.common.Outcome;
+import milena.common.Seconds;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
@@ -20,136 +15,136 @@ import milena.metadata.decision.BrokerSessions;
 import milena.metadata.decision.MembershipDecisions;
 import milena.metadata.decision.NodeSessions;
 import milena.metadata.decision.Proposal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Decides the commands that depend on when brokers and nodes were last heard from. It keeps those
- * times in memory for one term.
+ * Decides what depends on when brokers and nodes were last heard from, and keeps those times in
+ * memory for one term. It probes silent nodes, fences their brokers and removes dead nodes from the
+ * cluster.
  */
 final class LivenessDecisions {
+  private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
+  private static final Proposal<Outcome> NOTHING = Proposal.reply(Outcome.SUCCESS);
+
   /** Nodes announce themselves once a second, also where the brokers' session is shorter. */
   private static final long SILENCE_MIN_MS = 3_000;
 
+  /** The result of probing a node, which the controller sends to itself. */
+  record Probed(MemberNode node, NodeProbe.Finding finding) implements Controller.Command {
+    @Override
+    public void refuse(Outcome outcome) {}
+  }
+
+  private final Duration session;
   private final LongSupplier clockMs;
   private final BrokerDecisions brokers;
   private final BrokerSessions sessions;
   private final NodeSessions nodes;
+  private final ControllerCounts counts;
+  private final Consumer<MemberNode> prober;
 
-  LivenessDecisions(ControllerSettings settings, LongSupplier clockMs, int formerLeader) {
+  /**
+   * @param prober starts a probe, whose result must come to {@link #probed}
+   */
+  LivenessDecisions(
+      ControllerSettings settings,
+      LongSupplier clockMs,
+      int formerLeader,
+      ControllerCounts counts,
+      Consumer<MemberNode> prober) {
+    this.session = settings.session();
     // There are several readings a session: half a session without one is a pause of our own.
-    this.clockMs = new PauseAwareClock(clockMs, settings.session().toMillis() / 2);
+    this.clockMs = new PauseAwareClock(clockMs, session.toMillis() / 2);
     this.brokers = new BrokerDecisions(settings.elections());
-    this.sessions =
-        new BrokerSessions(settings.session().toMillis(), this.clockMs.getAsLong(), formerLeader);
+    this.sessions = new BrokerSessions(session.toMillis(), this.clockMs.getAsLong(), formerLeader);
     this.nodes =
         new NodeSessions(
             settings.probeAfterMs(),
-            Math.max(settings.session().toMillis(), SILENCE_MIN_MS),
+            Math.max(session.toMillis(), SILENCE_MIN_MS),
             settings.deadAfterMs(),
             this.clockMs.getAsLong());
+    this.counts = counts;
+    this.prober = prober;
   }
 
-  CommandDecision<?> register(ClusterImage image, RegisterBroker command) {
-    BrokerImage earlier = image.brokers().get(command.brokerId());
+  Proposal<BrokerDecisions.Registration> register(
+      ClusterImage image, BrokerDecisions.Candidate candidate) {
+    BrokerImage earlier = image.brokers().get(candidate.id());
     boolean alive = earlier != null && sessions.alive(earlier, clockMs.getAsLong());
-    var candidate =
-        new BrokerDecisions.Candidate(
-            command.brokerId(),
-            command.incarnation(),
-            command.clusterId(),
-            command.listeners(),
-            command.rack(),
-            command.directories(),
-            command.previousStop());
-    return new CommandDecision<>(
-        brokers.register(image, candidate, alive),
-        registration ->
-            command.replyTo().tell(new Registered(registration.outcome(), registration.epoch())));
+    return brokers.register(image, candidate, alive);
   }
 
-  CommandDecision<?> heartbeat(ClusterImage image, BrokerHeartbeat command) {
-    int id = command.brokerId();
-    BrokerImage broker = image.brokers().get(id);
-    if (broker != null && broker.epoch() == command.brokerEpoch()) {
-      sessions.heard(id, broker.epoch(), command.appliedSequence(), clockMs.getAsLong());
+  Proposal<BrokerDecisions.Standing> heartbeat(ClusterImage image, BrokerDecisions.Heartbeat beat) {
+    if (image.hasBroker(beat.id(), beat.epoch())) {
+      sessions.heard(beat.id(), beat.epoch(), beat.appliedSequence(), clockMs.getAsLong());
     }
-    var beat =
-        new BrokerDecisions.Heartbeat(
-            id,
-            command.brokerEpoch(),
-            command.appliedSequence(),
-            command.wantFence(),
-            command.wantShutDown(),
-            command.offlineDirectories());
-    return new CommandDecision<>(
-        brokers.heartbeat(image, beat, sessions.appliedByOthers(image, id)),
-        standing ->
-            command
-                .replyTo()
-                .tell(
-                    new HeartbeatReply(
-                        standing.outcome(),
-                        standing.caughtUp(),
-                        standing.fenced(),
-                        standing.mayShutDown())));
+    return brokers.heartbeat(image, beat, sessions.appliedByOthers(image, beat.id()));
   }
 
-  CommandDecision<?> announce(ClusterImage image, AnnounceNode command) {
-    MemberNode node = command.node();
+  /** Announces a run of a node. Another run with the same id is probed at once. */
+  Proposal<Outcome> announce(ClusterImage image, MemberNode node, int metadataVersion) {
     long nowMs = clockMs.getAsLong();
-    NodeSessions.Claim claim = nodes.claim(image.membership(), node, nowMs);
+    MembershipImage known = image.membership();
+    NodeSessions.Claim claim = nodes.claim(known, node, nowMs);
     if (claim == NodeSessions.Claim.GRANTED) {
-      MembershipImage known = image.membership();
       if (!known.isPresent(node.id(), node.uid()) && !known.isGone(node.uid())) {
         sessions.forget(node.id()); // the previous run has ended, and its broker with it
       }
       nodes.heard(node.uid(), nowMs);
     }
-    return new CommandDecision<>(
-        MembershipDecisions.announce(image, node, command.metadataVersion(), claim),
-        outcome -> command.replyTo().tell(new NodeAnnounced(outcome)));
-  }
-
-  CommandDecision<?> ends(ClusterImage image, NodeEnds command) {
-    return new CommandDecision<>(
-        MembershipDecisions.gone(image, command.nodeId(), command.uid()),
-        outcome -> command.replyTo().tell(new NodeEnded(outcome)));
+    probe(image);
+    return MembershipDecisions.announce(image, node, metadataVersion, claim);
   }
 
   /** Another node suspects that this run is dead. */
-  void suspect(long uid) {
+  void suspect(ClusterImage image, long uid) {
     nodes.suspect(uid);
+    probe(image);
   }
 
-  /** The result of a probe has arrived. */
-  void probed(long uid) {
-    nodes.probed(uid);
+  /** Removes one dead node, or fences the silent brokers. */
+  Proposal<Outcome> check(ClusterImage image) {
+    probe(image);
+    List<MemberNode> dead = nodes.dead(image.membership(), clockMs.getAsLong());
+    if (!dead.isEmpty()) {
+      return removeNode(image, dead.get(0), "silent for too long and unreachable");
+    }
+    List<BrokerImage> silent = sessions.expired(image, clockMs.getAsLong());
+    return fence(image, silent, "silent for " + Seconds.text(session));
   }
 
-  /** The nodes to probe now. Each is returned once until {@link #probed}. */
-  List<MemberNode> toProbe(ClusterImage image) {
-    return nodes.toProbe(image.membership(), clockMs.getAsLong());
+  private void probe(ClusterImage image) {
+    nodes.toProbe(image.membership(), clockMs.getAsLong()).forEach(prober);
   }
 
-  /** The nodes that have been silent long enough to count as dead. */
-  List<MemberNode> dead(ClusterImage image) {
-    return nodes.dead(image.membership(), clockMs.getAsLong());
+  /** A slow process gets a whole session, since its machine still answers. */
+  Proposal<Outcome> probed(ClusterImage image, Probed probed) {
+    MemberNode node = probed.node();
+    nodes.probed(node.uid());
+    return switch (probed.finding()) {
+      case DEAD -> removeNode(image, node, "its port refuses connections");
+      case UNREACHABLE -> {
+        List<BrokerImage> silent = sessions.unreachable(image, node.id(), clockMs.getAsLong());
+        yield fence(image, silent, "its machine does not answer");
+      }
+      case UNDECIDED -> NOTHING;
+    };
   }
 
-  /** The unfenced brokers whose session has expired. */
-  List<BrokerImage> silent(ClusterImage image) {
-    return sessions.expired(image, clockMs.getAsLong());
-  }
-
-  /** The broker of an unreachable node, if it has been silent long enough to be fenced. */
-  List<BrokerImage> unreachable(ClusterImage image, MemberNode node) {
-    return sessions.unreachable(image, node.id(), clockMs.getAsLong());
-  }
-
-  Proposal<Outcome> fence(ClusterImage image, List<BrokerImage> silent) {
+  private Proposal<Outcome> fence(ClusterImage image, List<BrokerImage> silent, String why) {
+    counts.silent.add(silent.size());
+    for (BrokerImage broker : silent) {
+      LOG.warn("Fencing broker {} (epoch {}): {}", broker.id(), broker.epoch(), why);
+    }
     return brokers.fence(image, silent);
   }
 
-  Proposal<Outcome> removeNode(ClusterImage image, MemberNode node) {
-    return brokers.fenceDead(image, node);
+  private Proposal<Outcome> removeNode(ClusterImage image, MemberNode node, String why) {
+    Proposal<Outcome> proposal = brokers.fenceDead(image, node);
+    if (!proposal.events().isEmpty()) {
+      LOG.warn("Node {} is dead (run {}): {}", node.id(), node.uid(), why);
+    }
+    return proposal;
   }
 }

@@ -1,6 +1,5 @@
 package milena.broker.controller;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Tests whether a silent node is alive. */
@@ -15,9 +14,6 @@ public interface NodeProbe {
     /** The machine answers, or the probe failed. */
     UNDECIDED
   }
-
-  /** Always undecided. */
-  NodeProbe NONE = (host, port) -> CompletableFuture.completedFuture(Finding.UNDECIDED);
 
   /** Connects to the port where other nodes reach this one. */
   CompletionStage<Finding> probe(String host, int port);

@@ -45,10 +45,6 @@ final class QuorumObservers {
     heard.put(nodeId, new Heard(applied, lastSequence, nowMs, caughtUpMs));
   }
 
-  void forget() {
-    heard.clear();
-  }
-
   /**
    * Adds the observers to the state of the voters.
    *

@@ -21,11 +21,6 @@ final class QuorumVoters {
   private long updatedMs;
   private long committedThen;
 
-  void forget() {
-    caughtUpMs.clear();
-    term = UNKNOWN;
-  }
-
   boolean isDue(long nowMs) {
     return term == UNKNOWN || nowMs - updatedMs >= UPDATE_INTERVAL_MS;
   }
@@ -33,7 +28,7 @@ final class QuorumVoters {
   /** Takes a sample; returns the state with the times of each voter. */
   QuorumState update(QuorumState now, long nowMs) {
     if (now.term() != term) {
-      forget();
+      caughtUpMs.clear();
       term = now.term();
       committedThen = now.committed();
     }

@@ -7,6 +7,7 @@ import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
 import milena.metadata.decision.Proposal;
+import milena.metadata.decision.ReadableMetadata;
 import milena.metadata.decision.SecurityDecisions;
 import milena.metadata.decision.SecurityDecisions.QuotaChange;
 import milena.metadata.decision.SecurityDecisions.UserChange;
@@ -26,6 +27,14 @@ public final class SecurityCommands {
 
   private SecurityCommands() {}
 
+  /** These commands came with one release. */
+  private interface SecurityCommand<R> extends DecidingCommand<R> {
+    @Override
+    default int since() {
+      return ReadableMetadata.WITH_SECURITY;
+    }
+  }
+
   /** A command whose reply has only outcomes. */
   private interface Change extends SecurityCommand<Altered> {
     @Override
@@ -41,7 +50,7 @@ public final class SecurityCommands {
     }
 
     @Override
-    public Proposal<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
       return SecurityDecisions.createAcls(image, rules).map(Altered::all);
     }
   }
@@ -54,11 +63,11 @@ public final class SecurityCommands {
     }
 
     @Override
-    public Proposal<AclsDeleted> decide(ClusterImage image) {
-      Proposal<List<List<AclBinding>>> decision = SecurityDecisions.deleteAcls(image, filters);
-      return decision.events().size() > MAX_DELETED
+    public Proposal<AclsDeleted> decide(ClusterImage image, Deciders deciders) {
+      Proposal<List<List<AclBinding>>> proposal = SecurityDecisions.deleteAcls(image, filters);
+      return proposal.events().size() > MAX_DELETED
           ? Proposal.reply(new AclsDeleted(TOO_MANY, List.of()))
-          : decision.map(rules -> new AclsDeleted(Outcome.SUCCESS, rules));
+          : proposal.map(rules -> new AclsDeleted(Outcome.SUCCESS, rules));
     }
 
     @Override
@@ -78,7 +87,7 @@ public final class SecurityCommands {
     }
 
     @Override
-    public Proposal<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
       return SecurityDecisions.alterUsers(image, users).map(Altered::new);
     }
   }
@@ -90,7 +99,7 @@ public final class SecurityCommands {
     }
 
     @Override
-    public Proposal<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
       return SecurityDecisions.alterQuotas(image, quotas).map(Altered::all);
     }
   }
@@ -98,7 +107,7 @@ public final class SecurityCommands {
   /** Adds a delegation token. */
   public record CreateToken(DelegationToken token, ActorRef<Altered> replyTo) implements Change {
     @Override
-    public Proposal<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
       return SecurityDecisions.createToken(image, token).map(Altered::all);
     }
   }
@@ -110,7 +119,7 @@ public final class SecurityCommands {
    */
   public record EndToken(String id, long expiryMs, ActorRef<Altered> replyTo) implements Change {
     @Override
-    public Proposal<Altered> decide(ClusterImage image) {
+    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
       return SecurityDecisions.endToken(image, id, expiryMs).map(Altered::all);
     }
   }

@@ -21,8 +21,8 @@ public record Proposal<R>(List<MetadataEvent> events, R reply) {
     return new Proposal<>(events, form.apply(reply));
   }
 
-  /** The same reply without events, for requests that only validate. */
-  public Proposal<R> withoutEvents() {
-    return reply(reply);
+  /** The same reply, but without events if the request only validates. */
+  public Proposal<R> unless(boolean validateOnly) {
+    return validateOnly ? reply(reply) : this;
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import milena.broker.raft.MetadataLogs;
@@ -77,14 +78,15 @@ public class ControlPlaneTest extends JUnitSuite {
               Duration.ofHours(1));
       gateway =
           kit.spawn(
-              ControllerGateway.create(
+              TestSystems.gateway(
                   log,
                   ControllerFactory.of(
                       settings,
                       ConfigRules.ANY,
                       () -> System.nanoTime() / 1_000_000,
                       new Random(1),
-                      NodeProbe.NONE,
+                      (host, port) ->
+                          CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED),
                       new ControllerCounts()),
                   PATIENCE));
       lifecycle =

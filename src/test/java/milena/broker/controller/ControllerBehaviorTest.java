@@ -100,7 +100,7 @@ public class ControllerBehaviorTest extends JUnitSuite {
             counts);
     gateway =
         kit.spawn(
-            ControllerGateway.create(
+            TestSystems.gateway(
                 log,
                 (term, formerLeader) -> {
                   started.ref().tell(term);
@@ -230,11 +230,11 @@ public class ControllerBehaviorTest extends JUnitSuite {
   public void asManyAsMayWaitForAControllerAreAnsweredByIt() {
     TestProbe<Controller.ProducerIdBlock> answers =
         kit.createTestProbe(Controller.ProducerIdBlock.class);
-    for (int i = 0; i < ControllerGateway.MAX_WAITING; i++) {
+    for (int i = 0; i < CommandQueue.MAX_WAITING; i++) {
       gateway.tell(new Controller.AllocateProducerIds(9, 9, answers.ref()));
     }
     log.lead(1);
-    for (int i = 0; i < ControllerGateway.MAX_WAITING; i++) {
+    for (int i = 0; i < CommandQueue.MAX_WAITING; i++) {
       assertEquals(
           Errors.STALE_BROKER_EPOCH,
           answers.receiveMessage(Duration.ofSeconds(30)).outcome().toError());

@@ -95,7 +95,7 @@ public class ControllerGatewayTest extends JUnitSuite {
       kit.createTestProbe(Controller.ProducerIdBlock.class);
 
   private ActorRef<Controller.Command> gateway(Duration patience) {
-    return kit.spawn(ControllerGateway.create(log, this::controllerOf, patience));
+    return kit.spawn(TestSystems.gateway(log, this::controllerOf, patience));
   }
 
   private Behavior<Controller.Command> controllerOf(long term, int formerLeader) {

@@ -36,7 +36,9 @@ public class LivenessDecisionsTest extends JUnitSuite {
               Map.of(),
               Duration.ofHours(1)),
           nowMs::get,
-          -1);
+          -1,
+          new ControllerCounts(),
+          node -> {});
 
   /** A node that waits to join makes the controller look harder at those that are there. */
   @Test
@@ -51,13 +53,13 @@ public class LivenessDecisionsTest extends JUnitSuite {
     for (int ms = 0; ms < 5_000; ms += 100) {
       nowMs.set(ms);
       if (ms % 1_000 == 0) {
-        liveness.announce(image, new Controller.AnnounceNode(one, 0, null));
-        liveness.announce(image, new Controller.AnnounceNode(two, 0, null));
+        liveness.announce(image, one, 0);
+        liveness.announce(image, two, 0);
       }
       if (ms % 500 == 0) {
-        liveness.announce(image, new Controller.AnnounceNode(waiting, 0, null));
+        liveness.announce(image, waiting, 0);
       }
-      assertEquals("after " + ms + " ms", List.of(), liveness.dead(image));
+      assertEquals("after " + ms + " ms", List.of(), liveness.check(image).events());
     }
   }
 }

@@ -7,6 +7,9 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.SerializationTestKit;
 import akka.actor.typed.ActorRef;
 import akka.serialization.SerializationExtension;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
@@ -329,6 +332,21 @@ public class MessagesCrossNodesTest extends JUnitSuite {
     byte[] name = new byte[187];
     new Random(seed).nextBytes(name);
     return Base64.getUrlEncoder().encodeToString(name).substring(0, 249);
+  }
+
+  /** A method of a command must not become a field on the wire. */
+  @Test
+  public void eachSendsItsFieldsAndNoMore() throws IOException {
+    for (CborSerializable message : messages()) {
+      byte[] bytes = SerializationExtension.get(kit.system()).serialize(message).get();
+      Set<String> sent = new HashSet<>();
+      new CBORMapper().readTree(bytes).fieldNames().forEachRemaining(sent::add);
+      assertEquals(
+          Arrays.stream(message.getClass().getRecordComponents())
+              .map(RecordComponent::getName)
+              .collect(Collectors.toSet()),
+          sent);
+    }
   }
 
   @Test

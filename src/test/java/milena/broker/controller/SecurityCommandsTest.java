@@ -31,7 +31,7 @@ public class SecurityCommandsTest extends JUnitSuite {
         IntStream.range(0, rules).mapToObj(SecurityCommandsTest::created).toList()) {
       image = image.apply(event);
     }
-    return new DeleteAcls(List.of(AclBindingFilter.ANY), null).decide(image);
+    return new DeleteAcls(List.of(AclBindingFilter.ANY), null).decide(image, null);
   }
 
   private static AclCreated created(int topic) {

@@ -1,12 +1,28 @@
 package milena.broker.controller;
 
+import akka.actor.typed.Behavior;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import milena.broker.raft.MetadataLog;
 
-/** The settings of a node's actor system, without remoting and clustering. */
+/** A node's actor system and gateway, without remoting and clustering. */
 final class TestSystems {
 
   private TestSystems() {}
+
+  /** The gateway of a node that knows no others. */
+  static Behavior<Controller.Command> gateway(
+      MetadataLog log, ControllerFactory controllers, Duration timeout) {
+    return ControllerGateway.create(
+        log,
+        controllers,
+        timeout,
+        nodeId -> Optional.empty(),
+        (host, port) -> CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED));
+  }
 
   static Config config() {
     Config all = ConfigFactory.load();

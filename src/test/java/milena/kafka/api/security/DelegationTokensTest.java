@@ -23,7 +23,7 @@ import javax.security.sasl.SaslClient;
 import milena.access.Requester;
 import milena.access.TokenPasswords;
 import milena.broker.controller.Controller;
-import milena.broker.controller.SecurityCommand;
+import milena.broker.controller.DecidingCommand;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageBox;
@@ -87,13 +87,13 @@ public class DelegationTokensTest extends JUnitSuite {
   private Behavior<Controller.Command> controller() {
     return Behaviors.receiveMessage(
         command -> {
-          decide((SecurityCommand<?>) command);
+          decide((DecidingCommand<?>) command);
           return Behaviors.same();
         });
   }
 
-  private <R> void decide(SecurityCommand<R> command) {
-    Proposal<R> decision = command.decide(images.current());
+  private <R> void decide(DecidingCommand<R> command) {
+    Proposal<R> decision = command.decide(images.current(), null);
     images.apply(decision.events());
     command.replyTo().tell(decision.reply());
   }
