@@ -3,81 +3,101 @@ package milena.broker.controller;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import java.io.IOException;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Serializes Kafka's value types in messages between nodes. Named in the configuration. */
 public final class KafkaTypesModule extends SimpleModule {
   private static final long serialVersionUID = 1L;
 
   public KafkaTypesModule() {
-    addSerializer(Uuid.class, new UuidOut());
-    addDeserializer(Uuid.class, new UuidIn());
-    addSerializer(ConfigResource.class, new ResourceOut());
-    addDeserializer(ConfigResource.class, new ResourceIn());
+    sendAs(Uuid.class, String.class, Uuid::toString, Uuid::fromString);
+    sendAs(ConfigResource.class, String.class, KafkaTypesModule::text, KafkaTypesModule::resource);
+    sendAs(
+        AclBindingFilter.class, String[].class, KafkaTypesModule::fields, KafkaTypesModule::filter);
+    sendAs(AclBinding.class, AclBindingFilter.class, AclBinding::toFilter, KafkaTypesModule::rule);
   }
 
-  private static final class UuidOut extends StdSerializer<Uuid> {
-    private static final long serialVersionUID = 1L;
-
-    UuidOut() {
-      super(Uuid.class);
-    }
-
-    @Override
-    public void serialize(Uuid id, JsonGenerator out, SerializerProvider provider)
-        throws IOException {
-      out.writeString(id.toString());
-    }
+  /** Lets values of one type travel as those of another, which Jackson knows. */
+  private <T, W> void sendAs(
+      Class<T> type, Class<W> wire, Function<T, W> toWire, Function<W, T> fromWire) {
+    addSerializer(
+        type,
+        new JsonSerializer<>() {
+          @Override
+          public void serialize(T value, JsonGenerator out, SerializerProvider provider)
+              throws IOException {
+            provider.defaultSerializeValue(toWire.apply(value), out);
+          }
+        });
+    addDeserializer(
+        type,
+        new JsonDeserializer<T>() {
+          @Override
+          public T deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return fromWire.apply(context.readValue(in, wire));
+          }
+        });
   }
 
-  private static final class UuidIn extends StdDeserializer<Uuid> {
-    private static final long serialVersionUID = 1L;
-
-    UuidIn() {
-      super(Uuid.class);
-    }
-
-    @Override
-    public Uuid deserialize(JsonParser in, DeserializationContext context) throws IOException {
-      return Uuid.fromString(in.getText());
-    }
+  private static String text(ConfigResource resource) {
+    return resource.type().id() + ":" + resource.name();
   }
 
-  /** As text: type number, colon, name. */
-  private static final class ResourceOut extends StdSerializer<ConfigResource> {
-    private static final long serialVersionUID = 1L;
-
-    ResourceOut() {
-      super(ConfigResource.class);
-    }
-
-    @Override
-    public void serialize(ConfigResource resource, JsonGenerator out, SerializerProvider provider)
-        throws IOException {
-      out.writeString(resource.type().id() + ":" + resource.name());
-    }
+  private static ConfigResource resource(String text) {
+    int colon = text.indexOf(':');
+    byte type = Byte.parseByte(text.substring(0, colon));
+    return new ConfigResource(ConfigResource.Type.forId(type), text.substring(colon + 1));
   }
 
-  private static final class ResourceIn extends StdDeserializer<ConfigResource> {
-    private static final long serialVersionUID = 1L;
+  private static String[] fields(AclBindingFilter filter) {
+    ResourcePatternFilter pattern = filter.patternFilter();
+    AccessControlEntryFilter entry = filter.entryFilter();
+    return new String[] {
+      pattern.resourceType().name(),
+      pattern.name(),
+      pattern.patternType().name(),
+      entry.principal(),
+      entry.host(),
+      entry.operation().name(),
+      entry.permissionType().name()
+    };
+  }
 
-    ResourceIn() {
-      super(ConfigResource.class);
-    }
+  private static AclBindingFilter filter(String[] fields) {
+    return new AclBindingFilter(
+        new ResourcePatternFilter(
+            ResourceType.valueOf(fields[0]), fields[1], PatternType.valueOf(fields[2])),
+        new AccessControlEntryFilter(
+            fields[3],
+            fields[4],
+            AclOperation.valueOf(fields[5]),
+            AclPermissionType.valueOf(fields[6])));
+  }
 
-    @Override
-    public ConfigResource deserialize(JsonParser in, DeserializationContext context)
-        throws IOException {
-      String text = in.getText();
-      int colon = text.indexOf(':');
-      byte type = Byte.parseByte(text.substring(0, colon));
-      return new ConfigResource(ConfigResource.Type.forId(type), text.substring(colon + 1));
-    }
+  /** The only rule that a filter without wildcards selects. */
+  private static AclBinding rule(AclBindingFilter filter) {
+    ResourcePatternFilter pattern = filter.patternFilter();
+    AccessControlEntryFilter entry = filter.entryFilter();
+    return new AclBinding(
+        new ResourcePattern(pattern.resourceType(), pattern.name(), pattern.patternType()),
+        new AccessControlEntry(
+            entry.principal(), entry.host(), entry.operation(), entry.permissionType()));
   }
 }

@@ -18,6 +18,7 @@ import milena.metadata.TopicImage;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.utils.ByteUtils;
 
 /**
  * The binary format of an image: the shortest list of events that creates it, and the number of its
@@ -34,9 +35,9 @@ public final class ImageCodec {
   private ImageCodec() {}
 
   public static byte[] encode(ClusterImage image) {
-    ByteWriter out = new ByteWriter();
-    out.writeLong(0);
-    out.writeNumber(image.lastSequence());
+    Layout.Output out = new Layout.Output();
+    Layout.LONG.write(out, 0L);
+    Layout.VARLONG.write(out, image.lastSequence());
     EventCodec.write(out, events(image));
     byte[] bytes = out.toByteArray();
     ByteBuffer.wrap(bytes).putInt(MAGIC).putInt(checksum(bytes));
@@ -56,9 +57,8 @@ public final class ImageCodec {
       throw new IllegalArgumentException("The image of the cluster is damaged");
     }
     try {
-      ByteReader in = new ByteReader(buffer);
-      long lastSequence = in.readNumber();
-      return ClusterImage.EMPTY.applyAll(EventCodec.read(in)).withLastSequence(lastSequence);
+      long lastSequence = ByteUtils.readVarlong(buffer);
+      return ClusterImage.EMPTY.applyAll(EventCodec.read(buffer)).withLastSequence(lastSequence);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("The image of the cluster ends in the middle", e);
     } catch (IllegalStateException e) {
