@@ -9,7 +9,6 @@ import java.util.Set;
 import milena.group.classic.ClassicGroup;
 import milena.group.consumer.Upgrade;
 import milena.group.message.CommittedOffset;
-import milena.group.message.ConsumerEvent;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupMembers;
 import milena.group.message.GroupRequest;
@@ -139,7 +138,9 @@ public final class Group<A> {
     } else if (request instanceof FetchOffsets fetch) {
       Errors error = members.checkFetch(fetch);
       turn.reply(from, error == Errors.NONE ? fetch(fetch) : new Refused(error));
-    } else if (request instanceof Describe && !isClassic()) {
+    } else if (request instanceof Describe describe
+        && describe.type() == GroupType.CLASSIC
+        && !isClassic()) {
       turn.reply(from, NOT_FOUND);
     } else if (request instanceof DeleteOffsets delete) {
       turn.reply(from, deleteOffsets(delete, turn));
@@ -209,7 +210,7 @@ public final class Group<A> {
 
   /** Lets a consumer group take over the members of a classic one, and the first of its own. */
   private void upgrade(ClassicGroup<A> classic, GroupRequest join, A from, GroupTurn<A> turn) {
-    List<ConsumerEvent> inherited = Upgrade.of(classic.current(), config.consumer(), turn.topics());
+    List<GroupEvent> inherited = Upgrade.of(classic.current(), config.consumer(), turn.topics());
     if (inherited.isEmpty()) {
       turn.reply(from, new Refused(Errors.GROUP_ID_NOT_FOUND, "The group can't be upgraded."));
       return;

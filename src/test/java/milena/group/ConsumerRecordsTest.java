@@ -1,5 +1,6 @@
 package milena.group;
 
+import static milena.group.message.GroupType.CONSUMER;
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNull;
@@ -11,22 +12,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.common.TopicIdPartition;
-import milena.group.message.Assignment;
-import milena.group.message.Assignment.State;
-import milena.group.message.ConsumerEvent;
-import milena.group.message.ConsumerEvent.AssignedStored;
-import milena.group.message.ConsumerEvent.ClassicMember;
-import milena.group.message.ConsumerEvent.ConsumerMember;
-import milena.group.message.ConsumerEvent.EpochStored;
-import milena.group.message.ConsumerEvent.GroupEpoch;
-import milena.group.message.ConsumerEvent.MatchedTopics;
-import milena.group.message.ConsumerEvent.MemberStored;
-import milena.group.message.ConsumerEvent.PatternStored;
-import milena.group.message.ConsumerEvent.TargetEpoch;
-import milena.group.message.ConsumerEvent.TargetEpochStored;
-import milena.group.message.ConsumerEvent.TargetStored;
+import milena.group.consumer.ConsumerMember;
+import milena.group.consumer.ConsumerMember.ClassicMember;
+import milena.group.consumer.PatternStored;
+import milena.group.consumer.PatternStored.MatchedTopics;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupRequest.Protocol;
+import milena.group.modern.Assignment;
+import milena.group.modern.Assignment.State;
+import milena.group.modern.ModernEvent.AssignedStored;
+import milena.group.modern.ModernEvent.EpochStored;
+import milena.group.modern.ModernEvent.GroupEpoch;
+import milena.group.modern.ModernEvent.MemberStored;
+import milena.group.modern.ModernEvent.TargetEpoch;
+import milena.group.modern.ModernEvent.TargetEpochStored;
+import milena.group.modern.ModernEvent.TargetStored;
 import org.apache.kafka.common.Uuid;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -40,30 +40,32 @@ public class ConsumerRecordsTest extends JUnitSuite {
   private static final List<Example> EXAMPLES =
       List.of(
           new Example(
-              new EpochStored(new GroupEpoch(7, 9)),
-              new EpochStored(null),
+              new EpochStored(CONSUMER, new GroupEpoch(7, 9)),
+              new EpochStored(CONSUMER, null),
               "000300026731",
               "0000000000070100080000000000000009"),
           new Example(
-              new MemberStored(
+              new MemberStored<>(
+                  CONSUMER,
                   "m1",
                   new ConsumerMember(
                       "i1", null, "c", "/127.0.0.1", List.of("t1"), "t.*", 300_000, "range", null)),
-              new MemberStored("m1", null),
+              new MemberStored<>(CONSUMER, "m1", null),
               "00050002673100026d31",
               "00000369310002630b2f3132372e302e302e310203743104742e2a000493e00672616e676501000100"),
           new Example(
-              new TargetEpochStored(new TargetEpoch(7, 1_700_000_000_123L)),
-              new TargetEpochStored(null),
+              new TargetEpochStored(CONSUMER, new TargetEpoch(7, 1_700_000_000_123L)),
+              new TargetEpochStored(CONSUMER, null),
               "000600026731",
               "0000000000070100080000018bcfe5687b"),
           new Example(
-              new TargetStored("m1", Set.of(partition(0), partition(3))),
-              new TargetStored("m1", null),
+              new TargetStored<>(CONSUMER, "m1", Set.of(partition(0), partition(3))),
+              new TargetStored<>(CONSUMER, "m1", null),
               "00070002673100026d31",
               "000002000000000000000100000000000000020300000000000000030000"),
           new Example(
-              new AssignedStored(
+              new AssignedStored<>(
+                  CONSUMER,
                   "m1",
                   new Assignment<>(
                       7,
@@ -71,7 +73,7 @@ public class ConsumerRecordsTest extends JUnitSuite {
                       State.UNREVOKED,
                       Map.of(partition(0), 5, partition(3), 7),
                       Map.of(partition(1), 5))),
-              new AssignedStored("m1", null),
+              new AssignedStored<>(CONSUMER, "m1", null),
               "00080002673100026d31",
               "0000000000070000000601020000000000000001000000000000000203000000000000000301000903000000050000000702000000000000000100000000000000020200000001010005020000000500"),
           new Example(
@@ -103,23 +105,27 @@ public class ConsumerRecordsTest extends JUnitSuite {
 
   @Test
   public void keepsWhatAClassicMemberHasSaid() {
-    ConsumerMember member = ((MemberStored) read("00050002673100026d31", CLASSIC_MEMBER)).value();
+    ConsumerMember member =
+        (ConsumerMember) ((MemberStored<?>) read("00050002673100026d31", CLASSIC_MEMBER)).value();
     assertEquals("r", member.rackId());
     ClassicMember classic = member.classic();
     assertEquals(45_000, classic.sessionTimeoutMs());
     Protocol protocol = classic.protocols().get(0);
     assertEquals("range", protocol.name());
     assertArrayEquals(new byte[] {1, 2}, protocol.metadata());
-    assertEquals(CLASSIC_MEMBER, hex(GroupRecords.value(new MemberStored("m1", member))));
+    assertEquals(
+        CLASSIC_MEMBER, hex(GroupRecords.value(new MemberStored<>(CONSUMER, "m1", member))));
   }
 
   /** Earlier versions of Kafka didn't store since when a member has a partition. */
   @Test
   public void partitionsWithoutAnEpochHaveTheirMembers() {
-    ConsumerEvent read = (ConsumerEvent) read("00080002673100026d31", ASSIGNED_WITHOUT_EPOCHS);
+    GroupEvent read = read("00080002673100026d31", ASSIGNED_WITHOUT_EPOCHS);
     assertEquals(
-        new AssignedStored(
-            "m1", new Assignment<>(7, 6, State.STABLE, Map.of(partition(0), 7), Map.of())),
+        new AssignedStored<>(
+            CONSUMER,
+            "m1",
+            new Assignment<>(7, 6, State.STABLE, Map.of(partition(0), 7), Map.of())),
         read);
   }
 

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import milena.common.TopicIdPartition;
-import milena.group.consumer.ConsumerRequest.Describe;
+import milena.group.consumer.ConsumerMember;
 import milena.group.consumer.ConsumerResponse.Described;
-import milena.group.consumer.ConsumerResponse.DescribedMember;
 import milena.group.message.GroupRequest;
+import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupTopics.GroupTopic;
+import milena.group.message.GroupType;
+import milena.group.modern.Description.DescribedMember;
 import milena.testing.SeedRule;
 import org.junit.Rule;
 import org.junit.Test;
@@ -111,7 +113,9 @@ public class ConsumerSimulationTest extends JUnitSuite {
   }
 
   private String state() {
-    return driver.answer(driver.send(new Describe()), GroupResponse.class).toString();
+    return driver
+        .answer(driver.send(new Describe(GroupType.CONSUMER)), GroupResponse.class)
+        .toString();
   }
 
   private void checkOwners() {
@@ -119,13 +123,14 @@ public class ConsumerSimulationTest extends JUnitSuite {
     GroupResponse classic =
         driver.answer(driver.send(new GroupRequest.Describe()), GroupResponse.class);
     ((GroupResponse.Described) classic).members().forEach(each -> members.add(each.memberId()));
-    GroupResponse answer = driver.answer(driver.send(new Describe()), GroupResponse.class);
+    GroupResponse answer =
+        driver.answer(driver.send(new Describe(GroupType.CONSUMER)), GroupResponse.class);
     Map<TopicIdPartition, String> assigned = new HashMap<>();
-    List<DescribedMember> described =
-        answer instanceof Described group ? group.members() : List.of();
-    for (DescribedMember member : described) {
+    List<DescribedMember<ConsumerMember, TopicIdPartition>> described =
+        answer instanceof Described group ? group.description().members() : List.of();
+    for (DescribedMember<ConsumerMember, TopicIdPartition> member : described) {
       members.add(member.memberId());
-      for (TopicIdPartition partition : member.assigned()) {
+      for (TopicIdPartition partition : member.assignment().held()) {
         String other = assigned.put(partition, member.memberId());
         assertEquals(partition + " is assigned to " + member.memberId() + " too", null, other);
       }

@@ -78,7 +78,7 @@ public class GroupKindsTest extends JUnitSuite {
   @Test
   public void eachKindHidesFromTheRequestsOfOthers() {
     assertEquals(
-        Errors.GROUP_ID_NOT_FOUND, ask(new ConsumerRequest.Describe(), Refused.class).error());
+        Errors.GROUP_ID_NOT_FOUND, ask(new Describe(GroupType.CONSUMER), Refused.class).error());
     ask(beat("m", 0), ConsumerResponse.Heartbeat.class);
     assertEquals(Errors.GROUP_ID_NOT_FOUND, ask(new Describe(), Described.class).error());
   }

@@ -11,12 +11,13 @@ import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.Delete;
+import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Deleted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupType;
 import milena.group.sharemembers.ShareRequest.DeleteStates;
-import milena.group.sharemembers.ShareRequest.Describe;
 import milena.group.sharemembers.ShareRequest.Heartbeat;
 import milena.group.sharemembers.ShareRequest.ResetOffsets;
 import milena.group.sharemembers.ShareRequest.StatesCreated;
@@ -92,8 +93,8 @@ public class ShareGroupTest extends JUnitSuite {
     for (int k = 0; k < 6; k++) {
       assertTrue(!join("more" + k, "t").assignment().isEmpty());
     }
-    Described described = ask(new Describe(), Described.class);
-    assertEquals(8, described.members().size());
+    Described described = ask(new Describe(GroupType.SHARE), Described.class);
+    assertEquals(8, described.description().members().size());
   }
 
   @Test
@@ -112,9 +113,9 @@ public class ShareGroupTest extends JUnitSuite {
   public void silentMembersAreRemovedAndTheGroupStays() {
     joinWithStates("a", "t");
     group.pass(45_001);
-    Described described = ask(new Describe(), Described.class);
-    assertEquals("Empty", described.state());
-    assertEquals(described.epoch(), described.assignmentEpoch());
+    Described described = ask(new Describe(GroupType.SHARE), Described.class);
+    assertEquals("Empty", described.description().state());
+    assertEquals(described.description().epoch(), described.description().targetEpoch());
     group.pass(100_000_000);
     assertEquals(partitions("t", 0, 1, 2, 3), join("a", "t").assignment());
   }
@@ -125,7 +126,8 @@ public class ShareGroupTest extends JUnitSuite {
     group.restart();
     assertNull(live("a", 2).assignment());
     group.pass(45_001);
-    assertEquals("Empty", ask(new Describe(), Described.class).state());
+    assertEquals(
+        "Empty", ask(new Describe(GroupType.SHARE), Described.class).description().state());
   }
 
   @Test

@@ -16,13 +16,15 @@ import milena.group.message.GroupEvent;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
+import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Deleted;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupType;
+import milena.group.modern.ModernEvent.TargetStored;
 import milena.group.streams.GroupStatus;
-import milena.group.streams.StreamsEvent.TargetStored;
 import milena.group.streams.StreamsMember.Endpoint;
 import milena.group.streams.StreamsRequest;
 import milena.group.streams.StreamsRequest.Leave;
@@ -155,7 +157,7 @@ public class StreamsGroupTest extends JUnitSuite {
     }
   }
 
-  private GroupResponse answer(StreamsRequest request) {
+  private GroupResponse answer(GroupRequest request) {
     return driver.answer(driver.send(request), GroupResponse.class);
   }
 
@@ -214,7 +216,8 @@ public class StreamsGroupTest extends JUnitSuite {
     Set<Task> both = new HashSet<>(one.tasks);
     both.addAll(two.tasks);
     assertEquals(all(), both);
-    assertEquals("Stable", ((Described) answer(new StreamsRequest.Describe())).state());
+    assertEquals(
+        "Stable", ((Described) answer(new Describe(GroupType.STREAMS))).description().state());
 
     driver.restart();
     assertNull("the next coordinator changes nothing", two.beat().assigned());
@@ -354,7 +357,7 @@ public class StreamsGroupTest extends JUnitSuite {
     joined("one", "p1");
     answer(new Leave("one", false));
     // Only some of a former member's records were deleted, by whoever wrote them.
-    driver.journal().add(new TargetStored("former", all()));
+    driver.journal().add(new TargetStored<>(GroupType.STREAMS, "former", all()));
     driver.restart();
     assertEquals(new Deleted(Errors.NONE), driver.ask(new GroupRequest.Delete()));
     assertFalse(driver.group().exists());

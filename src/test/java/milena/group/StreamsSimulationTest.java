@@ -12,12 +12,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupType;
+import milena.group.modern.Description.DescribedMember;
 import milena.group.streams.StreamsRequest;
 import milena.group.streams.StreamsRequest.Leave;
 import milena.group.streams.StreamsResponse.Described;
-import milena.group.streams.StreamsResponse.DescribedMember;
 import milena.group.streams.StreamsResponse.Heartbeat;
 import milena.group.streams.Task;
 import milena.group.streams.Task.Role;
@@ -194,7 +196,7 @@ public class StreamsSimulationTest extends JUnitSuite {
         check();
       }
     }
-    assertEquals("Stable", describe().state());
+    assertEquals("Stable", describe().description().state());
     Set<Task> active = new HashSet<>();
     alive.values().forEach(member -> active.addAll(member.has));
     active.removeIf(task -> task.role() == Role.STANDBY);
@@ -207,7 +209,9 @@ public class StreamsSimulationTest extends JUnitSuite {
    */
   private void endRemoved() {
     Set<String> members =
-        describe().members().stream().map(DescribedMember::memberId).collect(Collectors.toSet());
+        describe().description().members().stream()
+            .map(DescribedMember::memberId)
+            .collect(Collectors.toSet());
     for (Thread member : alive.values()) {
       if (!members.contains(member.id)) {
         forget(member);
@@ -224,6 +228,6 @@ public class StreamsSimulationTest extends JUnitSuite {
 
   private Described describe() {
     return (Described)
-        driver.answer(driver.send(new StreamsRequest.Describe()), GroupResponse.class);
+        driver.answer(driver.send(new Describe(GroupType.STREAMS)), GroupResponse.class);
   }
 }

@@ -3,14 +3,12 @@ package milena.broker.group;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import milena.group.message.ConsumerEvent;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupEvent.OffsetPending;
 import milena.group.message.GroupEvent.OffsetRemoved;
 import milena.group.message.GroupEvent.OffsetStored;
-import milena.group.sharemembers.ShareEvent;
-import milena.group.streams.StreamsEvent;
+import milena.group.modern.ModernEvent.EpochStored;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
@@ -56,14 +54,10 @@ public final class GroupCounters implements Metrics.Source {
       return Count.REMOVED;
     } else if (event instanceof MembershipStored stored) {
       return stored.metadata().members().isEmpty() ? null : Count.CLASSIC;
-    } else if (event.isRemoval()) {
-      return null;
-    } else if (event instanceof ConsumerEvent.EpochStored) {
-      return Count.CONSUMER;
-    } else if (event instanceof ShareEvent.EpochStored) {
-      return Count.SHARE;
+    } else if (event instanceof EpochStored stored && !stored.isRemoval()) {
+      return Count.valueOf(stored.type().name());
     }
-    return event instanceof StreamsEvent.EpochStored ? Count.STREAMS : null;
+    return null;
   }
 
   @Override

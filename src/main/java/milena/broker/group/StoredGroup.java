@@ -14,19 +14,17 @@ import milena.group.Group;
 import milena.group.GroupConfig;
 import milena.group.GroupRecords;
 import milena.group.GroupView;
-import milena.group.consumer.ConsumerRequest;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.TransactionEnded;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitInTransaction;
 import milena.group.message.GroupRequest.CommitOffsets;
+import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupTurn;
-import milena.group.sharemembers.ShareRequest;
-import milena.group.streams.StreamsRequest;
 
 /** A {@link Group} whose events are records of {@code __consumer_offsets}. */
 final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, GroupView> {
@@ -65,7 +63,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
 
   @Override
   public Decision<GroupResponse> decide(GroupRequest request, PendingReply<GroupResponse> from) {
-    if (unwrittenChanges > 0 && isDescribe(request)) {
+    if (unwrittenChanges > 0 && request instanceof Describe) {
       return Decision.read(from, () -> describeWritten(request, from));
     }
     GroupTurn<PendingReply<GroupResponse>> turn = turn();
@@ -85,13 +83,6 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
       deadlineMs = group.nextDeadlineMs();
     }
     return decision;
-  }
-
-  private static boolean isDescribe(GroupRequest request) {
-    return request instanceof GroupRequest.Describe
-        || request instanceof ConsumerRequest.Describe
-        || request instanceof ShareRequest.Describe
-        || request instanceof StreamsRequest.Describe;
   }
 
   private GroupResponse describeWritten(GroupRequest request, PendingReply<GroupResponse> from) {

@@ -145,7 +145,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
       sync(sync, from, turn);
     } else if (request instanceof Leave leave) {
       departures.leave(leave, from, turn);
-    } else if (request instanceof Describe) {
+    } else if (request instanceof Describe describe && describe.type() == type()) {
       turn.reply(from, new Description<>(members, generation, state()).describe());
     } else {
       turn.reply(from, new Refused(Errors.GROUP_ID_NOT_FOUND));

@@ -6,23 +6,28 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import milena.common.TopicIdPartition;
+import milena.group.consumer.ConsumerMember.ClassicMember;
 import milena.group.consumer.EmbeddedProtocol.Subscription;
-import milena.group.message.Assignment;
-import milena.group.message.Assignment.State;
-import milena.group.message.ConsumerEvent.ClassicMember;
-import milena.group.message.ConsumerEvent.ConsumerMember;
+import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupRequest.Sync;
+import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.HeartbeatAnswered;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Left;
 import milena.group.message.GroupResponse.Left.LeftMember;
+import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
+import milena.group.modern.Assignment;
+import milena.group.modern.Assignment.State;
+import milena.group.modern.Draft;
+import milena.group.modern.ModernGroup;
+import milena.group.modern.Timers;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -32,22 +37,46 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class ClassicMembers {
   private final ConsumerConfig config;
-  private final Rebalance rebalance;
+  private final ModernGroup<?, ConsumerMember, TopicIdPartition> group;
+  private final ConsumerState state;
+  private final StaticMembers staticMembers;
   private final Timers timers;
 
-  ClassicMembers(ConsumerConfig config, Rebalance rebalance, Timers timers) {
+  ClassicMembers(
+      ConsumerConfig config,
+      ModernGroup<?, ConsumerMember, TopicIdPartition> group,
+      ConsumerState state,
+      StaticMembers staticMembers,
+      Timers timers) {
     this.config = config;
-    this.rebalance = rebalance;
+    this.group = group;
+    this.state = state;
+    this.staticMembers = staticMembers;
     this.timers = timers;
+  }
+
+  /** Answers a request of the classic protocol, and refuses any other. */
+  GroupResponse answer(GroupRequest request, Draft<ConsumerMember, TopicIdPartition> draft) {
+    if (request instanceof Join join) {
+      return join(join, draft);
+    } else if (request instanceof Sync sync) {
+      return sync(sync, draft.turn());
+    } else if (request instanceof Heartbeat heartbeat) {
+      return heartbeat(heartbeat, draft.turn());
+    } else if (request instanceof Leave leave) {
+      return leave(leave, draft);
+    }
+    return Refused.by(group.type(), request);
   }
 
   // Joining ---------------------------------------------------------------------------------
 
-  Joined join(Join join, Draft draft, GroupTurn<?> turn) {
+  private Joined join(Join join, Draft<ConsumerMember, TopicIdPartition> draft) {
+    GroupTurn<?> turn = draft.turn();
     boolean isNew = join.memberId().isEmpty();
     String name = join.instanceId() == null ? join.clientId() : join.instanceId();
     String id = isNew ? name + "-" + join.freshId() : join.memberId();
-    Errors error = check(join, isNew, draft.state());
+    Errors error = check(join, isNew);
     if (error != Errors.NONE) {
       return Joined.failed(error, error == Errors.MEMBER_ID_REQUIRED ? id : join.memberId());
     }
@@ -58,14 +87,13 @@ final class ClassicMembers {
     } catch (RuntimeException e) {
       return Joined.failed(Errors.INCONSISTENT_GROUP_PROTOCOL, join.memberId());
     }
-    if (!isNew && draft.state().member(id) == null && !subscription.owned().isEmpty()) {
+    if (!isNew && state.member(id) == null && !subscription.owned().isEmpty()) {
       // The group has removed it, and others may have its partitions by now.
       return Joined.failed(Errors.UNKNOWN_MEMBER_ID, id);
     }
-    String former = join.instanceId() == null ? null : draft.state().idOf(join.instanceId());
+    String former = state.idOf(join.instanceId());
     if (former != null && !former.equals(id)) {
-      timers.remove(former);
-      draft.replace(former, id);
+      staticMembers.replace(former, id, draft);
     }
     ConsumerMember said =
         new ConsumerMember(
@@ -78,12 +106,10 @@ final class ClassicMembers {
             join.rebalanceTimeoutMs(),
             null,
             new ClassicMember(join.sessionTimeoutMs(), join.protocols()));
-    Assignment<TopicIdPartition> now =
-        rebalance.advance(id, said, subscription.owned(), draft, turn);
-    timers.extendSession(id, turn.nowMs() + join.sessionTimeoutMs());
+    Assignment<TopicIdPartition> now = group.advance(id, said, subscription.owned(), draft);
     timers.expectStep(id, turn.nowMs() + join.rebalanceTimeoutMs()); // its sync
-    if (former != null && Downgrade.isDue(draft.state(), config)) {
-      Downgrade.write(draft.state(), turn); // the former one was the last of the other protocol
+    if (former != null) { // it may have been the last member with the other protocol
+      Downgrade.writeIfDue(state, config, turn);
     }
     return new Joined(
         Errors.NONE,
@@ -96,13 +122,13 @@ final class ClassicMembers {
         false);
   }
 
-  private Errors check(Join join, boolean isNew, ConsumerState state) {
+  private Errors check(Join join, boolean isNew) {
     if (!config.migration().isEnabled()
         || !EmbeddedProtocol.TYPE.equals(join.protocolType())
-        || !canAgreeOn(join.protocols(), join.memberId(), state)) {
+        || !canAgreeOn(join.protocols(), join.memberId())) {
       return Errors.INCONSISTENT_GROUP_PROTOCOL;
     }
-    String holder = join.instanceId() == null ? null : state.idOf(join.instanceId());
+    String holder = state.idOf(join.instanceId());
     if (holder == null
         && state.member(join.memberId()) == null
         && state.members().size() >= config.maxSize()) {
@@ -118,14 +144,14 @@ final class ClassicMembers {
   }
 
   /** Whether all classic members have one of these protocols, for the case that they are left. */
-  private static boolean canAgreeOn(List<Protocol> protocols, String joining, ConsumerState state) {
+  private boolean canAgreeOn(List<Protocol> protocols, String joining) {
     Set<String> common = new HashSet<>();
     protocols.forEach(protocol -> common.add(protocol.name()));
     state
         .members()
         .forEach(
             (id, member) -> {
-              if (member.classic() != null && !id.equals(joining)) {
+              if (member.isClassic() && !id.equals(joining)) {
                 common.retainAll(
                     member.classic().protocols().stream().map(Protocol::name).toList());
               }
@@ -135,9 +161,9 @@ final class ClassicMembers {
 
   // Staying ---------------------------------------------------------------------------------
 
-  Synced sync(Sync sync, ConsumerState state, GroupTurn<?> turn) {
+  private Synced sync(Sync sync, GroupTurn<?> turn) {
     String id = sync.memberId();
-    Errors error = check(id, sync.instanceId(), sync.generation(), state);
+    Errors error = check(id, sync.instanceId(), sync.generation());
     if (error != Errors.NONE) {
       return Synced.failed(error);
     }
@@ -162,15 +188,15 @@ final class ClassicMembers {
             assignment.assigned().keySet(), protocol.metadata(), turn.topics()));
   }
 
-  HeartbeatAnswered heartbeat(Heartbeat heartbeat, ConsumerState state, GroupTurn<?> turn) {
+  private HeartbeatAnswered heartbeat(Heartbeat heartbeat, GroupTurn<?> turn) {
     String id = heartbeat.memberId();
-    Errors error = check(id, heartbeat.instanceId(), heartbeat.generation(), state);
+    Errors error = check(id, heartbeat.instanceId(), heartbeat.generation());
     if (error != Errors.NONE) {
       return new HeartbeatAnswered(error);
     }
     ConsumerMember member = state.member(id);
     timers.extendSession(id, turn.nowMs() + member.classic().sessionTimeoutMs());
-    if (!canStep(id, state)) {
+    if (!canStep(id)) {
       return new HeartbeatAnswered(Errors.NONE);
     }
     expectJoin(id, member, turn);
@@ -178,7 +204,7 @@ final class ClassicMembers {
   }
 
   /** Whether a join would bring the member closer to its target. */
-  private static boolean canStep(String id, ConsumerState state) {
+  private boolean canStep(String id) {
     Assignment<TopicIdPartition> assignment = state.assignment(id);
     if (assignment.epoch() < state.targetEpoch() || assignment.state() == State.UNREVOKED) {
       return true;
@@ -193,15 +219,13 @@ final class ClassicMembers {
     }
   }
 
-  private static Errors check(String id, String instanceId, int generation, ConsumerState state) {
-    if (instanceId != null) {
-      String holder = state.idOf(instanceId);
-      if (holder != null && !holder.equals(id)) {
-        return Errors.FENCED_INSTANCE_ID;
-      }
+  private Errors check(String id, String instanceId, int generation) {
+    String holder = state.idOf(instanceId);
+    if (holder != null && !holder.equals(id)) {
+      return Errors.FENCED_INSTANCE_ID;
     }
     ConsumerMember member = state.member(id);
-    if (member == null || member.classic() == null) {
+    if (member == null || !member.isClassic()) {
       return Errors.UNKNOWN_MEMBER_ID;
     }
     return state.assignment(id).epoch() == generation ? Errors.NONE : Errors.ILLEGAL_GENERATION;
@@ -214,21 +238,21 @@ final class ClassicMembers {
   // Leaving ---------------------------------------------------------------------------------
 
   /** An administrator may also remove members with the consumer protocol. */
-  Left leave(Leave leave, Draft draft, GroupTurn<?> turn) {
+  private Left leave(Leave leave, Draft<ConsumerMember, TopicIdPartition> draft) {
     Set<String> leaving = new TreeSet<>();
     List<LeftMember> answers = new ArrayList<>();
     for (Leaver leaver : leave.leavers()) {
       Errors error = Errors.NONE;
       String id = leaver.memberId();
       if (leaver.instanceId() != null) {
-        String holder = draft.state().idOf(leaver.instanceId());
+        String holder = state.idOf(leaver.instanceId());
         error =
             id.isEmpty() || id.equals(holder) || holder == null
                 ? Errors.NONE
                 : Errors.FENCED_INSTANCE_ID;
         id = holder;
       }
-      if (error == Errors.NONE && draft.state().member(id) == null) {
+      if (error == Errors.NONE && state.member(id) == null) {
         error = Errors.UNKNOWN_MEMBER_ID;
       }
       if (error == Errors.NONE) {
@@ -237,7 +261,7 @@ final class ClassicMembers {
       answers.add(new LeftMember(leaver.memberId(), leaver.instanceId(), error));
     }
     if (!leaving.isEmpty()) {
-      rebalance.remove(leaving, draft, turn);
+      group.remove(leaving, draft);
     }
     return new Left(answers);
   }

@@ -1,221 +1,237 @@
 package milena.group.consumer;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.ToLongFunction;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import milena.common.TopicIdPartition;
-import milena.group.consumer.ConsumerRequest.Describe;
 import milena.group.consumer.ConsumerRequest.Heartbeat;
 import milena.group.consumer.ConsumerRequest.PatternsMatched;
 import milena.group.consumer.ConsumerResponse.Described;
-import milena.group.consumer.ConsumerResponse.DescribedMember;
-import milena.group.message.Assignment;
-import milena.group.message.Assignment.State;
-import milena.group.message.CommittedOffset;
-import milena.group.message.ConsumerEvent;
-import milena.group.message.ConsumerEvent.ConsumerMember;
-import milena.group.message.GroupEvent;
-import milena.group.message.GroupMembers;
+import milena.group.consumer.assignor.Assignor;
+import milena.group.consumer.assignor.Assignor.Subscriber;
 import milena.group.message.GroupRequest;
-import milena.group.message.GroupRequest.CommitOffsets;
-import milena.group.message.GroupRequest.FetchOffsets;
-import milena.group.message.GroupRequest.Join;
-import milena.group.message.GroupRequest.Leave;
-import milena.group.message.GroupRequest.Sync;
+import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
+import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Acknowledged;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
-import milena.group.message.GroupType;
-import milena.group.modern.OffsetAccess;
+import milena.group.modern.Assignment;
+import milena.group.modern.Assignment.State;
+import milena.group.modern.Description;
+import milena.group.modern.Draft;
+import milena.group.modern.ModernGroup;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The members of a consumer group (KIP-848): a deterministic, single-threaded state machine.
- *
- * <p>Requests change the group through a {@link Draft}. The deadlines are lost with the
- * coordinator; {@link #recovered} sets them anew.
+ * The members of a consumer group (KIP-848). They choose the assignor, may subscribe to patterns,
+ * may be static, and may still speak the classic protocol.
  *
  * @param <A> how the caller addresses a reply
  */
-public final class ConsumerGroup<A> implements GroupMembers<A> {
-  private final ConsumerState state = new ConsumerState();
-  private final OffsetAccess<ConsumerMember, TopicIdPartition> offsets =
-      new OffsetAccess<>(state, member -> member.classic() != null);
-  private final Timers timers = new Timers();
-  private final Rebalance rebalance;
+public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, TopicIdPartition> {
+
+  /** The metadata may change much faster than topics do, and large groups have many topics. */
+  private static final int TOPIC_CHECK_MS = 1000;
+
+  /** The smallest group whose waiting members are asked to come back early. */
+  private static final int LARGE_GROUP = 100;
+
+  private static final int EARLY_INTERVAL_MIN_MS = 1_000;
+
+  /** Bounds the early heartbeats of one group. */
+  private static final int EARLY_HEARTBEATS_PER_MS = 5;
+
+  private final ConsumerConfig config;
+  private final ConsumerState state;
   private final Patterns patterns;
-  private final Heartbeats heartbeats;
+  private final StaticMembers staticMembers;
   private final ClassicMembers classicMembers;
 
+  /** The version of the topics as of which the group epoch is known to be right; -1 for none. */
+  private long checkedVersion = -1;
+
+  private long checkedMs;
+
   public ConsumerGroup(ConsumerConfig config) {
-    this.rebalance = new Rebalance(config, timers);
-    this.patterns = new Patterns(config.patternRefreshMs());
-    this.heartbeats = new Heartbeats(config, rebalance, patterns, timers);
-    this.classicMembers = new ClassicMembers(config, rebalance, timers);
+    this(config, new ConsumerState());
   }
 
-  // State -----------------------------------------------------------------------------------
-
-  @Override
-  public GroupType type() {
-    return GroupType.CONSUMER;
-  }
-
-  @Override
-  public String protocolType() {
-    return "consumer";
+  private ConsumerGroup(ConsumerConfig config, ConsumerState state) {
+    super(state, config.maxSize());
+    this.config = config;
+    this.state = state;
+    this.patterns = new Patterns(state, config.patternRefreshMs());
+    this.staticMembers = new StaticMembers(state);
+    this.classicMembers = new ClassicMembers(config, this, state, staticMembers, timers);
   }
 
   @Override
-  public String stateName() {
-    if (isEmpty()) {
-      return "Empty";
-    }
-    if (state.epoch() > state.targetEpoch()) {
-      return "Assigning";
-    }
-    return state.isSettled() ? "Stable" : "Reconciling";
-  }
-
-  @Override
-  public boolean isEmpty() {
-    return state.members().isEmpty();
-  }
-
-  @Override
-  public boolean isVacant() {
-    return isEmpty();
-  }
-
-  @Override
-  public boolean isStored() {
-    return state.isStored();
-  }
-
-  @Override
-  public boolean isSubscribedTo(String topic) {
-    return state.isSubscribedTo(topic);
-  }
-
-  @Override
-  public boolean allowsOffsetDeletion() {
-    return true;
-  }
-
-  @Override
-  public Optional<ToLongFunction<CommittedOffset>> retentionStart() {
-    return Optional.of(CommittedOffset::commitTimestampMs);
-  }
-
-  // Requests --------------------------------------------------------------------------------
-
-  @Override
-  public void decide(GroupRequest request, A from, GroupTurn<A> turn) {
+  protected GroupResponse answer(
+      GroupRequest request, Draft<ConsumerMember, TopicIdPartition> draft) {
     if (request instanceof Heartbeat heartbeat) {
-      heartbeats.decide(heartbeat, from, new Draft(state, turn), turn);
+      return heartbeat(heartbeat, draft);
     } else if (request instanceof PatternsMatched result) {
-      patterns.matched(result, new Draft(state, turn), turn);
-      turn.reply(from, new Acknowledged());
-    } else if (request instanceof Describe && isStored()) {
-      turn.reply(from, describe());
-    } else if (request instanceof Join join) {
-      turn.reply(from, classicMembers.join(join, new Draft(state, turn), turn));
-    } else if (request instanceof Sync sync) {
-      turn.reply(from, classicMembers.sync(sync, state, turn));
-    } else if (request instanceof GroupRequest.Heartbeat heartbeat) {
-      turn.reply(from, classicMembers.heartbeat(heartbeat, state, turn));
-    } else if (request instanceof Leave leave) {
-      turn.reply(from, classicMembers.leave(leave, new Draft(state, turn), turn));
+      patterns.matched(result, draft);
+      return new Acknowledged();
+    }
+    return classicMembers.answer(request, draft);
+  }
+
+  // Heartbeats ------------------------------------------------------------------------------
+
+  private GroupResponse heartbeat(
+      Heartbeat request, Draft<ConsumerMember, TopicIdPartition> draft) {
+    if (request.assignor() != null && !config.assignors().contains(request.assignor())) {
+      return new Refused(
+          Errors.UNSUPPORTED_ASSIGNOR,
+          "There is no assignor " + request.assignor() + ", only " + config.assignors() + ".");
+    }
+    Errors error = staticMembers.check(request, admission);
+    if (error != Errors.NONE) {
+      return new Refused(error);
+    }
+    String id = request.memberId();
+    if (request.epoch() == Heartbeat.LEAVES) {
+      remove(List.of(id), draft);
+    } else if (request.epoch() == Heartbeat.LEAVES_FOR_A_WHILE) {
+      staticMembers.pause(id, draft);
+      timers.stepDone(id);
     } else {
-      turn.reply(from, Refused.by(GroupType.CONSUMER, request));
+      return live(request, draft);
+    }
+    return new ConsumerResponse.Heartbeat(id, request.epoch(), 0, null, Set.of());
+  }
+
+  private GroupResponse live(Heartbeat request, Draft<ConsumerMember, TopicIdPartition> draft) {
+    String id = request.memberId();
+    String former = state.member(id) == null ? state.idOf(request.instanceId()) : null;
+    if (former != null) {
+      staticMembers.replace(former, id, draft);
+    }
+    Assignment<TopicIdPartition> before = state.assignment(id);
+    Assignment<TopicIdPartition> now =
+        advance(id, request.member(state.member(id)), request.owned(), draft);
+    boolean isNews =
+        request.isJoining()
+            || request.epoch() < before.epoch()
+            || request.isFull()
+            || !now.assignsSameAs(before);
+    return new ConsumerResponse.Heartbeat(
+        id,
+        now.epoch(),
+        intervalMs(now, heartbeatIntervalMs(draft.turn())),
+        isNews ? now.assigned().keySet() : null,
+        patterns.due(draft.turn()));
+  }
+
+  /**
+   * In a large group, some member nearly always asks just before its partitions are free, and would
+   * hold up the rebalance for a whole interval. So members that wait come back early.
+   */
+  private int intervalMs(Assignment<?> its, int configuredMs) {
+    int size = state.members().size();
+    boolean waits = its.state() == State.UNRELEASED || state.isTargetBehind();
+    return waits && size >= LARGE_GROUP
+        ? Math.min(configuredMs, Math.max(EARLY_INTERVAL_MIN_MS, size / EARLY_HEARTBEATS_PER_MS))
+        : configuredMs;
+  }
+
+  // Rebalances ------------------------------------------------------------------------------
+
+  @Override
+  protected void updateEpoch(boolean isChanged, Draft<ConsumerMember, TopicIdPartition> draft) {
+    long version = draft.topics().version();
+    long nowMs = draft.turn().nowMs();
+    boolean mayTopicsHaveChanged =
+        version != checkedVersion && (checkedVersion < 0 || nowMs - checkedMs >= TOPIC_CHECK_MS);
+    if (isChanged || mayTopicsHaveChanged) {
+      patterns.forgetUnused(draft);
+      draft.raiseEpoch(isChanged);
+      checkedVersion = version;
+      checkedMs = nowMs;
     }
   }
 
-  private Described describe() {
-    List<DescribedMember> members = new ArrayList<>();
-    state
-        .members()
-        .forEach(
-            (id, member) -> {
-              Assignment<TopicIdPartition> assignment = state.assignment(id);
-              members.add(
-                  new DescribedMember(
-                      id, assignment.epoch(), member, assignment.held(), state.target(id)));
-            });
-    return new Described(
-        stateName(), state.epoch(), state.targetEpoch(), rebalance.assignor(state), members);
+  @Override
+  protected void membersRemoved(Draft<ConsumerMember, TopicIdPartition> draft) {
+    patterns.forgetUnused(draft);
+    draft.raiseEpoch(true);
+    Downgrade.writeIfDue(state, config, draft.turn());
   }
 
   @Override
-  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, GroupTurn<A> turn) {
-    return offsets.checkCommit(
-        commit,
-        inTransaction,
-        offset -> {
-          GroupTopic topic = turn.topics().find(offset.topic());
-          return topic == null ? null : new TopicIdPartition(topic.id(), offset.partition());
+  protected Map<String, Set<TopicIdPartition>> assign(GroupTurn<?> turn) {
+    Map<Object, List<GroupTopic>> bySubscription = new HashMap<>(); // most of them are equal
+    List<Subscriber> members = new ArrayList<>();
+    for (String id : state.members().keySet()) {
+      ConsumerMember member = state.member(id);
+      List<GroupTopic> topics =
+          bySubscription.computeIfAbsent(
+              member.subscription(), any -> turn.topics().existing(state.topicsOf(member)));
+      members.add(new Subscriber(id, member.instanceId(), topics, state.target(id)));
+    }
+    return Assignor.named(assignor()).assign(members);
+  }
+
+  /** The assignor that most members name; the broker's default if none does. */
+  private String assignor() {
+    Map<String, Integer> votes = new TreeMap<>();
+    for (ConsumerMember member : state.members().values()) {
+      if (member.assignor() != null && config.assignors().contains(member.assignor())) {
+        votes.merge(member.assignor(), 1, Integer::sum);
+      }
+    }
+    return votes.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .orElse(config.assignors().get(0));
+  }
+
+  /** The target without topics that the member doesn't read any more. */
+  @Override
+  protected Set<TopicIdPartition> wanted(String id, GroupTopics topics) {
+    Set<String> subscribed = state.topicsOf(state.member(id));
+    Set<TopicIdPartition> target = new HashSet<>(state.target(id));
+    target.removeIf(
+        partition -> {
+          GroupTopic topic = topics.find(partition.topicId());
+          return topic == null || !subscribed.contains(topic.name());
         });
+    return target;
+  }
+
+  // The rest --------------------------------------------------------------------------------
+
+  @Override
+  protected GroupResponse describe(
+      Description<ConsumerMember, TopicIdPartition> description, GroupTopics topics) {
+    return new Described(description, assignor());
   }
 
   @Override
-  public Errors checkFetch(FetchOffsets fetch) {
-    return offsets.checkFetch(fetch);
-  }
-
-  // Time ------------------------------------------------------------------------------------
-
-  @Override
-  public long nextDeadlineMs() {
-    return timers.nextMs();
+  protected TopicIdPartition unitOf(OffsetToCommit offset, GroupTopics topics) {
+    GroupTopic topic = topics.find(offset.topic());
+    return topic == null ? null : new TopicIdPartition(topic.id(), offset.partition());
   }
 
   @Override
-  public void tick(GroupTurn<A> turn) {
-    List<String> expired =
-        timers.expire(turn.nowMs()).stream().filter(id -> state.member(id) != null).toList();
-    if (!expired.isEmpty()) {
-      rebalance.remove(expired, new Draft(state, turn), turn);
-    }
+  protected int sessionTimeoutMs(ConsumerMember member, GroupTurn<?> turn) {
+    return member.isClassic()
+        ? member.classic().sessionTimeoutMs()
+        : super.sessionTimeoutMs(member, turn);
   }
 
-  @Override
-  public void prolongSessions(long byMs) {
-    timers.prolong(byMs);
-  }
-
-  // Stored state ----------------------------------------------------------------------------
-
-  @Override
-  public void apply(GroupEvent event) {
-    if (event instanceof ConsumerEvent stored) {
-      state.apply(stored);
-    }
-  }
-
-  @Override
-  public List<GroupEvent> removal() {
-    return state.removal();
-  }
-
-  /** All members have a full session, and those that must let go of something the full time. */
+  /** Forgets what was checked and asked, because the result may not have been stored. */
   @Override
   public void recovered(GroupTurn<A> turn) {
-    timers.clear();
-    rebalance.reset();
+    super.recovered(turn);
+    checkedVersion = -1;
     patterns.reset();
-    int sessionMs = turn.setting("consumer.session.timeout.ms");
-    state
-        .members()
-        .forEach(
-            (id, member) -> {
-              int itsMs =
-                  member.classic() == null ? sessionMs : member.classic().sessionTimeoutMs();
-              timers.extendSession(id, turn.nowMs() + itsMs);
-              if (state.assignment(id).state() == State.UNREVOKED) {
-                timers.expectStep(id, turn.nowMs() + member.rebalanceTimeoutMs());
-              }
-            });
   }
 }

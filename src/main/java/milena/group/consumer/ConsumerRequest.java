@@ -7,6 +7,7 @@ import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupType;
+import milena.group.modern.MemberHeartbeat;
 
 /** Requests that only consumer groups know (KIP-848). Others answer GROUP_ID_NOT_FOUND. */
 public sealed interface ConsumerRequest extends GroupRequest {
@@ -15,7 +16,6 @@ public sealed interface ConsumerRequest extends GroupRequest {
    * ConsumerGroupHeartbeat: a member joins, shows that it lives, or leaves. Null and a negative
    * time-out mean that nothing has changed.
    *
-   * @param epoch the member's, or one of those below
    * @param instanceId null for a dynamic member
    * @param pattern a regular expression for further topics; empty for none
    * @param owned what the member reads now
@@ -32,9 +32,7 @@ public sealed interface ConsumerRequest extends GroupRequest {
       String pattern,
       String assignor,
       Set<TopicIdPartition> owned)
-      implements ConsumerRequest {
-    public static final int JOINS = 0;
-    public static final int LEAVES = -1;
+      implements ConsumerRequest, MemberHeartbeat<TopicIdPartition> {
 
     /** A static member leaves, and keeps its partitions until its session ends. */
     public static final int LEAVES_FOR_A_WHILE = -2;
@@ -46,7 +44,32 @@ public sealed interface ConsumerRequest extends GroupRequest {
 
     @Override
     public GroupType joins() {
-      return epoch == JOINS ? GroupType.CONSUMER : null;
+      return isJoining() ? GroupType.CONSUMER : null;
+    }
+
+    /** Clients say everything when they join, and after an answer was lost. */
+    boolean isFull() {
+      return rebalanceTimeoutMs >= 0 && (topics != null || pattern != null) && owned != null;
+    }
+
+    /**
+     * The member with what it has said now.
+     *
+     * @param known what it has said before; null for a new member
+     */
+    ConsumerMember member(ConsumerMember known) {
+      ConsumerMember before = known == null ? ConsumerMember.UNKNOWN : known;
+      String newest = pattern == null ? before.pattern() : pattern;
+      return new ConsumerMember(
+          instanceId == null ? before.instanceId() : instanceId,
+          rackId == null ? before.rackId() : rackId,
+          clientId,
+          clientHost,
+          topics == null ? before.topics() : topics.stream().distinct().sorted().toList(),
+          "".equals(newest) ? null : newest,
+          rebalanceTimeoutMs < 0 ? before.rebalanceTimeoutMs() : rebalanceTimeoutMs,
+          assignor == null ? before.assignor() : assignor,
+          null);
     }
   }
 
@@ -63,7 +86,4 @@ public sealed interface ConsumerRequest extends GroupRequest {
       matches = Map.copyOf(matches);
     }
   }
-
-  /** ConsumerGroupDescribe. */
-  record Describe() implements ConsumerRequest {}
 }

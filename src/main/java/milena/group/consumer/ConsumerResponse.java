@@ -1,10 +1,9 @@
 package milena.group.consumer;
 
-import java.util.List;
 import java.util.Set;
 import milena.common.TopicIdPartition;
-import milena.group.message.ConsumerEvent.ConsumerMember;
 import milena.group.message.GroupResponse;
+import milena.group.modern.Description;
 
 /** Answers to {@link ConsumerRequest}s. Errors are a {@link GroupResponse.Refused}. */
 public sealed interface ConsumerResponse extends GroupResponse {
@@ -31,21 +30,6 @@ public sealed interface ConsumerResponse extends GroupResponse {
   /**
    * @param assignor the one in use
    */
-  record Described(
-      String state, int epoch, int assignmentEpoch, String assignor, List<DescribedMember> members)
-      implements ConsumerResponse {
-    public Described {
-      members = List.copyOf(members);
-    }
-  }
-
-  /**
-   * @param assigned what the member may read, and what it must still let go
-   */
-  record DescribedMember(
-      String memberId,
-      int epoch,
-      ConsumerMember subscription,
-      Set<TopicIdPartition> assigned,
-      Set<TopicIdPartition> target) {}
+  record Described(Description<ConsumerMember, TopicIdPartition> description, String assignor)
+      implements ConsumerResponse {}
 }

@@ -4,8 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map.Entry;
 import java.util.Set;
-import milena.group.message.ConsumerEvent.ClassicMember;
-import milena.group.message.ConsumerEvent.ConsumerMember;
+import milena.group.consumer.ConsumerMember.ClassicMember;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupMetadata.MemberMetadata;
@@ -19,11 +18,17 @@ import milena.group.message.GroupTurn;
 final class Downgrade {
   private Downgrade() {}
 
-  static boolean isDue(ConsumerState state, ConsumerConfig config) {
+  static void writeIfDue(ConsumerState state, ConsumerConfig config, GroupTurn<?> turn) {
+    if (isDue(state, config)) {
+      write(state, turn);
+    }
+  }
+
+  private static boolean isDue(ConsumerState state, ConsumerConfig config) {
     return config.migration().allowsDowngrade()
         && !state.members().isEmpty()
         && state.members().size() <= config.maxClassicSize()
-        && state.members().values().stream().allMatch(member -> member.classic() != null)
+        && state.members().values().stream().allMatch(ConsumerMember::isClassic)
         && !commonProtocols(state).isEmpty();
   }
 
@@ -40,7 +45,7 @@ final class Downgrade {
     return common;
   }
 
-  static void write(ConsumerState state, GroupTurn<?> turn) {
+  private static void write(ConsumerState state, GroupTurn<?> turn) {
     String protocol = commonProtocols(state).iterator().next();
     List<MemberMetadata> members =
         state.members().entrySet().stream()

@@ -4,9 +4,9 @@ import java.util.Map.Entry;
 import java.util.Set;
 import java.util.TreeMap;
 import milena.group.consumer.ConsumerRequest.PatternsMatched;
-import milena.group.message.ConsumerEvent.MatchedTopics;
-import milena.group.message.ConsumerEvent.PatternStored;
+import milena.group.consumer.PatternStored.MatchedTopics;
 import milena.group.message.GroupTurn;
+import milena.group.modern.Draft;
 
 /**
  * Keeps the topics that match the members' patterns. Matching is too slow for the group's own
@@ -15,6 +15,7 @@ import milena.group.message.GroupTurn;
 final class Patterns {
   private static final int MIN_INTERVAL_MS = 10_000;
 
+  private final ConsumerState state;
   private final int refreshMs;
   private Set<String> asked = Set.of();
 
@@ -26,12 +27,13 @@ final class Patterns {
   /** Whether the result has come. It is lost when the group has too many requests. */
   private boolean isAnswered;
 
-  Patterns(int refreshMs) {
+  Patterns(ConsumerState state, int refreshMs) {
+    this.state = state;
     this.refreshMs = refreshMs;
   }
 
   /** The patterns that must be matched now: all or none, so that they cause one rebalance. */
-  Set<String> due(ConsumerState state, GroupTurn<?> turn) {
+  Set<String> due(GroupTurn<?> turn) {
     Set<String> patterns = state.subscribedPatterns();
     if (patterns.isEmpty()) {
       return Set.of();
@@ -54,23 +56,29 @@ final class Patterns {
   }
 
   /** Stores new results. They change subscriptions, so the group epoch grows. */
-  void matched(PatternsMatched result, Draft draft, GroupTurn<?> turn) {
+  void matched(PatternsMatched result, Draft<?, ?> draft) {
     isAnswered = true;
     boolean isChanged = false;
     for (Entry<String, Set<String>> match : new TreeMap<>(result.matches()).entrySet()) {
       String pattern = match.getKey();
-      MatchedTopics known = draft.state().matched(pattern);
-      if (draft.state().subscribedPatterns().contains(pattern)
+      MatchedTopics known = state.matched(pattern);
+      if (state.subscribedPatterns().contains(pattern)
           && (known == null || !known.topics().equals(match.getValue()))) {
         draft.write(
             new PatternStored(
-                pattern, new MatchedTopics(match.getValue(), result.version(), turn.wallMs())));
+                pattern,
+                new MatchedTopics(match.getValue(), result.version(), draft.turn().wallMs())));
         isChanged |= known != null || !match.getValue().isEmpty();
       }
     }
     if (isChanged) {
       draft.raiseEpoch(true);
     }
+  }
+
+  /** Removes the results for patterns that no member is subscribed to any more. */
+  void forgetUnused(Draft<?, ?> draft) {
+    state.patternRemoval(each -> !state.subscribedPatterns().contains(each)).forEach(draft::write);
   }
 
   /** Forgets what was asked, because the answer may be lost. */

@@ -1,5 +1,7 @@
 package milena.group.consumer;
 
+import static milena.group.message.GroupType.CONSUMER;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -7,23 +9,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.common.TopicIdPartition;
+import milena.group.consumer.ConsumerMember.ClassicMember;
 import milena.group.consumer.EmbeddedProtocol.Subscription;
-import milena.group.message.Assignment;
-import milena.group.message.Assignment.State;
-import milena.group.message.ConsumerEvent;
-import milena.group.message.ConsumerEvent.AssignedStored;
-import milena.group.message.ConsumerEvent.ClassicMember;
-import milena.group.message.ConsumerEvent.ConsumerMember;
-import milena.group.message.ConsumerEvent.EpochStored;
-import milena.group.message.ConsumerEvent.GroupEpoch;
-import milena.group.message.ConsumerEvent.MemberStored;
-import milena.group.message.ConsumerEvent.TargetEpoch;
-import milena.group.message.ConsumerEvent.TargetEpochStored;
-import milena.group.message.ConsumerEvent.TargetStored;
+import milena.group.message.GroupEvent;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupMetadata.MemberMetadata;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupTopics;
+import milena.group.modern.Assignment;
+import milena.group.modern.Assignment.State;
+import milena.group.modern.ModernEvent.AssignedStored;
+import milena.group.modern.ModernEvent.EpochStored;
+import milena.group.modern.ModernEvent.GroupEpoch;
+import milena.group.modern.ModernEvent.MemberStored;
+import milena.group.modern.ModernEvent.TargetEpoch;
+import milena.group.modern.ModernEvent.TargetEpochStored;
+import milena.group.modern.ModernEvent.TargetStored;
 
 /**
  * Turns a classic group into a consumer group when its first member with the consumer protocol
@@ -38,7 +39,7 @@ public final class Upgrade {
    * @return nothing if the group must stay as it is, because its consumers use an assignor of their
    *     own, or because the settings forbid it
    */
-  public static List<ConsumerEvent> of(
+  public static List<GroupEvent> of(
       GroupMetadata group, ConsumerConfig config, GroupTopics topics) {
     boolean isAllowed =
         config.migration().allowsUpgrade()
@@ -79,23 +80,24 @@ public final class Upgrade {
     return read;
   }
 
-  private static List<ConsumerEvent> events(
+  private static List<GroupEvent> events(
       GroupMetadata group, List<Inherited> members, GroupTopics topics) {
     int epoch = Math.max(group.generation(), 1);
-    List<ConsumerEvent> events = new ArrayList<>();
+    List<GroupEvent> events = new ArrayList<>();
     Set<String> subscribed = new HashSet<>();
     for (Inherited inherited : members) {
       String id = inherited.member().memberId();
       Map<TopicIdPartition, Integer> assigned = new HashMap<>();
       inherited.partitions().forEach(partition -> assigned.put(partition, epoch));
       subscribed.addAll(inherited.subscription().topics());
-      events.add(new MemberStored(id, describe(inherited, group.protocolName())));
-      events.add(new TargetStored(id, inherited.partitions()));
+      events.add(new MemberStored<>(CONSUMER, id, describe(inherited, group.protocolName())));
+      events.add(new TargetStored<>(CONSUMER, id, inherited.partitions()));
       events.add(
-          new AssignedStored(id, new Assignment<>(epoch, epoch, State.STABLE, assigned, Map.of())));
+          new AssignedStored<>(
+              CONSUMER, id, new Assignment<>(epoch, epoch, State.STABLE, assigned, Map.of())));
     }
-    events.add(new EpochStored(new GroupEpoch(epoch, topics.hash(subscribed))));
-    events.add(new TargetEpochStored(new TargetEpoch(epoch, 0)));
+    events.add(new EpochStored(CONSUMER, new GroupEpoch(epoch, topics.hash(subscribed))));
+    events.add(new TargetEpochStored(CONSUMER, new TargetEpoch(epoch, 0)));
     return events;
   }
 

@@ -164,8 +164,14 @@ public interface GroupRequest {
    */
   record TopicsDeleted(Predicate<String> isDeleted) implements GroupRequest {}
 
-  /** DescribeGroups, which knows classic groups only. */
-  record Describe() implements GroupRequest {}
+  /** Describes a group of this kind. Groups of other kinds answer GROUP_ID_NOT_FOUND. */
+  record Describe(GroupType type) implements GroupRequest {
+
+    /** DescribeGroups, which knows classic groups only. */
+    public Describe() {
+      this(GroupType.CLASSIC);
+    }
+  }
 
   /** DeleteGroups: deletes the group if it has no members. */
   record Delete() implements GroupRequest {}

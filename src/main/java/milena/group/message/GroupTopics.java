@@ -1,6 +1,8 @@
 package milena.group.message;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
@@ -20,6 +22,11 @@ public interface GroupTopics {
   default int partitions(String name) {
     GroupTopic topic = find(name);
     return topic == null ? 0 : topic.partitions();
+  }
+
+  /** Those of these topics that exist, ordered by name. */
+  default List<GroupTopic> existing(Collection<String> names) {
+    return names.stream().sorted().map(this::find).filter(Objects::nonNull).toList();
   }
 
   /** The names of all topics. */

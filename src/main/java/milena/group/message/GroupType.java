@@ -9,9 +9,11 @@ public enum GroupType {
   SHARE,
   STREAMS;
 
+  private final String displayName = name().toLowerCase(Locale.ROOT);
+
   /** The name in ListGroups. */
   public String displayName() {
-    return name().toLowerCase(Locale.ROOT);
+    return displayName;
   }
 
   /** Whether an empty group of this kind gives way to one of the other kind, with its offsets. */

@@ -9,38 +9,38 @@ import java.util.Map;
  * One deadline for each of many members. Most are moved long before they come, so moving one costs
  * next to nothing, and {@link #nextMs} may be too early.
  */
-public final class Deadlines {
+final class Deadlines {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final Map<String, Long> byMember = new HashMap<>();
   private long nextMs = NEVER;
 
   /** Sets a member's deadline, or moves it. */
-  public void set(String memberId, long untilMs) {
+  void set(String memberId, long untilMs) {
     byMember.put(memberId, untilMs);
     nextMs = Math.min(nextMs, untilMs);
   }
 
-  public boolean has(String memberId) {
+  boolean has(String memberId) {
     return byMember.containsKey(memberId);
   }
 
-  public void remove(String memberId) {
+  void remove(String memberId) {
     byMember.remove(memberId);
   }
 
-  public void clear() {
+  void clear() {
     byMember.clear();
     nextMs = NEVER;
   }
 
   /** No deadline comes before this time; Long.MAX_VALUE if there is none. */
-  public long nextMs() {
+  long nextMs() {
     return nextMs;
   }
 
   /** Removes the deadlines that have passed, and returns their members in order. */
-  public List<String> expire(long nowMs) {
+  List<String> expire(long nowMs) {
     if (nowMs < nextMs) {
       return List.of();
     }
@@ -60,7 +60,7 @@ public final class Deadlines {
   }
 
   /** Moves all deadlines by the time in which no heartbeats could arrive. */
-  public void prolong(long byMs) {
+  void prolong(long byMs) {
     byMember.replaceAll((memberId, untilMs) -> untilMs + byMs);
     nextMs = nextMs == NEVER ? NEVER : nextMs + byMs;
   }

@@ -1,20 +1,31 @@
 package milena.group.modern;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import milena.group.message.Assignment;
+import milena.group.message.GroupEvent;
+import milena.group.message.GroupType;
+import milena.group.modern.ModernEvent.AssignedStored;
+import milena.group.modern.ModernEvent.EpochStored;
+import milena.group.modern.ModernEvent.GroupEpoch;
+import milena.group.modern.ModernEvent.GroupEpoch.Inputs;
+import milena.group.modern.ModernEvent.MemberStored;
+import milena.group.modern.ModernEvent.TargetEpoch;
+import milena.group.modern.ModernEvent.TargetEpochStored;
+import milena.group.modern.ModernEvent.TargetStored;
 
 /**
- * The members of a group, as its records say. Each setter mirrors one record, and null removes it.
- * They may come in any order, and any earlier one may be missing, because compaction has removed
- * it.
+ * The members of a group, as its events say. They may come in any order, and any earlier one may be
+ * missing, because compaction has removed it. A kind with events of its own extends this class.
  *
  * <p>There are three kinds of epochs. The group epoch grows when members, subscriptions or topics
  * change. The target epoch is the group epoch for which the last target assignment was computed. A
@@ -23,14 +34,19 @@ import milena.group.message.Assignment;
  * @param <M> what a member says about itself
  * @param <P> a partition, or a task in a streams group
  */
-public class GroupState<M, P> {
-  private int epoch;
-  private long metadataHash;
-  private int targetEpoch;
-  private long targetComputedMs;
+public class GroupState<M extends ModernMember, P> {
+  private static final GroupEpoch NO_EPOCH = new GroupEpoch(0, 0);
+  private static final TargetEpoch NO_TARGET = new TargetEpoch(0, 0);
+
+  private final GroupType type;
+  private GroupEpoch groupEpoch = NO_EPOCH;
+  private TargetEpoch targetEpoch = NO_TARGET;
   private final SortedMap<String, M> members = new TreeMap<>();
   private final Map<String, Set<P>> targets = new HashMap<>();
   private final Map<String, Assignment<P>> assignments = new HashMap<>();
+
+  /** How many members name each topic, so that no heartbeat reads all members. */
+  private final Map<String, Integer> topicReaders = new HashMap<>();
 
   /**
    * Where to look who has something. The members' assignments decide: a count that is kept beside
@@ -41,45 +57,73 @@ public class GroupState<M, P> {
   /** The members that lack their target. Null after a new target, until somebody asks. */
   private Set<String> unreconciled;
 
+  public GroupState(GroupType type) {
+    this.type = type;
+  }
+
+  public GroupType type() {
+    return type;
+  }
+
   /** Whether any record of the members is there. */
   public boolean isStored() {
-    return epoch > 0
-        || targetEpoch > 0
+    return groupEpoch.epoch() > 0
+        || targetEpoch.epoch() > 0
         || !members.isEmpty()
         || !targets.isEmpty()
         || !assignments.isEmpty();
   }
 
+  // Epochs ----------------------------------------------------------------------------------
+
   /** The group epoch; 0 if the group isn't stored. */
   public int epoch() {
-    return epoch;
+    return groupEpoch.epoch();
   }
 
-  /** A hash of the subscribed topics as of the group epoch. */
+  /** A hash of the topics that the group needs, as of the group epoch. */
   public long metadataHash() {
-    return metadataHash;
+    return groupEpoch.metadataHash();
+  }
+
+  /** What else the group epoch stands for; null for nothing. */
+  public Inputs inputs() {
+    return groupEpoch.inputs();
   }
 
   public int targetEpoch() {
-    return targetEpoch;
+    return targetEpoch.epoch();
   }
+
+  /** Whether the target was computed for an earlier group epoch. */
+  public boolean isTargetBehind() {
+    return targetEpoch() < epoch();
+  }
+
+  /** When the target was computed, in milliseconds since 1970. */
+  long targetComputedMs() {
+    return targetEpoch.computedMs();
+  }
+
+  // Members ---------------------------------------------------------------------------------
 
   /** All members, by id. */
   public SortedMap<String, M> members() {
     return Collections.unmodifiableSortedMap(members);
   }
 
-  /** The ids of members and of records that a member has left behind. */
-  protected SortedSet<String> storedIds() {
-    SortedSet<String> ids = new TreeSet<>(members.keySet());
-    ids.addAll(targets.keySet());
-    ids.addAll(assignments.keySet());
-    return ids;
-  }
-
   /** What the member said about itself; null if it isn't a member. */
   public M member(String id) {
     return id == null ? null : members.get(id);
+  }
+
+  /** The names of the topics that any member wants to read, as a new set. */
+  public Set<String> subscribedTopics() {
+    return new HashSet<>(topicReaders.keySet());
+  }
+
+  public boolean isSubscribedTo(String topic) {
+    return topicReaders.containsKey(topic);
   }
 
   /** What the member shall have; empty if no target was computed since it joined. */
@@ -92,14 +136,23 @@ public class GroupState<M, P> {
     return assignments.getOrDefault(memberId, Assignment.none());
   }
 
+  /** Whether the member may get this: no other member has it, not even pending revocation. */
+  public boolean isFree(P unit, String memberId) {
+    String holder = holders.get(unit);
+    return holder == null
+        || holder.equals(memberId)
+        || !members.containsKey(holder) // its record was damaged, and nobody will let go
+        || !assignment(holder).holds(unit);
+  }
+
   /** Whether the member has its target of the current target epoch. */
-  public boolean isReconciled(String memberId) {
+  boolean isReconciled(String memberId) {
     Assignment<P> assignment = assignment(memberId);
-    return assignment.state() == Assignment.State.STABLE && assignment.epoch() == targetEpoch;
+    return assignment.state() == Assignment.State.STABLE && assignment.epoch() == targetEpoch();
   }
 
   /** Whether all members have their target of the current target epoch. */
-  public boolean isSettled() {
+  boolean isSettled() {
     if (unreconciled == null) {
       unreconciled = new HashSet<>();
       members.keySet().forEach(this::checkReconciled);
@@ -118,50 +171,42 @@ public class GroupState<M, P> {
     }
   }
 
-  /**
-   * Whether a new target is due. Targets are computed at intervals, so that many members that join
-   * together cause few rebalances.
-   *
-   * @param wallMs milliseconds since 1970
-   */
-  public boolean needsTarget(long wallMs, int intervalMs) {
-    long sinceMs = wallMs - targetComputedMs;
-    return targetEpoch < epoch && (sinceMs < 0 || sinceMs >= intervalMs);
+  // Events ----------------------------------------------------------------------------------
+
+  /** Applies an event of this kind of groups. A kind handles its own, and passes the rest on. */
+  @SuppressWarnings("unchecked") // the event's kind says what its members and units are
+  protected void apply(ModernEvent event) {
+    if (event instanceof EpochStored stored) {
+      groupEpoch = Objects.requireNonNullElse(stored.value(), NO_EPOCH);
+    } else if (event instanceof TargetEpochStored stored) {
+      targetEpoch = Objects.requireNonNullElse(stored.value(), NO_TARGET);
+      unreconciled = null;
+    } else if (event instanceof MemberStored<?> stored) {
+      setMember(stored.memberId(), (M) stored.value());
+    } else if (event instanceof TargetStored<?> stored) {
+      set(targets, stored.memberId(), (Set<P>) stored.value());
+    } else if (event instanceof AssignedStored<?> stored) {
+      setAssignment(stored.memberId(), (Assignment<P>) stored.value());
+    }
   }
 
-  /** Whether no other member has this, not even pending revocation. */
-  public boolean isFree(P unit, String memberId) {
-    String holder = holders.get(unit);
-    return holder == null
-        || holder.equals(memberId)
-        || !members.containsKey(holder) // its record was damaged, and nobody will let go
-        || !assignment(holder).holds(unit);
-  }
-
-  public void setEpoch(int newEpoch, long newMetadataHash) {
-    epoch = newEpoch;
-    metadataHash = newMetadataHash;
-  }
-
-  /**
-   * @param computedMs milliseconds since 1970; 0 if the next target needn't wait
-   */
-  public void setTargetEpoch(int newEpoch, long computedMs) {
-    targetEpoch = newEpoch;
-    targetComputedMs = computedMs;
-    unreconciled = null;
-  }
-
-  public void setMember(String memberId, M member) {
-    set(members, memberId, member);
+  private void setMember(String memberId, M member) {
+    M former = set(members, memberId, member);
+    if (former != null) {
+      index(memberId, former, -1);
+    }
+    if (member != null) {
+      index(memberId, member, 1);
+    }
     checkReconciled(memberId);
   }
 
-  public void setTarget(String memberId, Set<P> target) {
-    set(targets, memberId, target);
+  /** Adds a member to the indexes with 1, and takes it out with -1. */
+  protected void index(String memberId, M member, int by) {
+    member.topics().forEach(topic -> count(topicReaders, topic, by));
   }
 
-  public void setAssignment(String memberId, Assignment<P> assignment) {
+  private void setAssignment(String memberId, Assignment<P> assignment) {
     if (assignment == assignments.get(memberId)) {
       return;
     }
@@ -173,11 +218,37 @@ public class GroupState<M, P> {
     checkReconciled(memberId);
   }
 
-  private static <V> void set(Map<String, V> map, String key, V value) {
-    if (value == null) {
-      map.remove(key);
-    } else {
-      map.put(key, value);
-    }
+  /** Puts a value, or removes the key for null. Returns the former value. */
+  protected static <V> V set(Map<String, V> map, String key, V value) {
+    return value == null ? map.remove(key) : map.put(key, value);
+  }
+
+  /** Changes a count, and removes the key at 0. */
+  protected static void count(Map<String, Integer> counts, String key, int by) {
+    counts.merge(key, by, (one, other) -> one + other == 0 ? null : one + other);
+  }
+
+  /** The events that remove everything, also records that former members have left behind. */
+  public List<GroupEvent> removal() {
+    SortedSet<String> ids = new TreeSet<>(members.keySet());
+    ids.addAll(targets.keySet());
+    ids.addAll(assignments.keySet());
+    List<GroupEvent> events = new ArrayList<>();
+    ids.forEach(id -> events.addAll(memberRemoval(id)));
+    events.addAll(groupRemoval(new TargetEpochStored(type, null), new EpochStored(type, null)));
+    return events;
+  }
+
+  /** The events that remove a member, in Kafka's order. */
+  List<ModernEvent> memberRemoval(String id) {
+    return List.of(
+        new AssignedStored<P>(type, id, null),
+        new TargetStored<P>(type, id, null),
+        new MemberStored<M>(type, id, null));
+  }
+
+  /** The events that remove the rest: these two and the kind's own, in Kafka's order. */
+  protected List<ModernEvent> groupRemoval(TargetEpochStored target, EpochStored group) {
+    return List.of(target, group);
   }
 }

@@ -4,8 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import milena.group.message.Assignment;
-import milena.group.message.Assignment.State;
+import milena.group.modern.Assignment.State;
 
 /**
  * A member's next step towards its target. Members take their steps in their own heartbeats, and
@@ -20,7 +19,7 @@ import milena.group.message.Assignment.State;
  *
  * <p>So something is always taken from one member before another gets it.
  */
-public final class Reconciliation {
+final class Reconciliation {
   private Reconciliation() {}
 
   /**
@@ -29,7 +28,7 @@ public final class Reconciliation {
    * @param isFree whether no other member has this, not even pending revocation
    * @return an equal assignment if there is nothing to do
    */
-  public static <P> Assignment<P> step(
+  static <P> Assignment<P> step(
       Assignment<P> current, int targetEpoch, Set<P> target, Set<P> owned, Predicate<P> isFree) {
     Map<P, Integer> assigned = new HashMap<>();
     Map<P, Integer> pending = new HashMap<>(current.pendingRevocation());

@@ -1,10 +1,12 @@
 /**
- * What the newer group protocols share: consumer groups (KIP-848), streams groups (KIP-1071) and
- * share groups (KIP-932).
+ * The one model of consumer groups (KIP-848), share groups (KIP-932) and streams groups (KIP-1071).
+ * The coordinator computes a target assignment for the group, and each member moves towards it on
+ * its own, with its heartbeats.
  *
- * <p>The coordinator computes a target assignment for the group, and each member moves towards it
- * on its own, with its heartbeats. {@link milena.group.modern.GroupState} is what is stored of a
- * group, {@link milena.group.modern.Reconciliation} is a member's next step, and {@link
- * milena.group.modern.Deadlines} are the members' sessions.
+ * <p>Begin with {@link milena.group.modern.ModernGroup}, which each kind extends. To follow a
+ * heartbeat, read {@link milena.group.modern.Admission}, {@link
+ * milena.group.modern.ModernGroup#advance} and {@code Reconciliation}. All changes go through a
+ * {@link milena.group.modern.Draft}, as {@link milena.group.modern.ModernEvent}s, into the {@link
+ * milena.group.modern.GroupState}.
  */
 package milena.group.modern;

@@ -4,27 +4,27 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import milena.common.Encoding;
 import milena.common.TopicIdPartition;
-import milena.group.message.Assignment;
-import milena.group.message.Assignment.State;
-import milena.group.message.ConsumerEvent;
-import milena.group.message.ConsumerEvent.AssignedStored;
-import milena.group.message.ConsumerEvent.ClassicMember;
-import milena.group.message.ConsumerEvent.ConsumerMember;
-import milena.group.message.ConsumerEvent.EpochStored;
-import milena.group.message.ConsumerEvent.GroupEpoch;
-import milena.group.message.ConsumerEvent.MatchedTopics;
-import milena.group.message.ConsumerEvent.MemberStored;
-import milena.group.message.ConsumerEvent.PatternStored;
-import milena.group.message.ConsumerEvent.TargetEpochStored;
-import milena.group.message.ConsumerEvent.TargetStored;
+import milena.group.consumer.ConsumerMember;
+import milena.group.consumer.ConsumerMember.ClassicMember;
+import milena.group.consumer.PatternStored;
+import milena.group.consumer.PatternStored.MatchedTopics;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupType;
+import milena.group.modern.Assignment;
+import milena.group.modern.Assignment.State;
+import milena.group.modern.ModernEvent.AssignedStored;
+import milena.group.modern.ModernEvent.EpochStored;
+import milena.group.modern.ModernEvent.GroupEpoch;
+import milena.group.modern.ModernEvent.MemberStored;
+import milena.group.modern.ModernEvent.TargetEpochStored;
+import milena.group.modern.ModernEvent.TargetStored;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
@@ -88,11 +88,11 @@ public final class ConsumerFormat implements RecordFormat {
 
   @Override
   public void writeKey(GroupEvent event, Writable out) {
-    if (event instanceof MemberStored member) {
+    if (event instanceof MemberStored<?> member) {
       Encoding.writeString(out, member.memberId(), false);
-    } else if (event instanceof TargetStored target) {
+    } else if (event instanceof TargetStored<?> target) {
       Encoding.writeString(out, target.memberId(), false);
-    } else if (event instanceof AssignedStored assigned) {
+    } else if (event instanceof AssignedStored<?> assigned) {
       Encoding.writeString(out, assigned.memberId(), false);
     } else if (event instanceof PatternStored pattern) {
       Encoding.writeString(out, pattern.pattern(), false);
@@ -100,20 +100,21 @@ public final class ConsumerFormat implements RecordFormat {
   }
 
   @Override
+  @SuppressWarnings("unchecked") // the kind of groups says what its units are
   public void writeValue(GroupEvent event, Writable out) {
     out.writeShort(VERSION);
     if (event instanceof EpochStored stored) {
       out.writeInt(stored.value().epoch());
       writeLongTag(out, stored.value().metadataHash());
-    } else if (event instanceof MemberStored stored) {
-      writeMember(out, stored.value());
+    } else if (event instanceof MemberStored<?> stored) {
+      writeMember(out, (ConsumerMember) stored.value());
     } else if (event instanceof TargetEpochStored stored) {
       TargetFields.writeEpoch(out, stored.value());
-    } else if (event instanceof TargetStored stored) {
-      TargetFields.writePartitions(out, stored.value());
+    } else if (event instanceof TargetStored<?> stored) {
+      TargetFields.writePartitions(out, (Set<TopicIdPartition>) stored.value());
       writeNoTags(out);
-    } else if (event instanceof AssignedStored stored) {
-      writeAssigned(out, stored.value());
+    } else if (event instanceof AssignedStored<?> stored) {
+      writeAssigned(out, (Assignment<TopicIdPartition>) stored.value());
     } else if (event instanceof PatternStored stored) {
       Encoding.writeStrings(out, new TreeSet<>(stored.value().topics()));
       out.writeLong(stored.value().version());
@@ -123,27 +124,34 @@ public final class ConsumerFormat implements RecordFormat {
   }
 
   @Override
-  public ConsumerEvent read(short keyType, Readable key, Readable value) {
+  public GroupEvent read(short keyType, Readable key, Readable value) {
     if (value != null) {
       value.readShort(); // there is only one version, and later ones would add tags
     }
     return switch (keyType) {
       case GROUP ->
           new EpochStored(
+              GroupType.CONSUMER,
               value == null ? null : new GroupEpoch(value.readInt(), readLongTag(value)));
       case TOPICS_OF_KAFKA_4_0 -> null;
       case MEMBER ->
-          new MemberStored(
-              Encoding.readString(key, false), value == null ? null : readMember(value));
+          new MemberStored<>(
+              GroupType.CONSUMER,
+              Encoding.readString(key, false),
+              value == null ? null : readMember(value));
       case TARGET_EPOCH ->
-          new TargetEpochStored(value == null ? null : TargetFields.readEpoch(value));
+          new TargetEpochStored(
+              GroupType.CONSUMER, value == null ? null : TargetFields.readEpoch(value));
       case TARGET ->
-          new TargetStored(
+          new TargetStored<>(
+              GroupType.CONSUMER,
               Encoding.readString(key, false),
               value == null ? null : TargetFields.readPartitions(value));
       case ASSIGNED ->
-          new AssignedStored(
-              Encoding.readString(key, false), value == null ? null : readAssigned(value));
+          new AssignedStored<>(
+              GroupType.CONSUMER,
+              Encoding.readString(key, false),
+              value == null ? null : readAssigned(value));
       default ->
           new PatternStored(
               Encoding.readString(key, false),

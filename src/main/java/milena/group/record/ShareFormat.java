@@ -9,20 +9,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import milena.common.Encoding;
 import milena.common.TopicIdPartition;
-import milena.group.message.Assignment;
-import milena.group.message.Assignment.State;
-import milena.group.message.ConsumerEvent.GroupEpoch;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupType;
-import milena.group.sharemembers.ShareEvent;
-import milena.group.sharemembers.ShareEvent.AssignedStored;
-import milena.group.sharemembers.ShareEvent.EpochStored;
-import milena.group.sharemembers.ShareEvent.MemberStored;
-import milena.group.sharemembers.ShareEvent.ShareMember;
-import milena.group.sharemembers.ShareEvent.ShareTopic;
-import milena.group.sharemembers.ShareEvent.TargetEpochStored;
-import milena.group.sharemembers.ShareEvent.TargetStored;
-import milena.group.sharemembers.ShareEvent.TopicsStored;
+import milena.group.modern.Assignment;
+import milena.group.modern.Assignment.State;
+import milena.group.modern.ModernEvent.AssignedStored;
+import milena.group.modern.ModernEvent.EpochStored;
+import milena.group.modern.ModernEvent.GroupEpoch;
+import milena.group.modern.ModernEvent.MemberStored;
+import milena.group.modern.ModernEvent.TargetEpochStored;
+import milena.group.modern.ModernEvent.TargetStored;
+import milena.group.sharemembers.ShareMember;
+import milena.group.sharemembers.TopicsStored;
+import milena.group.sharemembers.TopicsStored.ShareTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
@@ -79,36 +78,37 @@ public final class ShareFormat implements RecordFormat {
 
   @Override
   public void writeKey(GroupEvent event, Writable out) {
-    if (event instanceof MemberStored member) {
+    if (event instanceof MemberStored<?> member) {
       Encoding.writeString(out, member.memberId(), false);
-    } else if (event instanceof TargetStored target) {
+    } else if (event instanceof TargetStored<?> target) {
       Encoding.writeString(out, target.memberId(), false);
-    } else if (event instanceof AssignedStored assigned) {
+    } else if (event instanceof AssignedStored<?> assigned) {
       Encoding.writeString(out, assigned.memberId(), false);
     }
   }
 
   @Override
+  @SuppressWarnings("unchecked") // the kind of groups says what its units are
   public void writeValue(GroupEvent event, Writable out) {
     out.writeShort(VERSION);
-    if (event instanceof MemberStored stored) {
-      Encoding.writeString(out, stored.value().rackId(), true);
-      Encoding.writeString(out, stored.value().clientId(), true);
-      Encoding.writeString(out, stored.value().clientHost(), true);
-      Encoding.writeStrings(out, stored.value().topics());
+    if (event instanceof MemberStored<?> stored && stored.value() instanceof ShareMember member) {
+      Encoding.writeString(out, member.rackId(), true);
+      Encoding.writeString(out, member.clientId(), true);
+      Encoding.writeString(out, member.clientHost(), true);
+      Encoding.writeStrings(out, member.topics());
     } else if (event instanceof EpochStored stored) {
       out.writeInt(stored.value().epoch());
       out.writeLong(stored.value().metadataHash());
     } else if (event instanceof TargetEpochStored stored) {
       TargetFields.writeEpoch(out, stored.value());
       return;
-    } else if (event instanceof TargetStored stored) {
-      TargetFields.writePartitions(out, stored.value());
-    } else if (event instanceof AssignedStored stored) {
+    } else if (event instanceof TargetStored<?> stored) {
+      TargetFields.writePartitions(out, (Set<TopicIdPartition>) stored.value());
+    } else if (event instanceof AssignedStored<?> stored) {
       out.writeInt(stored.value().epoch());
       out.writeInt(stored.value().previousEpoch());
       out.writeByte((byte) stored.value().state().ordinal());
-      TargetFields.writePartitions(out, stored.value().assigned().keySet());
+      TargetFields.writePartitions(out, (Set<TopicIdPartition>) stored.value().assigned().keySet());
     } else if (event instanceof TopicsStored stored) {
       writeTopics(out, new TreeMap<>(stored.value()));
     }
@@ -116,13 +116,14 @@ public final class ShareFormat implements RecordFormat {
   }
 
   @Override
-  public ShareEvent read(short keyType, Readable key, Readable value) {
+  public GroupEvent read(short keyType, Readable key, Readable value) {
     if (value != null) {
       value.readShort(); // there is only one version, and later ones would add tags
     }
     return switch (keyType) {
       case MEMBER ->
-          new MemberStored(
+          new MemberStored<>(
+              GroupType.SHARE,
               Encoding.readString(key, false),
               value == null
                   ? null
@@ -132,16 +133,22 @@ public final class ShareFormat implements RecordFormat {
                       Encoding.readString(value, true),
                       Encoding.readStrings(value)));
       case GROUP ->
-          new EpochStored(value == null ? null : new GroupEpoch(value.readInt(), value.readLong()));
+          new EpochStored(
+              GroupType.SHARE,
+              value == null ? null : new GroupEpoch(value.readInt(), value.readLong()));
       case TARGET_EPOCH ->
-          new TargetEpochStored(value == null ? null : TargetFields.readEpoch(value));
+          new TargetEpochStored(
+              GroupType.SHARE, value == null ? null : TargetFields.readEpoch(value));
       case TARGET ->
-          new TargetStored(
+          new TargetStored<>(
+              GroupType.SHARE,
               Encoding.readString(key, false),
               value == null ? null : TargetFields.readPartitions(value));
       case ASSIGNED ->
-          new AssignedStored(
-              Encoding.readString(key, false), value == null ? null : readAssigned(value));
+          new AssignedStored<>(
+              GroupType.SHARE,
+              Encoding.readString(key, false),
+              value == null ? null : readAssigned(value));
       default -> new TopicsStored(value == null ? null : readTopics(value));
     };
   }

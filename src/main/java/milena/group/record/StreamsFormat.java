@@ -1,31 +1,31 @@
 package milena.group.record;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import milena.common.Encoding;
-import milena.group.message.Assignment;
-import milena.group.message.Assignment.State;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupType;
-import milena.group.streams.StreamsEvent;
-import milena.group.streams.StreamsEvent.AssignedStored;
-import milena.group.streams.StreamsEvent.EpochStored;
-import milena.group.streams.StreamsEvent.GroupEpoch;
-import milena.group.streams.StreamsEvent.MemberStored;
-import milena.group.streams.StreamsEvent.TargetEpochStored;
-import milena.group.streams.StreamsEvent.TargetStored;
-import milena.group.streams.StreamsEvent.TopologyStored;
+import milena.group.modern.Assignment;
+import milena.group.modern.Assignment.State;
+import milena.group.modern.ModernEvent.AssignedStored;
+import milena.group.modern.ModernEvent.EpochStored;
+import milena.group.modern.ModernEvent.GroupEpoch;
+import milena.group.modern.ModernEvent.MemberStored;
+import milena.group.modern.ModernEvent.TargetEpochStored;
+import milena.group.modern.ModernEvent.TargetStored;
+import milena.group.streams.StreamsInputs;
 import milena.group.streams.StreamsMember;
 import milena.group.streams.StreamsMember.Endpoint;
 import milena.group.streams.Task;
 import milena.group.streams.Task.Role;
+import milena.group.streams.TopologyStored;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
@@ -92,50 +92,60 @@ public final class StreamsFormat implements RecordFormat {
 
   @Override
   public void writeKey(GroupEvent event, Writable out) {
-    if (event instanceof MemberStored stored) {
+    if (event instanceof MemberStored<?> stored) {
       Encoding.writeString(out, stored.memberId(), false);
-    } else if (event instanceof TargetStored stored) {
+    } else if (event instanceof TargetStored<?> stored) {
       Encoding.writeString(out, stored.memberId(), false);
-    } else if (event instanceof AssignedStored stored) {
+    } else if (event instanceof AssignedStored<?> stored) {
       Encoding.writeString(out, stored.memberId(), false);
     }
   }
 
   @Override
+  @SuppressWarnings("unchecked") // the kind of groups says what its units are
   public void writeValue(GroupEvent event, Writable out) {
     out.writeShort(VERSION);
     if (event instanceof EpochStored stored) {
       writeGroup(out, stored.value());
-    } else if (event instanceof MemberStored stored) {
-      writeMember(out, stored.value());
+    } else if (event instanceof MemberStored<?> stored) {
+      writeMember(out, (StreamsMember) stored.value());
     } else if (event instanceof TargetEpochStored stored) {
       TargetFields.writeEpoch(out, stored.value());
-    } else if (event instanceof TargetStored stored) {
+    } else if (event instanceof TargetStored<?> stored) {
       Map<Task, Integer> tasks =
-          stored.value().stream().collect(Collectors.toMap(Function.identity(), task -> 0));
+          ((Set<Task>) stored.value())
+              .stream().collect(Collectors.toMap(Function.identity(), task -> 0));
       writeTasks(out, tasks, false);
       out.writeUnsignedVarint(0);
-    } else if (event instanceof AssignedStored stored) {
-      writeAssigned(out, stored.value());
+    } else if (event instanceof AssignedStored<?> stored) {
+      writeAssigned(out, (Assignment<Task>) stored.value());
     } else if (event instanceof TopologyStored stored) {
       TopologyFormat.write(out, stored.value());
     }
   }
 
   @Override
-  public StreamsEvent read(short keyType, Readable key, Readable value) {
+  public GroupEvent read(short keyType, Readable key, Readable value) {
     if (value != null) {
       value.readShort(); // there is only one version, and later ones would add tags
     }
     return switch (keyType) {
-      case GROUP -> new EpochStored(value == null ? null : readGroup(value));
+      case GROUP -> new EpochStored(GroupType.STREAMS, value == null ? null : readGroup(value));
       case TARGET_EPOCH ->
-          new TargetEpochStored(value == null ? null : TargetFields.readEpoch(value));
+          new TargetEpochStored(
+              GroupType.STREAMS, value == null ? null : TargetFields.readEpoch(value));
       case TOPOLOGY -> new TopologyStored(value == null ? null : TopologyFormat.read(value));
-      case MEMBER -> new MemberStored(memberId(key), value == null ? null : readMember(value));
+      case MEMBER ->
+          new MemberStored<>(
+              GroupType.STREAMS, memberId(key), value == null ? null : readMember(value));
       case TARGET ->
-          new TargetStored(memberId(key), value == null ? null : readTasks(value, 0).keySet());
-      default -> new AssignedStored(memberId(key), value == null ? null : readAssigned(value));
+          new TargetStored<>(
+              GroupType.STREAMS,
+              memberId(key),
+              value == null ? null : readTasks(value, 0).keySet());
+      default ->
+          new AssignedStored<>(
+              GroupType.STREAMS, memberId(key), value == null ? null : readAssigned(value));
     };
   }
 
@@ -147,29 +157,26 @@ public final class StreamsFormat implements RecordFormat {
     out.writeInt(group.epoch());
     out.writeLong(group.metadataHash());
     out.writeUnsignedVarint(2);
-    Encoding.writeTag(out, TOPOLOGY_TAG, tag -> tag.writeInt(group.validTopology()));
-    Encoding.writeTag(out, SETTINGS_TAG, tag -> writePairs(tag, group.settings()));
+    StreamsInputs inputs = (StreamsInputs) group.inputs();
+    Encoding.writeTag(out, TOPOLOGY_TAG, tag -> tag.writeInt(inputs.validTopology()));
+    Encoding.writeTag(out, SETTINGS_TAG, tag -> writePairs(tag, inputs.settings()));
   }
 
   private static GroupEpoch readGroup(Readable in) {
-    GroupEpoch[] group = {
-      new GroupEpoch(in.readInt(), in.readLong(), -1, Collections.emptySortedMap())
-    };
+    int epoch = in.readInt();
+    long metadataHash = in.readLong();
+    int[] validTopology = {-1};
+    SortedMap<String, String> settings = new TreeMap<>();
     Encoding.readTags(
         in,
         (tag, content) -> {
-          GroupEpoch read = group[0];
           if (tag == TOPOLOGY_TAG) {
-            group[0] =
-                new GroupEpoch(
-                    read.epoch(), read.metadataHash(), content.readInt(), read.settings());
+            validTopology[0] = content.readInt();
           } else if (tag == SETTINGS_TAG) {
-            group[0] =
-                new GroupEpoch(
-                    read.epoch(), read.metadataHash(), read.validTopology(), readPairs(content));
+            settings.putAll(readPairs(content));
           }
         });
-    return group[0];
+    return new GroupEpoch(epoch, metadataHash, new StreamsInputs(validTopology[0], settings));
   }
 
   private static void writeMember(Writable out, StreamsMember member) {

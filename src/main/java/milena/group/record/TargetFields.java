@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import milena.common.Encoding;
 import milena.common.TopicIdPartition;
-import milena.group.message.ConsumerEvent.TargetEpoch;
+import milena.group.modern.ModernEvent.TargetEpoch;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;

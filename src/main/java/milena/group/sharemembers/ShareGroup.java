@@ -1,15 +1,16 @@
 package milena.group.sharemembers;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import milena.common.TopicIdPartition;
 import milena.group.message.CommittedOffset;
-import milena.group.message.GroupEvent;
-import milena.group.message.GroupMembers;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.FetchOffsets;
@@ -18,48 +19,143 @@ import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Acknowledged;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
-import milena.group.message.GroupType;
-import milena.group.modern.Deadlines;
+import milena.group.modern.Assignment;
+import milena.group.modern.Description;
+import milena.group.modern.Draft;
+import milena.group.modern.ModernGroup;
 import milena.group.sharemembers.ShareRequest.DeleteStates;
-import milena.group.sharemembers.ShareRequest.Describe;
 import milena.group.sharemembers.ShareRequest.Heartbeat;
 import milena.group.sharemembers.ShareRequest.ResetOffsets;
 import milena.group.sharemembers.ShareRequest.StatesCreated;
 import milena.group.sharemembers.ShareRequest.StatesDeleted;
-import milena.group.sharemembers.ShareResponse.Deletion;
 import milena.group.sharemembers.ShareResponse.Described;
-import milena.group.sharemembers.ShareResponse.DescribedMember;
-import org.apache.kafka.common.Uuid;
+import milena.group.sharemembers.ShareResponse.Initialization;
+import milena.group.sharemembers.SimpleAssignor.Reader;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The members of a share group: a deterministic, single-threaded state machine.
- *
- * <p>The deadlines are lost with the coordinator, and {@link #recovered} sets them anew.
+ * The members of a share group (KIP-932). They get only partitions that have a state at the share
+ * coordinator, so a heartbeat also asks for the states that subscribed partitions still lack.
  *
  * @param <A> how the caller addresses a reply
  */
-public final class ShareGroup<A> implements GroupMembers<A> {
-  private final ShareGroupState state = new ShareGroupState();
-  private final Deadlines sessions = new Deadlines();
-  private final Heartbeats heartbeats;
+public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPartition> {
+  private final ShareGroupState state;
+  private final PartitionStates states;
+
+  /** The topics' version for which all states and the target are in order; -1 for none. */
+  private long settledVersion = -1;
 
   public ShareGroup(ShareConfig config) {
-    this.heartbeats = new Heartbeats(config, sessions);
+    this(config, new ShareGroupState());
+  }
+
+  private ShareGroup(ShareConfig config, ShareGroupState state) {
+    super(state, config.maxSize());
+    this.state = state;
+    this.states = new PartitionStates(state, config.initializeRetryMs());
+  }
+
+  @Override
+  protected GroupResponse answer(GroupRequest request, Draft<ShareMember, TopicIdPartition> draft) {
+    if (request instanceof Heartbeat heartbeat) {
+      return heartbeat(heartbeat, draft);
+    } else if (request instanceof Join join) {
+      return Joined.failed(Errors.INCONSISTENT_GROUP_PROTOCOL, join.memberId());
+    } else if (request instanceof ResetOffsets reset) {
+      return isEmpty() ? reset(reset.partitions(), draft) : new Refused(Errors.NON_EMPTY_GROUP);
+    } else if (request instanceof DeleteStates delete) {
+      return isEmpty()
+          ? states.delete(delete.topics(), draft)
+          : new Refused(Errors.NON_EMPTY_GROUP);
+    } else if (request instanceof StatesCreated created) {
+      states.initialized(created.partitions(), draft);
+      return new Acknowledged();
+    } else if (request instanceof StatesDeleted deleted) {
+      states.deleted(deleted.topics(), draft);
+      return new Acknowledged();
+    }
+    return Refused.by(type(), request);
+  }
+
+  private GroupResponse heartbeat(Heartbeat request, Draft<ShareMember, TopicIdPartition> draft) {
+    Errors error = admission.check(request);
+    if (error != Errors.NONE) {
+      return new Refused(error);
+    }
+    String id = request.memberId();
+    GroupTurn<?> turn = draft.turn();
+    if (request.epoch() == Heartbeat.LEAVES) {
+      remove(List.of(id), draft);
+      return new ShareResponse.Heartbeat(
+          Heartbeat.LEAVES, heartbeatIntervalMs(turn), null, new Initialization(0, Set.of()));
+    }
+    Assignment<TopicIdPartition> before = state.assignment(id);
+    Assignment<TopicIdPartition> now =
+        advance(id, request.member(state.member(id)), request.owned(), draft);
+    boolean isSettled = settledVersion == turn.topics().version();
+    Initialization missing = states.initialize(isSettled ? Set.of() : states.missing(turn), draft);
+    if (turn.events().isEmpty() && !states.isInitializing()) {
+      settledVersion = turn.topics().version();
+    }
+    boolean isNews = request.isJoining() || request.topics() != null || !now.assignsSameAs(before);
+    return new ShareResponse.Heartbeat(
+        now.epoch(), heartbeatIntervalMs(turn), isNews ? now.assigned().keySet() : null, missing);
+  }
+
+  /** Creates the group without a member, if it doesn't exist. */
+  private Initialization reset(Set<TopicIdPartition> partitions, Draft<?, ?> draft) {
+    if (!partitions.isEmpty() && state.epoch() == 0) {
+      draft.raiseEpoch(true);
+      draft.setEmptyTarget();
+    }
+    return states.initialize(partitions, draft);
+  }
+
+  // Rebalances ------------------------------------------------------------------------------
+
+  /** The group epoch also grows when partitions have got a state, or have lost it. */
+  @Override
+  protected void updateEpoch(boolean isChanged, Draft<ShareMember, TopicIdPartition> draft) {
+    if (isChanged || settledVersion != draft.topics().version()) {
+      settledVersion = -1;
+      draft.raiseEpoch(isChanged || !state.isTargetBehind() && !isTargetComplete(draft.topics()));
+    }
+  }
+
+  /** Whether the target has just the partitions that members may read. */
+  private boolean isTargetComplete(GroupTopics topics) {
+    Set<TopicIdPartition> assigned = new HashSet<>();
+    state.members().keySet().forEach(id -> assigned.addAll(state.target(id)));
+    return assigned.equals(readable(state.subscribedTopics(), topics));
+  }
+
+  private Set<TopicIdPartition> readable(Collection<String> names, GroupTopics topics) {
+    return state.initialized(topics.existing(names).stream().map(GroupTopic::id).toList());
+  }
+
+  @Override
+  protected Map<String, Set<TopicIdPartition>> assign(GroupTurn<?> turn) {
+    Map<List<String>, Set<TopicIdPartition>> bySubscription = new HashMap<>();
+    List<Reader> readers = new ArrayList<>();
+    for (String id : state.members().keySet()) {
+      Set<TopicIdPartition> partitions =
+          bySubscription.computeIfAbsent(
+              state.member(id).topics(), names -> readable(names, turn.topics()));
+      readers.add(new Reader(id, partitions, state.target(id)));
+    }
+    return SimpleAssignor.assign(readers);
   }
 
   // State -----------------------------------------------------------------------------------
 
   @Override
-  public GroupType type() {
-    return GroupType.SHARE;
-  }
-
-  @Override
-  public String protocolType() {
-    return "share";
+  protected GroupResponse describe(
+      Description<ShareMember, TopicIdPartition> description, GroupTopics topics) {
+    return new Described(description, state.initialized(state.topics().keySet()));
   }
 
   @Override
@@ -67,99 +163,22 @@ public final class ShareGroup<A> implements GroupMembers<A> {
     return isEmpty() ? "Empty" : "Stable";
   }
 
-  @Override
-  public boolean isEmpty() {
-    return state.members().isEmpty();
-  }
-
   /** An empty group stays until somebody deletes it, since the share coordinator has its state. */
   @Override
   public boolean isVacant() {
-    return isEmpty() && !isStored();
+    return !isStored();
   }
 
   @Override
-  public boolean isStored() {
-    return state.isStored();
+  protected void stateChanged() {
+    settledVersion = -1;
   }
 
   @Override
-  public boolean isSubscribedTo(String topic) {
-    return state.subscribedTopics().contains(topic);
-  }
-
-  // Requests --------------------------------------------------------------------------------
-
-  @Override
-  public void decide(GroupRequest request, A from, GroupTurn<A> turn) {
-    turn.reply(from, answer(request, new Draft(state, turn), turn));
-  }
-
-  private GroupResponse answer(GroupRequest request, Draft draft, GroupTurn<A> turn) {
-    if (request instanceof Heartbeat heartbeat) {
-      return heartbeats.decide(heartbeat, draft, turn);
-    }
-    if (request instanceof Join join) {
-      return Joined.failed(Errors.INCONSISTENT_GROUP_PROTOCOL, join.memberId());
-    }
-    if (request instanceof ResetOffsets reset && isEmpty()) {
-      if (!reset.partitions().isEmpty()) {
-        draft.create();
-      }
-      return heartbeats.ask(reset.partitions(), draft, turn);
-    }
-    if (!isStored()) {
-      return new Refused(Errors.GROUP_ID_NOT_FOUND);
-    }
-    if (request instanceof Describe) {
-      return describe();
-    }
-    if (request instanceof StatesCreated created) {
-      draft.initialized(created.partitions());
-      return new Acknowledged();
-    }
-    if (request instanceof StatesDeleted deleted) {
-      draft.deleted(deleted.topics());
-      return new Acknowledged();
-    }
-    if (request instanceof DeleteStates delete && isEmpty()) {
-      return deleteStates(delete, draft, turn);
-    }
-    boolean isAboutStates = request instanceof ResetOffsets || request instanceof DeleteStates;
-    return isAboutStates
-        ? new Refused(Errors.NON_EMPTY_GROUP)
-        : Refused.by(GroupType.SHARE, request);
-  }
-
-  private Described describe() {
-    List<DescribedMember> members = new ArrayList<>();
-    state
-        .members()
-        .forEach(
-            (id, member) ->
-                members.add(
-                    new DescribedMember(
-                        id,
-                        state.assignment(id).epoch(),
-                        member,
-                        state.assignment(id).assigned().keySet())));
-    return new Described(
-        stateName(), state.epoch(), state.targetEpoch(), members, state.initialized());
-  }
-
-  /** Also deletes again what may be left of an earlier deletion. */
-  private Deletion deleteStates(DeleteStates request, Draft draft, GroupTurn<A> turn) {
-    Set<Uuid> topics = new HashSet<>(state.topics().keySet());
-    topics.removeIf(id -> request.topics() != null && !request.topics().contains(id));
-    Set<TopicIdPartition> partitions = new HashSet<>();
-    for (Uuid id : topics) {
-      GroupTopic topic = turn.topics().find(id);
-      for (int k = 0; topic != null && k < topic.partitions(); k++) {
-        partitions.add(new TopicIdPartition(id, k));
-      }
-    }
-    draft.delete(topics);
-    return new Deletion(partitions);
+  public void recovered(GroupTurn<A> turn) {
+    super.recovered(turn);
+    settledVersion = -1;
+    states.reset();
   }
 
   // Offsets are in the share coordinator's states ---------------------------------------------
@@ -182,48 +201,5 @@ public final class ShareGroup<A> implements GroupMembers<A> {
   @Override
   public Optional<ToLongFunction<CommittedOffset>> retentionStart() {
     return Optional.empty();
-  }
-
-  // Time ------------------------------------------------------------------------------------
-
-  @Override
-  public long nextDeadlineMs() {
-    return sessions.nextMs();
-  }
-
-  @Override
-  public void tick(GroupTurn<A> turn) {
-    List<String> silent = sessions.expire(turn.nowMs());
-    if (!silent.isEmpty()) {
-      new Draft(state, turn).remove(silent);
-    }
-  }
-
-  @Override
-  public void prolongSessions(long byMs) {
-    sessions.prolong(byMs);
-  }
-
-  // Storage ---------------------------------------------------------------------------------
-
-  @Override
-  public List<GroupEvent> removal() {
-    return state.removal();
-  }
-
-  @Override
-  public void apply(GroupEvent event) {
-    if (event instanceof ShareEvent changed) {
-      state.apply(changed);
-      heartbeats.changed();
-    }
-  }
-
-  @Override
-  public void recovered(GroupTurn<A> turn) {
-    heartbeats.forget();
-    sessions.clear();
-    int sessionMs = turn.setting("share.session.timeout.ms");
-    state.members().keySet().forEach(id -> sessions.set(id, turn.nowMs() + sessionMs));
   }
 }

@@ -5,6 +5,7 @@ import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupType;
+import milena.group.modern.MemberHeartbeat;
 import org.apache.kafka.common.Uuid;
 
 /** Requests that only share groups know (KIP-932). Others answer GROUP_ID_NOT_FOUND. */
@@ -13,7 +14,6 @@ public sealed interface ShareRequest extends GroupRequest {
   /**
    * ShareGroupHeartbeat: a member joins, shows that it lives, or leaves.
    *
-   * @param epoch the member's, or one of those below
    * @param rackId null for no change
    * @param topics by name; null for no change
    */
@@ -24,9 +24,7 @@ public sealed interface ShareRequest extends GroupRequest {
       String clientId,
       String clientHost,
       List<String> topics)
-      implements ShareRequest {
-    public static final int JOINS = 0;
-    public static final int LEAVES = -1;
+      implements ShareRequest, MemberHeartbeat<TopicIdPartition> {
 
     public Heartbeat {
       topics = topics == null ? null : List.copyOf(topics);
@@ -34,7 +32,28 @@ public sealed interface ShareRequest extends GroupRequest {
 
     @Override
     public GroupType joins() {
-      return epoch == JOINS ? GroupType.SHARE : null;
+      return isJoining() ? GroupType.SHARE : null;
+    }
+
+    /** A member has no partition for itself, so it never has to let go of one first. */
+    @Override
+    public Set<TopicIdPartition> owned() {
+      return Set.of();
+    }
+
+    /**
+     * The member with what it has said now.
+     *
+     * @param known what it has said before; null for a new member
+     */
+    ShareMember member(ShareMember known) {
+      return new ShareMember(
+          rackId == null && known != null ? known.rackId() : rackId,
+          clientId,
+          clientHost,
+          topics == null && known != null
+              ? known.topics()
+              : topics.stream().distinct().sorted().toList());
     }
   }
 
@@ -44,9 +63,6 @@ public sealed interface ShareRequest extends GroupRequest {
       partitions = Set.copyOf(partitions);
     }
   }
-
-  /** ShareGroupDescribe. */
-  record Describe() implements ShareRequest {}
 
   /**
    * AlterShareGroupOffsets: prepares an empty or new group for other start offsets. Answered with

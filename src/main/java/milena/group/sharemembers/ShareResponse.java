@@ -1,10 +1,9 @@
 package milena.group.sharemembers;
 
-import java.util.List;
 import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupResponse;
-import milena.group.sharemembers.ShareEvent.ShareMember;
+import milena.group.modern.Description;
 
 /** Answers to {@link ShareRequest}s. Errors are a {@link GroupResponse.Refused}. */
 public sealed interface ShareResponse extends GroupResponse {
@@ -49,18 +48,11 @@ public sealed interface ShareResponse extends GroupResponse {
    * @param initialized the partitions with a state
    */
   record Described(
-      String state,
-      int epoch,
-      int assignmentEpoch,
-      List<DescribedMember> members,
-      Set<TopicIdPartition> initialized)
+      Description<ShareMember, TopicIdPartition> description, Set<TopicIdPartition> initialized)
       implements ShareResponse {
+
     public Described {
-      members = List.copyOf(members);
       initialized = Set.copyOf(initialized);
     }
   }
-
-  record DescribedMember(
-      String memberId, int epoch, ShareMember subscription, Set<TopicIdPartition> assigned) {}
 }

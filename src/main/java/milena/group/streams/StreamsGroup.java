@@ -1,127 +1,84 @@
 package milena.group.streams;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.ToLongFunction;
-import milena.group.message.Assignment;
-import milena.group.message.CommittedOffset;
-import milena.group.message.GroupEvent;
-import milena.group.message.GroupMembers;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import milena.group.message.GroupRequest;
-import milena.group.message.GroupRequest.CommitOffsets;
-import milena.group.message.GroupRequest.FetchOffsets;
+import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
+import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
-import milena.group.message.GroupType;
-import milena.group.modern.OffsetAccess;
-import milena.group.streams.StreamsEvent.MemberStored;
-import milena.group.streams.StreamsEvent.TopologyStored;
-import milena.group.streams.StreamsRequest.Describe;
+import milena.group.modern.Assignment;
+import milena.group.modern.Description;
+import milena.group.modern.Draft;
+import milena.group.modern.ModernGroup;
+import milena.group.streams.StickyAssignor.Candidate;
 import milena.group.streams.StreamsRequest.Heartbeat;
 import milena.group.streams.StreamsRequest.Leave;
 import milena.group.streams.StreamsResponse.Described;
-import milena.group.streams.StreamsResponse.DescribedMember;
 import milena.group.streams.StreamsResponse.Left;
 import milena.group.streams.TopologyView.Endpoints;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
 /**
- * The members of a streams group. Nearly everything happens in their heartbeats: a member that has
- * changed, or topics that have, begin a new group epoch; that needs a new target assignment; and
- * each member moves towards its target in its own heartbeats.
+ * The members of a streams group (KIP-1071). They bring the topology whose tasks they divide, and
+ * each answer tells them what keeps the application from running.
  *
  * @param <A> how the caller addresses a reply
  */
-public final class StreamsGroup<A> implements GroupMembers<A> {
-  private final StreamsConfig config;
-  private final StreamsState state = new StreamsState();
-  private final OffsetAccess<StreamsMember, Task> offsets = new OffsetAccess<>(state, m -> false);
-  private final TopologyView view = new TopologyView(state);
-  private final StreamsDeadlines deadlines = new StreamsDeadlines();
+public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final StreamsState state;
+  private final TopologyView view;
+
+  /** Until when a group that was empty waits for more members, in monotonic time. */
+  private long firstTargetMs = NEVER;
 
   /** The member that has asked to end the application; null if none has. */
   private String endedBy;
 
   public StreamsGroup(StreamsConfig config) {
-    this.config = config;
+    this(config, new StreamsState());
+  }
+
+  private StreamsGroup(StreamsConfig config, StreamsState state) {
+    super(state, config.maxSize());
+    this.state = state;
+    this.view = new TopologyView(state);
   }
 
   @Override
-  public GroupType type() {
-    return GroupType.STREAMS;
-  }
-
-  @Override
-  public String protocolType() {
-    return "streams";
-  }
-
-  @Override
-  public String stateName() {
-    return state.stateName();
-  }
-
-  @Override
-  public boolean isEmpty() {
-    return state.members().isEmpty();
-  }
-
-  @Override
-  public boolean isVacant() {
-    return isEmpty();
-  }
-
-  @Override
-  public boolean isStored() {
-    return state.isStored();
-  }
-
-  @Override
-  public boolean isSubscribedTo(String topic) {
-    return !isEmpty() && state.topology() != null && state.topology().readerOf(topic) != null;
-  }
-
-  @Override
-  public void decide(GroupRequest request, A from, GroupTurn<A> turn) {
-    turn.reply(from, answer(request, turn));
-  }
-
-  private GroupResponse answer(GroupRequest request, GroupTurn<A> turn) {
+  protected GroupResponse answer(GroupRequest request, Draft<StreamsMember, Task> draft) {
     if (request instanceof Heartbeat heartbeat) {
       // An application that was stopped may come back with another topology.
       Topology topology = isEmpty() ? heartbeat.topology() : state.topology();
-      if (topology == null) {
-        return new Refused(Errors.UNKNOWN_MEMBER_ID); // it joins again, and brings its topology
-      }
-      Refused refusal = refusal(heartbeat, topology, turn.topics());
-      return refusal == null ? heartbeat(heartbeat, topology, turn) : refusal;
+      Refused refused = check(heartbeat, topology, draft.topics());
+      return refused == null ? heartbeat(heartbeat, topology, draft) : refused;
     } else if (request instanceof Leave leave) {
-      return leave(leave, turn);
-    } else if (request instanceof Describe && state.topology() != null) {
-      return describe(turn.topics());
+      return leave(leave, draft);
     }
-    return Refused.by(GroupType.STREAMS, request);
+    return Refused.by(type(), request);
   }
 
+  // Heartbeats ------------------------------------------------------------------------------
+
   /** Why a heartbeat changes nothing; null if it is right. */
-  private Refused refusal(Heartbeat request, Topology topology, GroupTopics topics) {
-    if (state.member(request.memberId()) == null) {
-      if (!request.isJoining()) {
-        return new Refused(Errors.UNKNOWN_MEMBER_ID);
-      } else if (state.members().size() >= config.maxSize()) {
-        return new Refused(
-            Errors.GROUP_MAX_SIZE_REACHED,
-            "The group has " + config.maxSize() + " members already.");
-      }
+  private Refused check(Heartbeat request, Topology topology, GroupTopics topics) {
+    if (topology == null) {
+      return new Refused(Errors.UNKNOWN_MEMBER_ID); // it joins again, and brings its topology
     }
-    if (!state.assignment(request.memberId()).accepts(request.epoch(), request.owned())) {
-      return new Refused(Errors.FENCED_MEMBER_EPOCH);
+    Errors error = admission.check(request);
+    if (error == Errors.GROUP_MAX_SIZE_REACHED) {
+      return new Refused(error, "The group has " + admission.maxSize() + " members already.");
+    } else if (error != Errors.NONE) {
+      return new Refused(error);
     }
     Topology its = request.topology();
     if (its != null && its.epoch() >= topology.epoch() && !its.equals(topology)) {
@@ -135,77 +92,58 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
         : new Refused(Errors.INVALID_REQUEST, "The member has a task that isn't in the topology.");
   }
 
-  private StreamsResponse.Heartbeat heartbeat(
-      Heartbeat request, Topology topology, GroupTurn<A> turn) {
-    String memberId = request.memberId();
-    ConfiguredTopology now = view.configured(topology, turn.topics());
-    StreamsMember known = state.member(memberId);
-    StreamsMember member = request.member(known);
+  private GroupResponse heartbeat(
+      Heartbeat request, Topology topology, Draft<StreamsMember, Task> draft) {
+    String id = request.memberId();
+    GroupTurn<?> turn = draft.turn();
     Endpoints endpoints = view.endpoints(turn.topics());
     if (isEmpty()) {
-      deadlines.delayFirstTarget(turn);
+      delayFirstTarget(turn);
     }
-
-    StreamsChange change = new StreamsChange(state, turn);
     if (!topology.equals(state.topology())) {
-      change.write(new TopologyStored(topology));
+      draft.write(new TopologyStored(topology));
     }
-    if (!member.equals(known)) {
-      change.write(new MemberStored(memberId, member));
+    if (request.endsApplication() && endedBy == null) {
+      endedBy = id;
     }
-    change.updateEpoch(now, !member.equals(known));
+    Assignment<Task> before = state.assignment(id);
+    Assignment<Task> now = advance(id, request.member(state.member(id)), request.owned(), draft);
+    Set<Task> assigned = now.assigned().keySet();
+    boolean isNews =
+        request.isJoining()
+            || !now.assignsSameAs(before)
+            || request.owned() != null && !request.owned().equals(assigned);
+    return new StreamsResponse.Heartbeat(
+        now.epoch(),
+        heartbeatIntervalMs(turn),
+        statuses(state.member(id), turn),
+        isNews ? assigned : null,
+        endpoints.epoch(),
+        endpoints.epoch() == request.endpointEpoch() ? null : endpoints.all(),
+        configured(turn.topics()).missing());
+  }
+
+  private List<GroupStatus> statuses(StreamsMember member, GroupTurn<?> turn) {
     List<GroupStatus> statuses = new ArrayList<>();
-    if (member.topologyEpoch() < topology.epoch()) {
+    if (member.topologyEpoch() < state.topology().epoch()) {
       statuses.add(
           new GroupStatus(
               Status.STALE_TOPOLOGY,
               "The member has topology epoch %d, and the group has %d."
-                  .formatted(member.topologyEpoch(), topology.epoch())));
+                  .formatted(member.topologyEpoch(), state.topology().epoch())));
     }
-    updateTarget(change, now, turn, statuses);
-    Assignment<Task> before = state.assignment(memberId);
-    Assignment<Task> after = change.reconcile(memberId, request.owned());
-    deadlines.heard(memberId, member, before, after, turn);
-    if (request.endsApplication() && endedBy == null) {
-      endedBy = memberId;
-    }
-    addObstacles(now, statuses);
-    Set<Task> assigned = after.assigned().keySet();
-    boolean knowsTasks =
-        !request.isJoining()
-            && assigned.equals(before.assigned().keySet())
-            && (request.owned() == null || request.owned().equals(assigned));
-    return new StreamsResponse.Heartbeat(
-        after.epoch(),
-        turn.setting("streams.heartbeat.interval.ms"),
-        statuses,
-        knowsTasks ? null : assigned,
-        endpoints.epoch(),
-        endpoints.epoch() == request.endpointEpoch() ? null : endpoints.all(),
-        now.missing());
-  }
-
-  private void updateTarget(
-      StreamsChange change, ConfiguredTopology now, GroupTurn<A> turn, List<GroupStatus> statuses) {
-    if (deadlines.isFirstTargetDelayed()) {
+    if (firstTargetMs != NEVER) {
       statuses.add(
           new GroupStatus(Status.ASSIGNMENT_DELAYED, "The group waits for more members first."));
-    } else if (state.targetEpoch() < state.epoch()) {
-      int intervalMs = turn.setting("streams.assignment.interval.ms");
-      if (state.needsTarget(turn.wallMs(), intervalMs)) {
-        change.computeTarget(now);
-      } else {
-        statuses.add(
-            new GroupStatus(
-                Status.ASSIGNMENT_DELAYED,
-                "The last assignment is younger than " + intervalMs + " ms."));
-      }
+    } else if (state.isTargetBehind()) {
+      statuses.add(
+          new GroupStatus(
+              Status.ASSIGNMENT_DELAYED,
+              "The last assignment is younger than " + assignmentIntervalMs(turn) + " ms."));
     }
-  }
-
-  private void addObstacles(ConfiguredTopology now, List<GroupStatus> statuses) {
-    if (!now.isReady()) {
-      statuses.add(now.obstacle());
+    ConfiguredTopology topology = configured(turn.topics());
+    if (!topology.isReady()) {
+      statuses.add(topology.obstacle());
     }
     if (endedBy != null) {
       statuses.add(
@@ -213,105 +151,124 @@ public final class StreamsGroup<A> implements GroupMembers<A> {
               Status.SHUTDOWN_APPLICATION,
               "Member " + endedBy + " has failed and asked to end the whole application."));
     }
+    return statuses;
   }
 
-  private GroupResponse leave(Leave leave, GroupTurn<A> turn) {
+  private GroupResponse leave(Leave leave, Draft<StreamsMember, Task> draft) {
     if (state.member(leave.memberId()) == null) {
       return new Refused(Errors.UNKNOWN_MEMBER_ID);
     }
     if (leave.endsApplication() && endedBy == null) {
       endedBy = leave.memberId();
     }
-    remove(List.of(leave.memberId()), turn);
+    remove(List.of(leave.memberId()), draft);
     return new Left();
   }
 
-  private void remove(Collection<String> memberIds, GroupTurn<A> turn) {
-    new StreamsChange(state, turn).remove(memberIds);
-    deadlines.forget(memberIds);
-  }
+  // Rebalances ------------------------------------------------------------------------------
 
-  private GroupResponse describe(GroupTopics topics) {
-    List<DescribedMember> members = new ArrayList<>();
-    state
-        .members()
-        .forEach(
-            (id, member) ->
-                members.add(
-                    new DescribedMember(
-                        id,
-                        state.assignment(id).epoch(),
-                        member,
-                        state.assignment(id).assigned().keySet(),
-                        state.target(id))));
-    return new Described(
-        stateName(),
-        state.epoch(),
-        state.targetEpoch(),
-        view.configured(state.topology(), topics).topology(),
-        members);
+  private ConfiguredTopology configured(GroupTopics topics) {
+    return view.configured(state.topology(), topics);
   }
 
   @Override
-  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, GroupTurn<A> turn) {
-    return offsets.checkCommit(
-        commit, inTransaction, offset -> state.taskOf(offset.topic(), offset.partition()));
+  protected void updateEpoch(boolean isChanged, Draft<StreamsMember, Task> draft) {
+    ConfiguredTopology topology = configured(draft.topics());
+    SortedMap<String, String> settings =
+        new TreeMap<>(Map.of("num.standby.replicas", Integer.toString(standbys(draft.turn()))));
+    draft.raiseEpoch(
+        isChanged, topology.metadataHash(), new StreamsInputs(topology.validEpoch(), settings));
   }
 
+  /** The next heartbeat looks at topics and settings. */
   @Override
-  public Errors checkFetch(FetchOffsets fetch) {
-    return offsets.checkFetch(fetch);
+  protected void membersRemoved(Draft<StreamsMember, Task> draft) {
+    draft.raiseEpoch(true, state.metadataHash(), state.inputs());
   }
 
+  /** Without valid topics, nobody gets a task. */
   @Override
-  public boolean allowsOffsetDeletion() {
-    return true;
+  protected Map<String, Set<Task>> assign(GroupTurn<?> turn) {
+    SortedMap<String, Candidate> members = new TreeMap<>();
+    for (String id : state.members().keySet()) {
+      members.put(id, new Candidate(state.member(id).processId(), state.target(id)));
+    }
+    ConfiguredTopology topology = configured(turn.topics());
+    return topology.isReady() ? StickyAssignor.assign(members, topology, standbys(turn)) : Map.of();
   }
 
-  @Override
-  public Optional<ToLongFunction<CommittedOffset>> retentionStart() {
-    return Optional.of(CommittedOffset::commitTimestampMs);
+  private static int standbys(GroupTurn<?> turn) {
+    return turn.setting("streams.num.standby.replicas");
   }
 
-  @Override
-  public long nextDeadlineMs() {
-    return deadlines.nextMs();
-  }
+  // The first target waits for more members -------------------------------------------------
 
-  @Override
-  public void tick(GroupTurn<A> turn) {
-    Set<String> silent = deadlines.expire(turn.nowMs());
-    if (!silent.isEmpty()) {
-      remove(silent, turn); // the first target, if due, follows in the next tick
-    } else if (deadlines.endDelay(turn.nowMs()) && !isEmpty() && state.topology() != null) {
-      StreamsChange change = new StreamsChange(state, turn);
-      ConfiguredTopology now = view.configured(state.topology(), turn.topics());
-      change.updateEpoch(now, false);
-      change.computeTarget(now);
+  private void delayFirstTarget(GroupTurn<?> turn) {
+    int delayMs = turn.setting("streams.initial.rebalance.delay.ms");
+    if (delayMs > 0 && firstTargetMs == NEVER) {
+      firstTargetMs = turn.nowMs() + delayMs;
     }
   }
 
   @Override
-  public void prolongSessions(long byMs) {
-    deadlines.prolong(byMs);
+  protected boolean isTargetDue(GroupTurn<?> turn) {
+    return firstTargetMs == NEVER && super.isTargetDue(turn);
   }
 
   @Override
-  public List<GroupEvent> removal() {
-    return state.removal();
+  public long nextDeadlineMs() {
+    return Math.min(firstTargetMs, super.nextDeadlineMs());
   }
 
+  /** If members were removed, the first target follows in the next tick. */
   @Override
-  public void apply(GroupEvent event) {
-    if (event instanceof StreamsEvent stored) {
-      state.apply(stored);
-      view.membersChanged();
-      endedBy = isEmpty() ? null : endedBy;
+  public void tick(GroupTurn<A> turn) {
+    super.tick(turn);
+    if (turn.events().isEmpty() && firstTargetMs <= turn.nowMs()) {
+      firstTargetMs = NEVER;
+      if (!isEmpty() && state.topology() != null) {
+        Draft<StreamsMember, Task> draft = draft(turn);
+        updateEpoch(false, draft);
+        draft.setTarget(assign(turn));
+      }
     }
   }
 
   @Override
   public void recovered(GroupTurn<A> turn) {
-    deadlines.restart(state, turn);
+    super.recovered(turn);
+    firstTargetMs = NEVER;
+    if (!isEmpty() && !state.hadTarget()) {
+      delayFirstTarget(turn);
+    }
+  }
+
+  // State -----------------------------------------------------------------------------------
+
+  @Override
+  protected GroupResponse describe(
+      Description<StreamsMember, Task> description, GroupTopics topics) {
+    return state.topology() == null
+        ? Refused.by(type(), new Describe(type()))
+        : new Described(description, configured(topics).topology());
+  }
+
+  @Override
+  public String stateName() {
+    Topology topology = state.topology();
+    boolean isReady = topology != null && topology.epoch() == state.inputs().validTopology();
+    return isEmpty() || isReady ? super.stateName() : "NotReady";
+  }
+
+  @Override
+  protected Task unitOf(OffsetToCommit offset, GroupTopics topics) {
+    String reader = state.readerOf(offset.topic());
+    return reader == null ? null : Task.active(reader, offset.partition());
+  }
+
+  @Override
+  protected void stateChanged() {
+    view.membersChanged();
+    endedBy = isEmpty() ? null : endedBy;
   }
 }

@@ -1,8 +1,10 @@
 package milena.group.streams;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import milena.group.modern.ModernMember;
 
 /**
  * What a member has said about itself.
@@ -21,12 +23,26 @@ public record StreamsMember(
     int topologyEpoch,
     String processId,
     Endpoint endpoint,
-    SortedMap<String, String> clientTags) {
+    SortedMap<String, String> clientTags)
+    implements ModernMember {
+
   static final StreamsMember UNKNOWN =
       new StreamsMember(null, "", "", -1, -1, "", null, Collections.emptySortedMap());
 
   public StreamsMember {
     clientTags = Collections.unmodifiableSortedMap(new TreeMap<>(clientTags));
+  }
+
+  /** The topology names the topics for all members. */
+  @Override
+  public List<String> topics() {
+    return List.of();
+  }
+
+  /** As in Kafka, any change of a member begins a new group epoch. */
+  @Override
+  public Object subscription() {
+    return this;
   }
 
   /** Where an instance answers the user's queries about its state ({@code application.server}). */

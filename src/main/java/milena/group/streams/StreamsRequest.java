@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupType;
+import milena.group.modern.MemberHeartbeat;
 import milena.group.streams.StreamsMember.Endpoint;
 
 /** Requests that only streams groups know. Others answer GROUP_ID_NOT_FOUND. */
@@ -33,13 +34,10 @@ public sealed interface StreamsRequest extends GroupRequest {
       Endpoint endpoint,
       SortedMap<String, String> clientTags,
       boolean endsApplication)
-      implements StreamsRequest {
+      implements StreamsRequest, MemberHeartbeat<Task> {
+
     public Heartbeat {
       owned = owned == null ? null : Set.copyOf(owned);
-    }
-
-    boolean isJoining() {
-      return epoch == 0;
     }
 
     /**
@@ -68,7 +66,4 @@ public sealed interface StreamsRequest extends GroupRequest {
 
   /** StreamsGroupHeartbeat with epoch -1. */
   record Leave(String memberId, boolean endsApplication) implements StreamsRequest {}
-
-  /** StreamsGroupDescribe. */
-  record Describe() implements StreamsRequest {}
 }

@@ -3,6 +3,7 @@ package milena.group.streams;
 import java.util.List;
 import java.util.Set;
 import milena.group.message.GroupResponse;
+import milena.group.modern.Description;
 import milena.group.streams.Topology.InternalTopic;
 
 /** Answers to {@link StreamsRequest}s. Errors are a {@link GroupResponse.Refused}. */
@@ -37,18 +38,6 @@ public sealed interface StreamsResponse extends GroupResponse {
   /**
    * @param topology with the numbers of partitions if the topics are as they must be
    */
-  record Described(
-      String state,
-      int epoch,
-      int assignmentEpoch,
-      Topology topology,
-      List<DescribedMember> members)
-      implements StreamsResponse {
-    public Described {
-      members = List.copyOf(members);
-    }
-  }
-
-  record DescribedMember(
-      String memberId, int epoch, StreamsMember member, Set<Task> assigned, Set<Task> target) {}
+  record Described(Description<StreamsMember, Task> description, Topology topology)
+      implements StreamsResponse {}
 }

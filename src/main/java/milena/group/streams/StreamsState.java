@@ -1,53 +1,34 @@
 package milena.group.streams;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import milena.group.message.Assignment;
-import milena.group.message.ConsumerEvent.TargetEpoch;
-import milena.group.message.GroupEvent;
+import milena.group.message.GroupType;
+import milena.group.modern.Assignment;
 import milena.group.modern.GroupState;
-import milena.group.streams.StreamsEvent.AssignedStored;
-import milena.group.streams.StreamsEvent.EpochStored;
-import milena.group.streams.StreamsEvent.GroupEpoch;
-import milena.group.streams.StreamsEvent.MemberStored;
-import milena.group.streams.StreamsEvent.TargetEpochStored;
-import milena.group.streams.StreamsEvent.TargetStored;
-import milena.group.streams.StreamsEvent.TopologyStored;
+import milena.group.modern.ModernEvent;
+import milena.group.modern.ModernEvent.EpochStored;
+import milena.group.modern.ModernEvent.TargetEpochStored;
 import milena.group.streams.Task.Role;
 
 /** What is stored of a streams group's members, with their topology. */
 final class StreamsState extends GroupState<StreamsMember, Task> {
+
   /** The epoch of members that wait for the first target. With 0, they would have to join again. */
   private static final int BEFORE_TARGETS = 1;
 
-  private static final GroupEpoch NEW_GROUP =
-      new GroupEpoch(BEFORE_TARGETS, 0, -1, Collections.emptySortedMap());
-
   private Topology topology;
-  private GroupEpoch group = NEW_GROUP;
 
-  void apply(StreamsEvent event) {
-    if (event instanceof EpochStored stored) {
-      group = stored.value() == null ? NEW_GROUP : stored.value();
-      setEpoch(stored.value() == null ? 0 : group.epoch(), group.metadataHash());
-    } else if (event instanceof TargetEpochStored stored) {
-      TargetEpoch value = stored.value() == null ? new TargetEpoch(0, 0) : stored.value();
-      setTargetEpoch(value.epoch(), value.computedMs());
-    } else if (event instanceof TopologyStored stored) {
-      topology = stored.value();
-    } else if (event instanceof MemberStored stored) {
-      setMember(stored.memberId(), stored.value());
-    } else if (event instanceof TargetStored stored) {
-      setTarget(stored.memberId(), stored.value());
-    } else if (event instanceof AssignedStored stored) {
-      setAssignment(stored.memberId(), stored.value());
-    }
+  StreamsState() {
+    super(GroupType.STREAMS);
+  }
+
+  /** Null before the first member has joined. */
+  Topology topology() {
+    return topology;
   }
 
   @Override
-  public boolean isStored() {
-    return super.isStored() || topology != null;
+  public int epoch() {
+    return Math.max(super.epoch(), BEFORE_TARGETS);
   }
 
   @Override
@@ -60,20 +41,18 @@ final class StreamsState extends GroupState<StreamsMember, Task> {
     return super.targetEpoch() > 0;
   }
 
-  /** Null before the first member has joined. */
-  Topology topology() {
-    return topology;
-  }
-
-  GroupEpoch group() {
-    return group;
+  @Override
+  public StreamsInputs inputs() {
+    return super.inputs() instanceof StreamsInputs stored ? stored : StreamsInputs.NONE;
   }
 
   /**
    * Whether a member may get a task: no other member processes it, and the member's own process,
    * which has one state directory, doesn't have it in any role.
    */
-  boolean isFree(Task task, String memberId, String processId) {
+  @Override
+  public boolean isFree(Task task, String memberId) {
+    String processId = member(memberId).processId();
     return members().entrySet().stream()
         .filter(other -> !other.getKey().equals(memberId))
         .noneMatch(
@@ -86,41 +65,32 @@ final class StreamsState extends GroupState<StreamsMember, Task> {
             });
   }
 
-  /** The task that reads a partition; null if none does. */
-  Task taskOf(String topic, int partition) {
-    String reader = topology == null ? null : topology.readerOf(topic);
-    return reader == null ? null : Task.active(reader, partition);
+  @Override
+  public boolean isSubscribedTo(String topic) {
+    return !members().isEmpty() && readerOf(topic) != null;
   }
 
-  /** The state as Kafka's tools show it. */
-  String stateName() {
-    if (members().isEmpty()) {
-      return "Empty";
-    } else if (topology == null || topology.epoch() != group.validTopology()) {
-      return "NotReady";
-    } else if (group.epoch() > targetEpoch()) {
-      return "Assigning";
+  /** The subtopology that reads a topic; null if none does. */
+  String readerOf(String topic) {
+    return topology == null ? null : topology.readerOf(topic);
+  }
+
+  @Override
+  public boolean isStored() {
+    return super.isStored() || topology != null;
+  }
+
+  @Override
+  protected void apply(ModernEvent event) {
+    if (event instanceof TopologyStored stored) {
+      topology = stored.value();
+    } else {
+      super.apply(event);
     }
-    return isSettled() ? "Stable" : "Reconciling";
   }
 
-  /** The events that remove members, in Kafka's order. */
-  static List<StreamsEvent> removal(Iterable<String> memberIds) {
-    List<StreamsEvent> events = new ArrayList<>();
-    for (String memberId : memberIds) {
-      events.add(new AssignedStored(memberId, null));
-      events.add(new TargetStored(memberId, null));
-      events.add(new MemberStored(memberId, null));
-    }
-    return events;
-  }
-
-  /** The events that remove everything. */
-  List<GroupEvent> removal() {
-    List<GroupEvent> events = new ArrayList<>(removal(storedIds()));
-    events.add(new TargetEpochStored(null));
-    events.add(new EpochStored(null));
-    events.add(new TopologyStored(null));
-    return events;
+  @Override
+  protected List<ModernEvent> groupRemoval(TargetEpochStored target, EpochStored group) {
+    return List.of(target, group, new TopologyStored(null));
   }
 }

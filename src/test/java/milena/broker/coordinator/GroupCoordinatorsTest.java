@@ -36,6 +36,7 @@ import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupType;
 import milena.group.offsets.OffsetsConfig;
 import milena.group.sharemembers.ShareConfig;
 import milena.group.streams.StreamsConfig;
@@ -169,10 +170,11 @@ public class GroupCoordinatorsTest extends JUnitSuite {
 
   private List<String> describedMembers(String group) {
     return world
-        .ask(group, new ConsumerRequest.Describe(), ConsumerResponse.Described.class)
+        .ask(group, new Describe(GroupType.CONSUMER), ConsumerResponse.Described.class)
+        .description()
         .members()
         .stream()
-        .map(ConsumerResponse.DescribedMember::memberId)
+        .map(member -> member.memberId())
         .toList();
   }
 

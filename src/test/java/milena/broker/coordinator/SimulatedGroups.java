@@ -23,10 +23,7 @@ import milena.group.classic.ClassicConfig;
 import milena.group.consumer.ConsumerConfig;
 import milena.group.consumer.ConsumerRequest;
 import milena.group.consumer.ConsumerResponse;
-import milena.group.message.Assignment;
 import milena.group.message.CommittedOffset;
-import milena.group.message.ConsumerEvent.AssignedStored;
-import milena.group.message.ConsumerEvent.EpochStored;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupEvent.OffsetRemoved;
@@ -35,6 +32,7 @@ import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitInTransaction;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
+import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupRequest.Join;
@@ -48,6 +46,10 @@ import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupResponse.Synced;
+import milena.group.message.GroupType;
+import milena.group.modern.Assignment;
+import milena.group.modern.ModernEvent.AssignedStored;
+import milena.group.modern.ModernEvent.EpochStored;
 import milena.group.offsets.OffsetsConfig;
 import milena.group.sharemembers.ShareConfig;
 import milena.group.streams.StreamsConfig;
@@ -151,12 +153,14 @@ final class SimulatedGroups {
       check(stored.value().epoch() == ++groupEpoch, "NothingBuildsOnALostWrite", stored);
     } else if (event instanceof EpochStored) {
       groupEpoch = 0;
-    } else if (event instanceof AssignedStored stored) {
+    } else if (event instanceof AssignedStored<?> stored) {
       assigned(stored);
     }
   }
 
-  private void assigned(AssignedStored stored) {
+  private void assigned(AssignedStored<?> event) {
+    @SuppressWarnings("unchecked") // only consumer groups are here
+    AssignedStored<TopicIdPartition> stored = (AssignedStored<TopicIdPartition>) event;
     assignments.remove(stored.memberId());
     if (stored.value() != null) {
       for (Assignment<TopicIdPartition> other : assignments.values()) {
@@ -184,7 +188,7 @@ final class SimulatedGroups {
   }
 
   void describe(Consumer<Object> onAnswer) {
-    leader.ask(BUSY, new ConsumerRequest.Describe(), onAnswer::accept);
+    leader.ask(BUSY, new Describe(GroupType.CONSUMER), onAnswer::accept);
   }
 
   // Clients ---------------------------------------------------------------------------------

@@ -8,9 +8,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import milena.common.TopicIdPartition;
-import milena.group.consumer.ConsumerRequest;
+import milena.group.consumer.ConsumerMember;
 import milena.group.consumer.ConsumerResponse;
-import milena.group.message.ConsumerEvent.ConsumerMember;
+import milena.group.message.GroupRequest.Describe;
+import milena.group.message.GroupType;
+import milena.group.modern.Description.DescribedMember;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
@@ -61,7 +63,7 @@ public final class ConsumerGroupDescribeHandler
   private CompletionStage<DescribedGroup> describe(String groupId, int operations) {
     return groups.ask(
         groupId,
-        new ConsumerRequest.Describe(),
+        new Describe(GroupType.CONSUMER),
         ConsumerResponse.Described.class,
         described -> answer(groupId, described).setAuthorizedOperations(operations),
         error ->
@@ -78,25 +80,27 @@ public final class ConsumerGroupDescribeHandler
     ClusterImage image = images.current();
     return new DescribedGroup()
         .setGroupId(groupId)
-        .setGroupState(group.state())
-        .setGroupEpoch(group.epoch())
-        .setAssignmentEpoch(group.assignmentEpoch())
+        .setGroupState(group.description().state())
+        .setGroupEpoch(group.description().epoch())
+        .setAssignmentEpoch(group.description().targetEpoch())
         .setAssignorName(group.assignor())
-        .setMembers(group.members().stream().map(each -> member(each, image)).toList());
+        .setMembers(
+            group.description().members().stream().map(each -> member(each, image)).toList());
   }
 
-  private static Member member(ConsumerResponse.DescribedMember member, ClusterImage image) {
-    ConsumerMember said = member.subscription();
+  private static Member member(
+      DescribedMember<ConsumerMember, TopicIdPartition> member, ClusterImage image) {
+    ConsumerMember said = member.said();
     return new Member()
         .setMemberId(member.memberId())
         .setInstanceId(said.instanceId())
         .setRackId(said.rackId())
-        .setMemberEpoch(member.epoch())
+        .setMemberEpoch(member.assignment().epoch())
         .setClientId(said.clientId())
         .setClientHost(said.clientHost())
         .setSubscribedTopicNames(said.topics())
         .setSubscribedTopicRegex(said.pattern())
-        .setAssignment(assignment(member.assigned(), image))
+        .setAssignment(assignment(member.assignment().held(), image))
         .setTargetAssignment(assignment(member.target(), image))
         .setMemberType(said.classic() == null ? CONSUMER_MEMBER : CLASSIC_MEMBER);
   }

@@ -5,12 +5,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
+import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupType;
+import milena.group.modern.Description.DescribedMember;
 import milena.group.streams.StreamsMember;
-import milena.group.streams.StreamsRequest.Describe;
 import milena.group.streams.StreamsResponse.Described;
-import milena.group.streams.StreamsResponse.DescribedMember;
 import milena.group.streams.Task;
 import milena.group.streams.Task.Role;
 import milena.group.streams.Topology;
@@ -54,7 +55,7 @@ public final class StreamsGroupDescribeHandler
                 .map(
                     id ->
                         groups
-                            .ask(id, new Describe())
+                            .ask(id, new Describe(GroupType.STREAMS))
                             .thenApply(
                                 response ->
                                     answer(response, request.includeAuthorizedOperations())
@@ -68,11 +69,14 @@ public final class StreamsGroupDescribeHandler
       return new DescribedGroup().setErrorCode(error.code()).setErrorMessage(error.message());
     }
     return new DescribedGroup()
-        .setGroupState(group.state())
-        .setGroupEpoch(group.epoch())
-        .setAssignmentEpoch(group.assignmentEpoch())
+        .setGroupState(group.description().state())
+        .setGroupEpoch(group.description().epoch())
+        .setAssignmentEpoch(group.description().targetEpoch())
         .setTopology(topology(group.topology()))
-        .setMembers(group.members().stream().map(StreamsGroupDescribeHandler::member).toList())
+        .setMembers(
+            group.description().members().stream()
+                .map(StreamsGroupDescribeHandler::member)
+                .toList())
         .setAuthorizedOperations(
             wantsOperations ? AuthorizedOperations.GROUP : AuthorizedOperations.UNKNOWN);
   }
@@ -111,11 +115,11 @@ public final class StreamsGroupDescribeHandler
         .toList();
   }
 
-  private static Member member(DescribedMember from) {
-    StreamsMember member = from.member();
+  private static Member member(DescribedMember<StreamsMember, Task> from) {
+    StreamsMember member = from.said();
     return new Member()
         .setMemberId(from.memberId())
-        .setMemberEpoch(from.epoch())
+        .setMemberEpoch(from.assignment().epoch())
         .setRackId(member.rackId())
         .setClientId(member.clientId())
         .setClientHost(member.clientHost())
@@ -128,7 +132,7 @@ public final class StreamsGroupDescribeHandler
                     .setHost(member.endpoint().host())
                     .setPort(member.endpoint().port()))
         .setClientTags(pairs(member.clientTags()))
-        .setAssignment(assignment(from.assigned()))
+        .setAssignment(assignment(from.assignment().assigned().keySet()))
         .setTargetAssignment(assignment(from.target()));
   }
 

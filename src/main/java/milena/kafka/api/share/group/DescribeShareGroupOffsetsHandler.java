@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.TopicIdPartition;
-import milena.group.sharemembers.ShareRequest.Describe;
+import milena.group.message.GroupRequest.Describe;
+import milena.group.message.GroupType;
 import milena.group.sharemembers.ShareResponse.Described;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
@@ -72,7 +73,7 @@ public final class DescribeShareGroupOffsetsHandler
     return groups
         .ask(
             groupId,
-            new Describe(),
+            new Describe(GroupType.SHARE),
             Described.class,
             group -> describe(request, group.initialized()),
             error ->

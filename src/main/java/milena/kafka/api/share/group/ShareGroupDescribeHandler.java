@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.common.TopicIdPartition;
-import milena.group.sharemembers.ShareRequest.Describe;
+import milena.group.message.GroupRequest.Describe;
+import milena.group.message.GroupType;
+import milena.group.modern.Description.DescribedMember;
+import milena.group.sharemembers.ShareMember;
 import milena.group.sharemembers.ShareResponse.Described;
-import milena.group.sharemembers.ShareResponse.DescribedMember;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
@@ -58,7 +60,7 @@ public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDes
   private CompletionStage<DescribedGroup> describe(String groupId, int operations) {
     return groups.ask(
         groupId,
-        new Describe(),
+        new Describe(GroupType.SHARE),
         Described.class,
         described -> answer(groupId, described).setAuthorizedOperations(operations),
         error ->
@@ -75,22 +77,25 @@ public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDes
     ClusterImage image = images.current();
     return new DescribedGroup()
         .setGroupId(groupId)
-        .setGroupState(group.state())
-        .setGroupEpoch(group.epoch())
-        .setAssignmentEpoch(group.assignmentEpoch())
+        .setGroupState(group.description().state())
+        .setGroupEpoch(group.description().epoch())
+        .setAssignmentEpoch(group.description().targetEpoch())
         .setAssignorName(ASSIGNOR)
-        .setMembers(group.members().stream().map(member -> member(member, image)).toList());
+        .setMembers(
+            group.description().members().stream().map(member -> member(member, image)).toList());
   }
 
-  private static Member member(DescribedMember member, ClusterImage image) {
+  private static Member member(
+      DescribedMember<ShareMember, TopicIdPartition> member, ClusterImage image) {
     return new Member()
         .setMemberId(member.memberId())
-        .setRackId(member.subscription().rackId())
-        .setMemberEpoch(member.epoch())
-        .setClientId(member.subscription().clientId())
-        .setClientHost(member.subscription().clientHost())
-        .setSubscribedTopicNames(member.subscription().topics())
-        .setAssignment(new Assignment().setTopicPartitions(byTopic(member.assigned(), image)));
+        .setRackId(member.said().rackId())
+        .setMemberEpoch(member.assignment().epoch())
+        .setClientId(member.said().clientId())
+        .setClientHost(member.said().clientHost())
+        .setSubscribedTopicNames(member.said().topics())
+        .setAssignment(
+            new Assignment().setTopicPartitions(byTopic(member.assignment().held(), image)));
   }
 
   /** Leaves out deleted topics, which have no name any more. */

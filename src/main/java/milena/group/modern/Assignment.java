@@ -1,4 +1,4 @@
-package milena.group.message;
+package milena.group.modern;
 
 import java.util.HashSet;
 import java.util.Map;
@@ -50,9 +50,14 @@ public record Assignment<P>(
   }
 
   /** Whether the member has had this since that epoch, or longer. */
-  public boolean holdsSince(int thatEpoch, P unit) {
+  boolean holdsSince(int thatEpoch, P unit) {
     Integer since = assigned.getOrDefault(unit, pendingRevocation.get(unit));
     return since != null && since <= thatEpoch;
+  }
+
+  /** Whether the member may use the same as in the other, whatever their epochs. */
+  public boolean assignsSameAs(Assignment<P> other) {
+    return this == other || assigned.keySet().equals(other.assigned.keySet());
   }
 
   /** All that the member may still use. */
@@ -69,7 +74,7 @@ public record Assignment<P>(
    *
    * @param owned what the member says it has; null if it doesn't say
    */
-  public boolean accepts(int itsEpoch, Set<P> owned) {
+  boolean accepts(int itsEpoch, Set<P> owned) {
     return itsEpoch == 0
         || itsEpoch == epoch
         || itsEpoch == previousEpoch

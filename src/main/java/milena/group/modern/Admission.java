@@ -1,25 +1,48 @@
 package milena.group.modern;
 
 import java.util.function.Function;
-import java.util.function.Predicate;
-import milena.group.message.Assignment;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.FetchOffsets;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides who may commit and read offsets. A member that has missed its last epoch may still commit
- * for what has been its own since before.
+ * Decides by their ids and epochs who may send heartbeats, commit offsets and read them.
  *
- * @param isClassic whether a member uses the classic protocol
+ * @param maxSize the most members that the group may have
  */
-public record OffsetAccess<M, P>(GroupState<M, P> state, Predicate<M> isClassic) {
+public record Admission<M extends ModernMember, P>(GroupState<M, P> state, int maxSize) {
+
+  /** NONE if the sender is a member as the group knows it, or may become one. */
+  public Errors check(MemberHeartbeat<P> request) {
+    return check(request, state.member(request.memberId()) != null);
+  }
+
+  /** The same, for kinds in which the member id alone doesn't make the sender a member. */
+  public Errors check(MemberHeartbeat<P> request, boolean isMember) {
+    if (!request.isJoining() && state.epoch() == 0) {
+      return Errors.GROUP_ID_NOT_FOUND;
+    }
+    if (isMember) {
+      boolean leaves = request.epoch() < MemberHeartbeat.JOINS;
+      return leaves
+              || state.assignment(request.memberId()).accepts(request.epoch(), request.owned())
+          ? Errors.NONE
+          : Errors.FENCED_MEMBER_EPOCH;
+    }
+    if (!request.isJoining()) {
+      return Errors.UNKNOWN_MEMBER_ID;
+    }
+    return state.members().size() < maxSize ? Errors.NONE : Errors.GROUP_MAX_SIZE_REACHED;
+  }
 
   /**
+   * A member that has missed its last epoch may still commit for what has been its own since
+   * before.
+   *
    * @param unitOf what a member must have to commit this offset; null if nobody can have that
    */
-  public Errors checkCommit(
+  Errors checkCommit(
       CommitOffsets commit, boolean inTransaction, Function<OffsetToCommit, P> unitOf) {
     int epoch = commit.generation();
     if (epoch < 0 && state.members().isEmpty()) {
@@ -32,7 +55,7 @@ public record OffsetAccess<M, P>(GroupState<M, P> state, Predicate<M> isClassic)
     if (member == null) {
       return Errors.UNKNOWN_MEMBER_ID;
     }
-    if (!inTransaction && !commit.understandsGroupNotFound() && !isClassic.test(member)) {
+    if (!inTransaction && !commit.understandsGroupNotFound() && !member.isClassic()) {
       return Errors.UNSUPPORTED_VERSION; // nor does the client understand the errors below
     }
     Assignment<P> assignment = state.assignment(commit.memberId());
@@ -45,7 +68,7 @@ public record OffsetAccess<M, P>(GroupState<M, P> state, Predicate<M> isClassic)
     return isFine ? Errors.NONE : stale(member);
   }
 
-  public Errors checkFetch(FetchOffsets fetch) {
+  Errors checkFetch(FetchOffsets fetch) {
     if (fetch.memberId() == null && fetch.memberEpoch() < 0) {
       return Errors.NONE;
     }
@@ -58,7 +81,7 @@ public record OffsetAccess<M, P>(GroupState<M, P> state, Predicate<M> isClassic)
         : stale(member);
   }
 
-  private Errors stale(M member) {
-    return isClassic.test(member) ? Errors.ILLEGAL_GENERATION : Errors.STALE_MEMBER_EPOCH;
+  private static Errors stale(ModernMember member) {
+    return member.isClassic() ? Errors.ILLEGAL_GENERATION : Errors.STALE_MEMBER_EPOCH;
   }
 }

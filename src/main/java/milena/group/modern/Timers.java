@@ -1,33 +1,32 @@
-package milena.group.consumer;
+package milena.group.modern;
 
 import java.util.SortedSet;
 import java.util.TreeSet;
-import milena.group.modern.Deadlines;
 
 /**
  * The members' deadlines. A member is removed when its session ends without a heartbeat, or when it
  * holds up a rebalance for longer than its rebalance timeout.
  */
-final class Timers {
+public final class Timers {
   private final Deadlines sessions = new Deadlines();
   private final Deadlines steps = new Deadlines();
 
   /** A member has shown that it is alive. */
-  void extendSession(String memberId, long untilMs) {
+  public void extendSession(String memberId, long untilMs) {
     sessions.set(memberId, untilMs);
   }
 
   /** The rebalance waits for the member's next step from now on. */
-  void expectStep(String memberId, long untilMs) {
+  public void expectStep(String memberId, long untilMs) {
     steps.set(memberId, untilMs);
   }
 
   /** Whether the rebalance waits for the member's next step. */
-  boolean isStepExpected(String memberId) {
+  public boolean isStepExpected(String memberId) {
     return steps.has(memberId);
   }
 
-  void stepDone(String memberId) {
+  public void stepDone(String memberId) {
     steps.remove(memberId);
   }
 

@@ -1,0 +1,24 @@
+package milena.group.modern;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What the descriptions of all kinds say.
+ *
+ * @param state as ListGroups shows it
+ * @param members by member id
+ */
+public record Description<M, P>(
+    String state, int epoch, int targetEpoch, List<DescribedMember<M, P>> members) {
+
+  public Description {
+    members = List.copyOf(members);
+  }
+
+  /**
+   * @param said what the member has said about itself
+   */
+  public record DescribedMember<M, P>(
+      String memberId, M said, Assignment<P> assignment, Set<P> target) {}
+}

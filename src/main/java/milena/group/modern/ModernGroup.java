@@ -1,0 +1,297 @@
+package milena.group.modern;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import milena.group.message.CommittedOffset;
+import milena.group.message.GroupEvent;
+import milena.group.message.GroupMembers;
+import milena.group.message.GroupRequest;
+import milena.group.message.GroupRequest.CommitOffsets;
+import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
+import milena.group.message.GroupRequest.Describe;
+import milena.group.message.GroupRequest.FetchOffsets;
+import milena.group.message.GroupResponse;
+import milena.group.message.GroupTopics;
+import milena.group.message.GroupTurn;
+import milena.group.message.GroupType;
+import milena.group.modern.Description.DescribedMember;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The members of a consumer, share or streams group: a deterministic, single-threaded state
+ * machine. A rebalance happens in the members' heartbeats ({@link #advance}), and nobody waits for
+ * all others.
+ *
+ * <p>A kind implements {@link #answer}, {@link #assign} and {@link #describe}. It overrides other
+ * methods only where Kafka's protocol for it differs. Its settings for a single group begin with
+ * its name, as {@code consumer.session.timeout.ms} does.
+ *
+ * @param <A> how the caller addresses a reply
+ * @param <M> what a member says about itself
+ * @param <P> what the members divide among them: partitions, or tasks
+ */
+public abstract class ModernGroup<A, M extends ModernMember, P> implements GroupMembers<A> {
+  private final GroupState<M, P> state;
+  protected final Admission<M, P> admission;
+
+  /** The deadlines are lost with the coordinator; {@link #recovered} sets them anew. */
+  protected final Timers timers = new Timers();
+
+  protected ModernGroup(GroupState<M, P> state, int maxSize) {
+    this.state = state;
+    this.admission = new Admission<>(state, maxSize);
+  }
+
+  // What each kind says ---------------------------------------------------------------------
+
+  /** Answers a request other than {@link Describe}, with {@link Refused#by} if it is foreign. */
+  protected abstract GroupResponse answer(GroupRequest request, Draft<M, P> draft);
+
+  /** Computes a target assignment for the members as they are now, by member id. */
+  protected abstract Map<String, Set<P>> assign(GroupTurn<?> turn);
+
+  /** Adds what only this kind has to the description. */
+  protected abstract GroupResponse describe(Description<M, P> description, GroupTopics topics);
+
+  // Requests --------------------------------------------------------------------------------
+
+  @Override
+  public final void decide(GroupRequest request, A from, GroupTurn<A> turn) {
+    turn.reply(
+        from,
+        request instanceof Describe describe && describe.type() == type()
+            ? describe(description(), turn.topics())
+            : answer(request, draft(turn)));
+  }
+
+  protected final Draft<M, P> draft(GroupTurn<?> turn) {
+    return new Draft<>(state, timers, turn);
+  }
+
+  private Description<M, P> description() {
+    List<DescribedMember<M, P>> members = new ArrayList<>();
+    state
+        .members()
+        .forEach(
+            (id, said) ->
+                members.add(
+                    new DescribedMember<>(id, said, state.assignment(id), state.target(id))));
+    return new Description<>(stateName(), state.epoch(), state.targetEpoch(), members);
+  }
+
+  // Rebalances ------------------------------------------------------------------------------
+
+  /**
+   * The steps of every heartbeat that was admitted. Most heartbeats write nothing.
+   *
+   * <pre>
+   *   subscription or topics changed  ->  the group epoch grows
+   *   group epoch above target epoch  ->  a new target assignment is computed
+   *   member not at its target        ->  the member takes its next step
+   * </pre>
+   *
+   * @param said what the member says about itself
+   * @param owned what it says it has; null if it doesn't say
+   * @return what the member has now; the same object as before if nothing has changed
+   */
+  public final Assignment<P> advance(String id, M said, Set<P> owned, Draft<M, P> draft) {
+    GroupTurn<?> turn = draft.turn();
+    timers.extendSession(id, turn.nowMs() + sessionTimeoutMs(said, turn));
+    boolean isChanged = draft.setMember(id, said);
+    updateEpoch(isChanged, draft);
+    if (isTargetDue(turn)) {
+      draft.setTarget(assign(turn));
+    }
+    if (isChanged || !state.isReconciled(id)) {
+      step(id, owned, draft);
+    }
+    return state.assignment(id);
+  }
+
+  /**
+   * Raises the group epoch in a heartbeat, if the target may have to be another.
+   *
+   * @param isChanged whether the member is new or has changed its subscription
+   */
+  protected void updateEpoch(boolean isChanged, Draft<M, P> draft) {
+    draft.raiseEpoch(isChanged);
+  }
+
+  /** Targets are computed at intervals, so that members that join together cause few rebalances. */
+  protected boolean isTargetDue(GroupTurn<?> turn) {
+    long sinceMs = turn.wallMs() - state.targetComputedMs();
+    return state.isTargetBehind() && (sinceMs < 0 || sinceMs >= assignmentIntervalMs(turn));
+  }
+
+  private void step(String id, Set<P> owned, Draft<M, P> draft) {
+    Assignment<P> current = state.assignment(id);
+    Set<P> target = wanted(id, draft.topics());
+    Assignment<P> next =
+        Reconciliation.step(
+            current, state.targetEpoch(), target, owned, unit -> state.isFree(unit, id));
+    if (next != current) {
+      draft.setAssignment(id, next);
+      awaitRevocation(id, draft.turn());
+    }
+  }
+
+  /** The part of its target that a member moves towards. */
+  protected Set<P> wanted(String id, GroupTopics topics) {
+    return state.target(id);
+  }
+
+  /** Gives the member its rebalance timeout from now on, if it must let go of something. */
+  private void awaitRevocation(String id, GroupTurn<?> turn) {
+    if (state.assignment(id).state() == Assignment.State.UNREVOKED) {
+      timers.expectStep(id, turn.nowMs() + state.member(id).rebalanceTimeoutMs());
+    } else {
+      timers.stepDone(id);
+    }
+  }
+
+  /** Removes members that have left, or have died. */
+  public final void remove(Collection<String> ids, Draft<M, P> draft) {
+    ids.forEach(draft::removeMember);
+    membersRemoved(draft);
+    if (isEmpty()) {
+      draft.setEmptyTarget();
+    }
+  }
+
+  /** Raises the group epoch after members were removed. */
+  protected void membersRemoved(Draft<M, P> draft) {
+    draft.raiseEpoch(true);
+  }
+
+  // Time ------------------------------------------------------------------------------------
+
+  protected int sessionTimeoutMs(M member, GroupTurn<?> turn) {
+    return turn.setting(type().displayName() + ".session.timeout.ms");
+  }
+
+  protected final int heartbeatIntervalMs(GroupTurn<?> turn) {
+    return turn.setting(type().displayName() + ".heartbeat.interval.ms");
+  }
+
+  protected final int assignmentIntervalMs(GroupTurn<?> turn) {
+    return turn.setting(type().displayName() + ".assignment.interval.ms");
+  }
+
+  @Override
+  public long nextDeadlineMs() {
+    return timers.nextMs();
+  }
+
+  @Override
+  public void tick(GroupTurn<A> turn) {
+    Set<String> expired = timers.expire(turn.nowMs());
+    if (!expired.isEmpty()) {
+      remove(expired, draft(turn));
+    }
+  }
+
+  @Override
+  public final void prolongSessions(long byMs) {
+    timers.prolong(byMs);
+  }
+
+  /** All members have a full session, and those that must let go of something the full time. */
+  @Override
+  public void recovered(GroupTurn<A> turn) {
+    timers.clear();
+    for (String id : state.members().keySet()) {
+      timers.extendSession(id, turn.nowMs() + sessionTimeoutMs(state.member(id), turn));
+      awaitRevocation(id, turn);
+    }
+  }
+
+  // Offsets ---------------------------------------------------------------------------------
+
+  @Override
+  public Errors checkCommit(CommitOffsets commit, boolean inTransaction, GroupTurn<A> turn) {
+    return admission.checkCommit(commit, inTransaction, offset -> unitOf(offset, turn.topics()));
+  }
+
+  /** What a member must have to commit this offset with an earlier epoch; null if none may. */
+  protected P unitOf(OffsetToCommit offset, GroupTopics topics) {
+    return null;
+  }
+
+  @Override
+  public Errors checkFetch(FetchOffsets fetch) {
+    return admission.checkFetch(fetch);
+  }
+
+  @Override
+  public boolean allowsOffsetDeletion() {
+    return true;
+  }
+
+  @Override
+  public Optional<ToLongFunction<CommittedOffset>> retentionStart() {
+    return Optional.of(CommittedOffset::commitTimestampMs);
+  }
+
+  // State -----------------------------------------------------------------------------------
+
+  @Override
+  public final GroupType type() {
+    return state.type();
+  }
+
+  @Override
+  public final String protocolType() {
+    return type().displayName();
+  }
+
+  @Override
+  public String stateName() {
+    if (isEmpty()) {
+      return "Empty";
+    } else if (state.isTargetBehind()) {
+      return "Assigning";
+    }
+    return state.isSettled() ? "Stable" : "Reconciling";
+  }
+
+  @Override
+  public final boolean isEmpty() {
+    return state.members().isEmpty();
+  }
+
+  @Override
+  public boolean isVacant() {
+    return isEmpty();
+  }
+
+  @Override
+  public final boolean isStored() {
+    return state.isStored();
+  }
+
+  @Override
+  public final boolean isSubscribedTo(String topic) {
+    return state.isSubscribedTo(topic);
+  }
+
+  @Override
+  public final List<GroupEvent> removal() {
+    return state.removal();
+  }
+
+  @Override
+  public final void apply(GroupEvent event) {
+    if (event instanceof ModernEvent stored && stored.type() == type()) {
+      state.apply(stored);
+      stateChanged();
+    }
+  }
+
+  /** Forgets what was derived from the state. It is called for the events of a turn after it. */
+  protected void stateChanged() {}
+}

@@ -1,0 +1,23 @@
+package milena.group.modern;
+
+import java.util.List;
+
+/** What a member has said about itself: an immutable value, which is stored when it changes. */
+public interface ModernMember {
+
+  /** The topics that the member names. */
+  List<String> topics();
+
+  /** The part that the target depends on. The group epoch grows when it isn't equal any more. */
+  default Object subscription() {
+    return topics();
+  }
+
+  /** How long the member may take to let go of something. */
+  int rebalanceTimeoutMs();
+
+  /** Whether the member still speaks the classic protocol, and knows only its errors. */
+  default boolean isClassic() {
+    return false;
+  }
+}

@@ -1,0 +1,135 @@
+package milena.group.sharemembers;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import milena.common.TopicIdPartition;
+import milena.group.message.GroupTopics.GroupTopic;
+import milena.group.message.GroupTurn;
+import milena.group.modern.Draft;
+import milena.group.sharemembers.ShareResponse.Deletion;
+import milena.group.sharemembers.ShareResponse.Initialization;
+import milena.group.sharemembers.TopicsStored.ShareTopic;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Keeps track of the group's states at the share coordinator. The group stores that it will create
+ * or delete states, an answer tells the caller to do it, and the result comes back as a request.
+ */
+final class PartitionStates {
+  private final ShareGroupState state;
+  private final int retryMs;
+
+  /** When the share coordinator was last asked to create states, by topic. */
+  private final Map<Uuid, Long> askedMs = new HashMap<>();
+
+  PartitionStates(ShareGroupState state, int retryMs) {
+    this.state = state;
+    this.retryMs = retryMs;
+  }
+
+  /** Forgets what was asked, because the answer may be lost. */
+  void reset() {
+    askedMs.clear();
+  }
+
+  /** The subscribed partitions without a state, unless the share coordinator is creating it. */
+  Set<TopicIdPartition> missing(GroupTurn<?> turn) {
+    Set<TopicIdPartition> found = new HashSet<>();
+    for (GroupTopic topic : turn.topics().existing(state.subscribedTopics())) {
+      ShareTopic known = state.topics().get(topic.id());
+      for (int k = 0; k < topic.partitions(); k++) {
+        boolean isCared =
+            known != null
+                && (known.initialized().contains(k)
+                    || known.initializing().contains(k) && isAsked(topic.id(), turn.nowMs()));
+        if (!isCared) {
+          found.add(new TopicIdPartition(topic.id(), k));
+        }
+      }
+    }
+    return found;
+  }
+
+  private boolean isAsked(Uuid topicId, long nowMs) {
+    Long ms = askedMs.get(topicId);
+    return ms != null && nowMs - ms < retryMs;
+  }
+
+  boolean isInitializing() {
+    return state.topics().values().stream()
+        .anyMatch(topic -> !topic.initialized().containsAll(topic.initializing()));
+  }
+
+  /** Notes that states are being created. A partition keeps its former one until then. */
+  Initialization initialize(Set<TopicIdPartition> partitions, Draft<?, ?> draft) {
+    if (!partitions.isEmpty()) {
+      partitions.forEach(each -> askedMs.put(each.topicId(), draft.turn().nowMs()));
+      change(partitions, true, draft);
+    }
+    return new Initialization(state.epoch(), partitions);
+  }
+
+  /** Notes that these states exist, except for those that were given up meanwhile. */
+  void initialized(Set<TopicIdPartition> partitions, Draft<?, ?> draft) {
+    change(partitions, false, draft);
+  }
+
+  private void change(Set<TopicIdPartition> partitions, boolean isInitializing, Draft<?, ?> draft) {
+    Map<Uuid, ShareTopic> topics = existingTopics(draft);
+    for (TopicIdPartition each : partitions) {
+      GroupTopic topic = draft.topics().find(each.topicId());
+      ShareTopic known = topics.get(each.topicId());
+      Set<Integer> initializing = new HashSet<>(known == null ? Set.of() : known.initializing());
+      Set<Integer> initialized = new HashSet<>(known == null ? Set.of() : known.initialized());
+      boolean isAwaited = initializing.remove(each.partition());
+      if (topic != null && (isInitializing || isAwaited)) {
+        (isInitializing ? initializing : initialized).add(each.partition());
+        topics.put(topic.id(), new ShareTopic(topic.name(), initializing, initialized, false));
+      }
+    }
+    write(topics, draft);
+  }
+
+  /**
+   * Notes that states are being deleted, also what may be left of an earlier deletion.
+   *
+   * @param ids of topics; null for all
+   */
+  Deletion delete(Set<Uuid> ids, Draft<?, ?> draft) {
+    Map<Uuid, ShareTopic> topics = existingTopics(draft);
+    Set<TopicIdPartition> partitions = new HashSet<>();
+    for (Map.Entry<Uuid, ShareTopic> topic : topics.entrySet()) {
+      Uuid id = topic.getKey();
+      if (ids == null || ids.contains(id)) {
+        topic.setValue(new ShareTopic(topic.getValue().name(), Set.of(), Set.of(), true));
+        for (int k = draft.topics().find(id).partitions() - 1; k >= 0; k--) {
+          partitions.add(new TopicIdPartition(id, k));
+        }
+      }
+    }
+    write(topics, draft);
+    return new Deletion(partitions);
+  }
+
+  /** Notes that these topics have no state any more, unless somebody needs them again. */
+  void deleted(Set<Uuid> ids, Draft<?, ?> draft) {
+    Map<Uuid, ShareTopic> topics = existingTopics(draft);
+    topics.entrySet().removeIf(each -> ids.contains(each.getKey()) && each.getValue().isDeleting());
+    write(topics, draft);
+  }
+
+  /** The share coordinator forgets deleted topics by itself. */
+  private Map<Uuid, ShareTopic> existingTopics(Draft<?, ?> draft) {
+    Map<Uuid, ShareTopic> existing = new HashMap<>(state.topics());
+    existing.keySet().removeIf(id -> draft.topics().find(id) == null);
+    return existing;
+  }
+
+  private void write(Map<Uuid, ShareTopic> topics, Draft<?, ?> draft) {
+    if (!topics.equals(state.topics())) {
+      draft.write(new TopicsStored(topics));
+    }
+  }
+}
