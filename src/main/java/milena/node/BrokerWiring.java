@@ -15,18 +15,17 @@ import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.InternalTopics;
 import milena.kafka.api.RequestSender;
-import milena.kafka.api.admin.Certificates;
-import milena.kafka.api.admin.ClusterWiring;
-import milena.kafka.api.admin.ConfigWiring;
-import milena.kafka.api.admin.DescribeClusterHandler;
-import milena.kafka.api.admin.TopicWiring;
+import milena.kafka.api.admin.cluster.ClusterWiring;
+import milena.kafka.api.admin.cluster.DescribeClusterHandler;
+import milena.kafka.api.admin.config.Certificates;
+import milena.kafka.api.admin.config.ConfigWiring;
+import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.data.DataWiring;
 import milena.kafka.api.group.CoordinatorTopic;
 import milena.kafka.api.group.FindCoordinatorHandler;
 import milena.kafka.api.group.GroupAccess;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.group.GroupWiring;
-import milena.kafka.api.security.SecurityWiring;
 import milena.kafka.api.share.delivery.ShareWiring;
 import milena.kafka.api.share.group.GroupStates;
 import milena.kafka.api.share.group.ShareGroupWiring;
@@ -43,6 +42,7 @@ import milena.kafka.api.transaction.TransactionSweeper;
 import milena.kafka.api.transaction.TransactionVerifier;
 import milena.kafka.api.transaction.TransactionWiring;
 import milena.kafka.api.transaction.WriteTxnMarkersHandler;
+import milena.kafka.api.user.UserWiring;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.client.BrokerConnections;
@@ -155,7 +155,7 @@ final class BrokerWiring {
             ShareGroupWiring.apis(parts, groups, protocols, groupStates, brokers()),
             ShareWiring.apis(parts, protocols, states, readAhead, node.metrics()),
             ShareStateWiring.apis(states),
-            SecurityWiring.apis(parts),
+            UserWiring.apis(parts),
             LoginWiring.apis(),
             telemetry.start(parts, node.metrics())),
         parts);

@@ -17,12 +17,12 @@ import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.ServedFeatures;
-import milena.kafka.api.admin.Certificates;
-import milena.kafka.api.admin.ClusterWiring;
-import milena.kafka.api.admin.ConfigWiring;
-import milena.kafka.api.admin.DescribeControllersHandler;
-import milena.kafka.api.admin.DescribeControllersHandler.Controllers;
-import milena.kafka.api.security.SecurityWiring;
+import milena.kafka.api.admin.cluster.ClusterWiring;
+import milena.kafka.api.admin.cluster.DescribeControllersHandler;
+import milena.kafka.api.admin.cluster.DescribeControllersHandler.Controllers;
+import milena.kafka.api.admin.config.Certificates;
+import milena.kafka.api.admin.config.ConfigWiring;
+import milena.kafka.api.user.UserWiring;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.api.wiring.ApiTable;
@@ -65,7 +65,7 @@ final class ControllerWiring {
     Set<ApiKeys> keys = EnumSet.copyOf(LoginWiring.OF_CONTROLLERS);
     keys.addAll(ClusterWiring.OF_CONTROLLERS);
     keys.addAll(ConfigWiring.OF_CONTROLLERS);
-    keys.addAll(SecurityWiring.OF_CONTROLLERS);
+    keys.addAll(UserWiring.OF_CONTROLLERS);
     return keys;
   }
 
@@ -93,7 +93,7 @@ final class ControllerWiring {
             LoginWiring.apis(),
             ClusterWiring.apis(parts, controllers),
             ConfigWiring.apis(parts, true, LogbackLevels.ofThisProcess(), UNCHANGED),
-            SecurityWiring.apis(parts));
+            UserWiring.apis(parts));
     return new ApiTable(announced(), subjects, parts).forClients();
   }
 

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import milena.kafka.api.admin.LogLevels;
+import milena.kafka.api.admin.config.LogLevels;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 

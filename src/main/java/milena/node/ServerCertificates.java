@@ -1,7 +1,7 @@
 package milena.node;
 
 import milena.common.config.BrokerConfig;
-import milena.kafka.api.admin.Certificates;
+import milena.kafka.api.admin.config.Certificates;
 import milena.kafka.server.KafkaServer;
 
 /** The certificates of a {@link KafkaServer}. */

@@ -6,18 +6,18 @@ import milena.broker.partition.PartitionRegistry;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
-import milena.kafka.api.admin.ClusterWiring;
-import milena.kafka.api.admin.ConfigWiring;
-import milena.kafka.api.admin.TopicWiring;
+import milena.kafka.api.admin.cluster.ClusterWiring;
+import milena.kafka.api.admin.config.ConfigWiring;
+import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.data.DataWiring;
 import milena.kafka.api.group.GroupWiring;
-import milena.kafka.api.security.SecurityWiring;
 import milena.kafka.api.share.delivery.ShareWiring;
 import milena.kafka.api.share.group.ShareGroupWiring;
 import milena.kafka.api.share.state.ShareStateWiring;
 import milena.kafka.api.streams.StreamsWiring;
 import milena.kafka.api.telemetry.TelemetryWiring;
 import milena.kafka.api.transaction.TransactionWiring;
+import milena.kafka.api.user.UserWiring;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.server.LoginWiring;
@@ -58,7 +58,7 @@ final class IdleApis {
             ShareGroupWiring.apis(parts, null, null, null, null),
             ShareWiring.apis(parts, null, null, null, new Metrics()),
             ShareStateWiring.apis(null),
-            SecurityWiring.apis(parts),
+            UserWiring.apis(parts),
             LoginWiring.apis(),
             TelemetryWiring.apis(parts, List.of(), null)),
         parts);

@@ -7,7 +7,7 @@ import static org.junit.Assert.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import java.util.List;
-import milena.kafka.api.admin.LogLevels;
+import milena.kafka.api.admin.config.LogLevels;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 import org.slf4j.LoggerFactory;

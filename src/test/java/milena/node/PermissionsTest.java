@@ -28,7 +28,7 @@ import milena.kafka.api.ImageBox;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
-import milena.kafka.api.security.AclAuthorizer;
+import milena.kafka.api.user.AclAuthorizer;
 import milena.kafka.api.wiring.ApiTable;
 import milena.metadata.PartitionImage;
 import milena.metadata.SecurityEvent;

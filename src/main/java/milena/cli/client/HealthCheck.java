@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import milena.common.ClientText;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
-import milena.kafka.api.admin.ProblemsQuestion;
+import milena.kafka.api.admin.cluster.ProblemsQuestion;
 import milena.kafka.authentication.SecurityValues;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;

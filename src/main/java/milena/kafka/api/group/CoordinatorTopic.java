@@ -9,7 +9,7 @@ import milena.broker.controller.Controller;
 import milena.common.Outcome;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
-import milena.kafka.api.admin.TopicReadiness;
+import milena.kafka.api.admin.topic.TopicReadiness;
 import milena.metadata.NewTopic;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.ReadableMetadata;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import milena.broker.group.GroupClock;
 import milena.broker.group.GroupCoordinators;
-import milena.kafka.api.admin.TopicWiring;
+import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.permission.Access;
 import milena.kafka.api.permission.StreamsPermissions;

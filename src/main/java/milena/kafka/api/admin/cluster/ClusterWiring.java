@@ -1,0 +1,100 @@
+package milena.kafka.api.admin.cluster;
+
+import akka.actor.typed.ActorRef;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import milena.broker.partition.ReplicaDirectory;
+import milena.broker.partition.ReplicaReconciler;
+import milena.common.Problems;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.changes.ClusterChanges;
+import milena.kafka.api.changes.TopicChanges;
+import milena.kafka.api.permission.TopicPermissions;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.metadata.ImageSource;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The APIs for the cluster's voters, brokers and features, and for where replicas lie. */
+public final class ClusterWiring {
+  /** What a controller listener serves, too. */
+  public static final Set<ApiKeys> OF_CONTROLLERS =
+      Set.of(
+          ApiKeys.DESCRIBE_CLUSTER,
+          ApiKeys.DESCRIBE_QUORUM,
+          ApiKeys.ADD_RAFT_VOTER,
+          ApiKeys.REMOVE_RAFT_VOTER,
+          ApiKeys.UNREGISTER_BROKER,
+          ApiKeys.UPDATE_FEATURES,
+          ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+          ApiKeys.LIST_PARTITION_REASSIGNMENTS);
+
+  private ClusterWiring() {}
+
+  /**
+   * @param describeCluster tells of the brokers, or at a controller listener of the controllers
+   */
+  public static List<Api<?>> apis(
+      ApiParts parts, ApiHandler<DescribeClusterRequestData> describeCluster) {
+    ImageSource images = parts.images();
+    ControllerClient controller = parts.controller();
+    Voters voters = new Voters(controller, images);
+    LongSupplier clockMs = System::currentTimeMillis;
+    FollowerPositions followers = new FollowerPositions(images, parts.replicas(), clockMs);
+    return List.of(
+        Api.of(ApiKeys.DESCRIBE_CLUSTER, describeCluster, TopicPermissions::describeCluster),
+        Api.onCluster(
+            ApiKeys.DESCRIBE_QUORUM,
+            new DescribeQuorumHandler(
+                controller, parts.settings().broker(), images, followers, clockMs),
+            AclOperation.DESCRIBE),
+        Api.onCluster(ApiKeys.ADD_RAFT_VOTER, new AddRaftVoterHandler(voters), AclOperation.ALTER)
+            .logged(ClusterChanges::voterAdded),
+        Api.onCluster(
+                ApiKeys.REMOVE_RAFT_VOTER, new RemoveRaftVoterHandler(voters), AclOperation.ALTER)
+            .logged(ClusterChanges::voterRemoved),
+        Api.onCluster(
+                ApiKeys.UNREGISTER_BROKER,
+                new UnregisterBrokerHandler(controller),
+                AclOperation.ALTER)
+            .logged(ClusterChanges::unregistered),
+        Api.onCluster(
+                ApiKeys.UPDATE_FEATURES,
+                new UpdateFeaturesHandler(images, parts.waits(), controller),
+                AclOperation.ALTER)
+            .logged(ClusterChanges::featuresChanged),
+        Api.onCluster(
+                ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                new AlterPartitionReassignmentsHandler(controller),
+                AclOperation.ALTER)
+            .logged(TopicChanges::reassigned),
+        Api.onCluster(
+            ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+            new ListPartitionReassignmentsHandler(images),
+            AclOperation.DESCRIBE));
+  }
+
+  /** The APIs for this broker's log directories. */
+  public static List<Api<?>> ofDirectories(
+      ApiParts parts,
+      List<ReplicaDirectory> directories,
+      ActorRef<ReplicaReconciler.Command> reconciler,
+      Problems problems) {
+    return List.of(
+        Api.onCluster(
+            ApiKeys.DESCRIBE_LOG_DIRS,
+            new ProblemsQuestion(
+                new DescribeLogDirsHandler(parts.replicas(), directories), problems),
+            AclOperation.DESCRIBE),
+        Api.onCluster(
+                ApiKeys.ALTER_REPLICA_LOG_DIRS,
+                new AlterReplicaLogDirsHandler(
+                    parts.images(), directories, reconciler, parts.scheduler()),
+                AclOperation.ALTER)
+            .logged(TopicChanges::movedToDirectory));
+  }
+}

@@ -1,0 +1,42 @@
+package milena.kafka.api.admin.cluster;
+
+import java.util.concurrent.CompletionStage;
+import milena.broker.controller.Controller;
+import milena.broker.controller.Controller.BrokerGone;
+import milena.common.Outcome;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.RequestContext;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** UnregisterBroker: removes a broker that is gone for good (KIP-631). */
+public final class UnregisterBrokerHandler implements ApiHandler<UnregisterBrokerRequestData> {
+  private static final int PATIENCE_MS = 30_000;
+
+  private final ControllerClient controller;
+
+  public UnregisterBrokerHandler(ControllerClient controller) {
+    this.controller = controller;
+  }
+
+  @Override
+  public CompletionStage<UnregisterBrokerResponseData> handle(
+      RequestContext context, UnregisterBrokerRequestData request) {
+    return controller
+        .<BrokerGone>ask(
+            PATIENCE_MS, replyTo -> new Controller.UnregisterBroker(request.brokerId(), replyTo))
+        .thenApply(
+            gone -> {
+              // REQUEST_TIMED_OUT is the only temporary error that clients retry here.
+              Outcome outcome =
+                  gone.outcome().toError() == Errors.NOT_CONTROLLER
+                      ? Outcome.of(Errors.REQUEST_TIMED_OUT)
+                      : gone.outcome();
+              return new UnregisterBrokerResponseData()
+                  .setErrorCode(outcome.errorCode())
+                  .setErrorMessage(outcome.message());
+            });
+  }
+}

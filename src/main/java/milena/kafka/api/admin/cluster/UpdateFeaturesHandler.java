@@ -1,0 +1,184 @@
+package milena.kafka.api.admin.cluster;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import milena.broker.controller.ClusterCommands;
+import milena.broker.controller.Controller;
+import milena.common.Outcome;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.ImageWaits;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.ServedFeatures;
+import milena.kafka.api.ServedFeatures.Feature;
+import milena.metadata.ImageSource;
+import milena.metadata.decision.FeatureLevels;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatureResult;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * UpdateFeatures (KIP-584). Operators may change the levels in {@link FeatureLevels}. The other
+ * levels are fixed by Milena's version, so only the current one can be set.
+ *
+ * <p>{@code kafka-features upgrade --release-version} sends all features of a release in one
+ * request. If that is the current release, unsupported features are ignored, because one error
+ * would fail the whole request.
+ */
+public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesRequestData> {
+  private static final String METADATA_VERSION = "metadata.version";
+  private static final byte UPGRADE_ONLY = 1;
+  private static final byte UNSAFE_DOWNGRADE = 3;
+  private static final short ALL_OR_NONE = 2;
+
+  private final ImageSource images;
+  private final ImageWaits waits;
+  private final ControllerClient controller;
+
+  public UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerClient controller) {
+    this.images = images;
+    this.waits = waits;
+    this.controller = controller;
+  }
+
+  @Override
+  public CompletionStage<UpdateFeaturesResponseData> handle(
+      RequestContext context, UpdateFeaturesRequestData request) {
+    UpdateFeaturesResponseData response = new UpdateFeaturesResponseData();
+    List<Feature> features = ServedFeatures.of(images.current()).features();
+    FeatureUpdateKey release = request.featureUpdates().find(METADATA_VERSION);
+    boolean namesRelease = release != null && check(features, release, context.apiVersion()).ok();
+    Map<String, Short> changed = new HashMap<>();
+    for (FeatureUpdateKey update : request.featureUpdates()) {
+      Outcome outcome =
+          find(features, update) != null || !namesRelease
+              ? check(features, update, context.apiVersion())
+              : Outcome.SUCCESS;
+      if (outcome.ok() && mayChange(update.feature())) {
+        changed.put(update.feature(), update.maxVersionLevel());
+      }
+      if (context.apiVersion() < ALL_OR_NONE) {
+        response
+            .results()
+            .add(
+                new UpdatableFeatureResult()
+                    .setFeature(update.feature())
+                    .setErrorCode(outcome.errorCode())
+                    .setErrorMessage(outcome.message()));
+      } else if (!outcome.ok() && response.errorCode() == Errors.NONE.code()) {
+        response
+            .setErrorCode(outcome.errorCode())
+            .setErrorMessage(
+                "The update failed for all features since the following feature had an error: "
+                    + outcome.message());
+      }
+    }
+    return request.validateOnly() || response.errorCode() != Errors.NONE.code()
+        ? CompletableFuture.completedFuture(response)
+        : change(changed, request.timeoutMs()).thenApply(done -> response);
+  }
+
+  private static boolean mayChange(String feature) {
+    return feature.equals(FeatureLevels.TRANSACTION_VERSION)
+        || feature.equals(FeatureLevels.KRAFT_VERSION)
+        || FeatureLevels.GROUP_PROTOCOLS.containsKey(feature);
+  }
+
+  /** Completes when this node shows the levels. */
+  private CompletionStage<?> change(Map<String, Short> levels, int timeoutMs) {
+    Short transactionVersion = levels.remove(FeatureLevels.TRANSACTION_VERSION);
+    CompletionStage<?> groups =
+        levels.isEmpty()
+            ? CompletableFuture.completedFuture(null)
+            : changeGroupProtocols(levels, timeoutMs);
+    return transactionVersion == null
+        ? groups
+        : groups.thenCompose(done -> changeTransactionVersion(transactionVersion, timeoutMs));
+  }
+
+  private CompletionStage<?> changeGroupProtocols(Map<String, Short> levels, int timeoutMs) {
+    return controller
+        .<ClusterCommands.GroupProtocolsChanged>ask(
+            timeoutMs, replyTo -> new ClusterCommands.ChangeGroupProtocols(levels, replyTo))
+        .thenCompose(
+            reply -> {
+              reply.outcome().requireOk();
+              return waits.until(
+                  image ->
+                      levels.entrySet().stream()
+                          .allMatch(
+                              each ->
+                                  FeatureLevels.groupProtocol(image, each.getKey())
+                                      == each.getValue()),
+                  timeoutMs);
+            });
+  }
+
+  private CompletionStage<?> changeTransactionVersion(short level, int timeoutMs) {
+    return controller
+        .<Controller.TransactionVersionChanged>ask(
+            timeoutMs, replyTo -> new Controller.ChangeTransactionVersion(level, replyTo))
+        .thenCompose(
+            reply -> {
+              reply.outcome().requireOk();
+              return waits.until(
+                  image -> FeatureLevels.transactionVersion(image) == level, timeoutMs);
+            });
+  }
+
+  /** Returns null for unknown features. */
+  private static Feature find(List<Feature> features, FeatureUpdateKey update) {
+    return features.stream()
+        .filter(each -> each.name().equals(update.feature()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Outcome check(List<Feature> features, FeatureUpdateKey update, short apiVersion) {
+    Feature feature = find(features, update);
+    short level = update.maxVersionLevel();
+    boolean mayGoDown =
+        apiVersion == 0 ? update.allowDowngrade() : update.upgradeType() != UPGRADE_ONLY;
+    if (update.upgradeType() < UPGRADE_ONLY || update.upgradeType() > UNSAFE_DOWNGRADE) {
+      return invalid(update, "The controller does not support the given upgrade type.");
+    }
+    if (level < 0) {
+      return invalid(update, "A feature version cannot be less than 0.");
+    }
+    if (feature == null) {
+      return level == 0
+          ? Outcome.SUCCESS
+          : invalid(update, "The controller does not support this feature.");
+    }
+    if (level == feature.finalizedLevel()) {
+      return Outcome.SUCCESS;
+    }
+    if (level > feature.maxVersion() || (level != 0 && level < feature.minVersion())) {
+      return invalid(
+          update,
+          "The controller only supports versions %d-%d."
+              .formatted(feature.minVersion(), feature.maxVersion()));
+    }
+    if (level < feature.finalizedLevel() && !mayGoDown) {
+      return invalid(
+          update,
+          "Can't downgrade the version of this feature without setting the upgrade type to"
+              + " either safe or unsafe downgrade.");
+    }
+    return mayChange(feature.name())
+        ? Outcome.SUCCESS
+        : invalid(update, "The level of this feature goes with the version of Milena.");
+  }
+
+  private static Outcome invalid(FeatureUpdateKey update, String why) {
+    return Outcome.of(
+        Errors.INVALID_UPDATE_VERSION,
+        "Invalid update version %d for feature %s. %s"
+            .formatted(update.maxVersionLevel(), update.feature(), why));
+  }
+}

@@ -1,0 +1,22 @@
+package milena.kafka.api.admin.config;
+
+import org.apache.kafka.common.errors.InvalidRequestException;
+
+/** Checks of resource names, shared by the APIs for settings. */
+final class ConfigResources {
+  private ConfigResources() {}
+
+  /** Fails unless the name is this broker's id: each broker answers only for itself. */
+  static void requireNode(String name, int nodeId, String orElse) {
+    int id;
+    try {
+      id = Integer.parseInt(name);
+    } catch (NumberFormatException e) {
+      throw new InvalidRequestException("Broker id must be an integer, but it is: " + name);
+    }
+    if (id != nodeId) {
+      throw new InvalidRequestException(
+          "Unexpected broker id, expected " + nodeId + orElse + ", but received " + name);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package milena.kafka.api.admin.config;
+
+import java.util.List;
+import java.util.Set;
+import milena.kafka.api.changes.ClusterChanges;
+import milena.kafka.api.permission.ConfigPermissions;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The APIs for settings. */
+public final class ConfigWiring {
+  /** What a controller listener serves, too. */
+  public static final Set<ApiKeys> OF_CONTROLLERS =
+      Set.of(ApiKeys.DESCRIBE_CONFIGS, ApiKeys.ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS);
+
+  private ConfigWiring() {}
+
+  /**
+   * @param isForAnyBroker true at a controller listener, which takes changes of any broker's
+   *     settings
+   */
+  public static List<Api<?>> apis(
+      ApiParts parts, boolean isForAnyBroker, LogLevels logLevels, Certificates certificates) {
+    ConfigAlterations alterations =
+        new ConfigAlterations(
+            parts.nodeId(),
+            isForAnyBroker,
+            parts.controller(),
+            parts.settings(),
+            logLevels,
+            certificates,
+            parts.blocking());
+    return List.of(
+        Api.of(
+            ApiKeys.DESCRIBE_CONFIGS,
+            new DescribeConfigsHandler(parts.nodeId(), parts.images(), parts.settings(), logLevels),
+            ConfigPermissions::describe),
+        Api.of(
+                ApiKeys.ALTER_CONFIGS,
+                new AlterConfigsHandler(alterations),
+                ConfigPermissions::alter)
+            .logged(ClusterChanges::settingsReplaced),
+        Api.of(
+                ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                new IncrementalAlterConfigsHandler(alterations),
+                ConfigPermissions::alterIncrementally)
+            .logged(ClusterChanges::settingsChanged),
+        Api.onCluster(
+            ApiKeys.LIST_CONFIG_RESOURCES,
+            new ListConfigResourcesHandler(parts.images()),
+            AclOperation.DESCRIBE_CONFIGS));
+  }
+}

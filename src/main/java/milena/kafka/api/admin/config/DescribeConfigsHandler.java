@@ -1,0 +1,182 @@
+package milena.kafka.api.admin.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import milena.common.config.ConfigLayers;
+import milena.common.config.ConfigLayers.SourcedValue;
+import milena.common.config.ConfigSource;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.admin.config.ConfigDescriptions.Described;
+import milena.metadata.ClusterImage;
+import milena.metadata.EffectiveSettings;
+import milena.metadata.ImageSource;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * DescribeConfigs: the settings of topics, groups, this broker and its loggers, with their sources.
+ */
+public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestData> {
+  private final int nodeId;
+  private final ImageSource images;
+  private final EffectiveSettings settings;
+  private final LogLevels logLevels;
+
+  public DescribeConfigsHandler(
+      int nodeId, ImageSource images, EffectiveSettings settings, LogLevels logLevels) {
+    this.nodeId = nodeId;
+    this.images = images;
+    this.settings = settings;
+    this.logLevels = logLevels;
+  }
+
+  @Override
+  public CompletionStage<DescribeConfigsResponseData> handle(
+      RequestContext context, DescribeConfigsRequestData request) {
+    ClusterImage image = images.current();
+    DescribeConfigsResponseData response = new DescribeConfigsResponseData();
+    for (DescribeConfigsResource resource : request.resources()) {
+      DescribeConfigsResult result =
+          new DescribeConfigsResult()
+              .setResourceType(resource.resourceType())
+              .setResourceName(resource.resourceName());
+      try {
+        result.setConfigs(entries(request, resource, described(image, resource)));
+      } catch (ApiException e) {
+        result
+            .setErrorCode(Errors.forException(e).code())
+            .setErrorMessage(e.getMessage())
+            .setConfigs(List.of());
+      }
+      response.results().add(result);
+    }
+    return CompletableFuture.completedFuture(response);
+  }
+
+  private List<Described> described(ClusterImage image, DescribeConfigsResource resource) {
+    String name = resource.resourceName();
+    ConfigLayers broker = settings.broker(image).layers();
+    return switch (ConfigResource.Type.forId(resource.resourceType())) {
+      case TOPIC -> {
+        Topic.validate(name);
+        if (image.topic(name) == null) {
+          throw new UnknownTopicOrPartitionException(Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
+        }
+        yield ConfigDescriptions.ofTopic(
+            image.config(new ConfigResource(ConfigResource.Type.TOPIC, name)), broker);
+      }
+      case BROKER -> {
+        if (name.isEmpty()) {
+          yield ConfigDescriptions.ofAllBrokers(
+              image.config(new ConfigResource(ConfigResource.Type.BROKER, "")));
+        }
+        ConfigResources.requireNode(name, nodeId, " or empty string");
+        yield ConfigDescriptions.ofBroker(broker);
+      }
+      case BROKER_LOGGER -> {
+        if (name.isEmpty()) {
+          throw new InvalidRequestException("Broker id must not be empty");
+        }
+        ConfigResources.requireNode(name, nodeId, "");
+        yield loggers();
+      }
+      case CLIENT_METRICS -> {
+        if (name.isEmpty()) {
+          throw new InvalidRequestException("Client metrics subscription name must not be empty");
+        }
+        yield ConfigDescriptions.ofClientMetrics(
+            image.config(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name)));
+      }
+      case GROUP -> {
+        if (name.isEmpty()) {
+          throw new InvalidRequestException("Group name must not be empty");
+        }
+        yield ConfigDescriptions.ofGroup(
+            image.config(new ConfigResource(ConfigResource.Type.GROUP, name)), broker);
+      }
+      default ->
+          throw new InvalidRequestException(
+              "Unexpected resource type "
+                  + resource.resourceType()
+                  + " for resource "
+                  + resource.resourceName());
+    };
+  }
+
+  private List<Described> loggers() {
+    List<Described> loggers = new ArrayList<>();
+    for (Map.Entry<String, String> each : new TreeMap<>(logLevels.levels()).entrySet()) {
+      loggers.add(
+          new Described(
+              each.getKey(),
+              null,
+              each.getValue(),
+              ConfigSource.DYNAMIC_BROKER_LOGGER,
+              false,
+              List.of()));
+    }
+    return loggers;
+  }
+
+  private static List<DescribeConfigsResourceResult> entries(
+      DescribeConfigsRequestData request,
+      DescribeConfigsResource resource,
+      List<Described> described) {
+    List<String> wanted = resource.configurationKeys();
+    List<DescribeConfigsResourceResult> entries = new ArrayList<>();
+    for (Described each : described) {
+      if (wanted == null || wanted.isEmpty() || wanted.contains(each.name())) {
+        entries.add(entry(request, each));
+      }
+    }
+    return entries;
+  }
+
+  private static DescribeConfigsResourceResult entry(
+      DescribeConfigsRequestData request, Described each) {
+    boolean logger = each.source() == ConfigSource.DYNAMIC_BROKER_LOGGER;
+    DescribeConfigsResourceResult entry =
+        new DescribeConfigsResourceResult()
+            .setName(each.name())
+            .setValue(shown(each.value()))
+            .setReadOnly(each.readOnly())
+            .setConfigSource(each.source().id())
+            .setIsSensitive(!logger && each.sensitive())
+            .setConfigType(each.type());
+    if (request.includeSynonyms()) {
+      for (SourcedValue sources : each.sources()) {
+        entry
+            .synonyms()
+            .add(
+                new DescribeConfigsSynonym()
+                    .setName(sources.name())
+                    .setValue(each.sensitive() ? null : shown(sources.value()))
+                    .setSource(sources.source().id()));
+      }
+    }
+    return entry.setDocumentation(request.includeDocumentation() ? each.documentation() : null);
+  }
+
+  /** Values that exceed the protocol's limit may have been stored by older versions. */
+  private static String shown(String value) {
+    return value == null || Utils.utf8Length(value) <= Short.MAX_VALUE
+        ? value
+        : "(too long to be shown)";
+  }
+}

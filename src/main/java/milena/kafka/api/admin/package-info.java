@@ -1,2 +1,0 @@
-/** APIs for topics, settings and the cluster. */
-package milena.kafka.api.admin;

@@ -1,0 +1,146 @@
+package milena.kafka.api.admin.topic;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import milena.broker.controller.Controller;
+import milena.common.config.BrokerConfig;
+import milena.common.config.ConfigSource;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.InternalTopics;
+import milena.metadata.CreatedTopic;
+import milena.metadata.EffectiveSettings;
+import milena.metadata.NewTopic;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Creates missing topics that a client asks for. The answer waits briefly for them, so that the
+ * client's first attempt to write succeeds.
+ */
+public final class AutoCreation {
+  private static final int PATIENCE_MS = 1000;
+
+  /** The errors of topics that could not be created, by name. */
+  record Failures(Map<String, Errors> byName) {
+    /** The error for a topic that is missing from the image. */
+    Errors of(String name) {
+      return Topic.isValid(name)
+          ? byName.getOrDefault(name, Errors.UNKNOWN_TOPIC_OR_PARTITION)
+          : Errors.INVALID_TOPIC_EXCEPTION;
+    }
+  }
+
+  static final Failures NOTHING = new Failures(Map.of());
+
+  private final ControllerClient controller;
+  private final EffectiveSettings settings;
+  private final TopicReadiness readiness;
+
+  /** Topics being created, so that concurrent requests create each one once. */
+  private final Map<String, CompletableFuture<CreatedTopic>> inProgress = new ConcurrentHashMap<>();
+
+  public AutoCreation(
+      ControllerClient controller, EffectiveSettings settings, TopicReadiness readiness) {
+    this.controller = controller;
+    this.settings = settings;
+    this.readiness = readiness;
+  }
+
+  /** Completes, never exceptionally, when the topics are ready or time is up. */
+  CompletableFuture<Failures> create(Collection<String> names) {
+    List<CompletableFuture<CreatedTopic>> made = new ArrayList<>();
+    List<NewTopic> wanted = new ArrayList<>();
+    for (String name : names) {
+      CompletableFuture<CreatedTopic> mine = new CompletableFuture<>();
+      CompletableFuture<CreatedTopic> other = inProgress.putIfAbsent(name, mine);
+      made.add(other == null ? mine : other);
+      if (other == null) {
+        mine.whenComplete((topic, failure) -> inProgress.remove(name, mine));
+        wanted.add(topic(name, settings.broker()));
+      }
+    }
+    if (!wanted.isEmpty()) {
+      ask(wanted);
+    }
+    return CompletableFuture.allOf(made.toArray(CompletableFuture[]::new))
+        .handle((done, failure) -> made.stream().filter(AutoCreation::isKnown).toList())
+        .thenCompose(
+            known -> {
+              Map<Uuid, Integer> ready = new HashMap<>();
+              Map<String, Errors> failures = new HashMap<>();
+              for (CompletableFuture<CreatedTopic> each : known) {
+                CreatedTopic topic = each.join();
+                if (topic.outcome().ok()) {
+                  ready.put(topic.id(), topic.partitions());
+                } else {
+                  failures.put(topic.name(), toClient(topic.outcome().toError()));
+                }
+              }
+              return readiness.await(ready, PATIENCE_MS).thenApply(done -> new Failures(failures));
+            })
+        .completeOnTimeout(NOTHING, PATIENCE_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private static boolean isKnown(CompletableFuture<CreatedTopic> made) {
+    return made.isDone() && !made.isCompletedExceptionally();
+  }
+
+  private void ask(List<NewTopic> wanted) {
+    controller
+        .<Controller.TopicsCreated>ask(
+            settings.broker().network().requestTimeoutMs(),
+            replyTo -> new Controller.CreateTopics(wanted, false, replyTo))
+        .whenComplete(
+            (reply, failure) -> {
+              if (failure == null) {
+                for (CreatedTopic topic : reply.topics()) {
+                  CompletableFuture<CreatedTopic> waiting = inProgress.get(topic.name());
+                  if (waiting != null) {
+                    waiting.complete(topic);
+                  }
+                }
+              }
+              for (NewTopic topic : wanted) {
+                CompletableFuture<CreatedTopic> waiting = inProgress.get(topic.name());
+                if (waiting != null && failure != null) {
+                  waiting.completeExceptionally(failure);
+                }
+              }
+            });
+  }
+
+  private static NewTopic topic(String name, BrokerConfig config) {
+    return InternalTopics.find(name, config)
+        .orElseGet(
+            () ->
+                new NewTopic(
+                    name,
+                    isConfigured(config, "num.partitions") ? config.topics().partitions() : -1,
+                    isConfigured(config, "default.replication.factor")
+                        ? config.topics().replicationFactor()
+                        : -1,
+                    List.of(),
+                    Map.of()));
+  }
+
+  /** Whether the broker's settings name this one; otherwise the controller's default applies. */
+  private static boolean isConfigured(BrokerConfig config, String name) {
+    return config.layers().sources(name).get(0).source() != ConfigSource.DEFAULT;
+  }
+
+  /** The error for the client; most refusals only mean that the topic doesn't exist. */
+  private static Errors toClient(Errors refusal) {
+    return switch (refusal) {
+      case INVALID_TOPIC_EXCEPTION, INVALID_REPLICATION_FACTOR, INVALID_PARTITIONS -> refusal;
+      case TOPIC_ALREADY_EXISTS -> Errors.LEADER_NOT_AVAILABLE;
+      default -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    };
+  }
+}

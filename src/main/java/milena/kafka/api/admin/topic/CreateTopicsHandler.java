@@ -1,0 +1,186 @@
+package milena.kafka.api.admin.topic;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import milena.broker.controller.Controller;
+import milena.common.Outcome;
+import milena.common.config.ConfigLayers;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.admin.config.ConfigDescriptions;
+import milena.kafka.api.admin.config.ConfigDescriptions.Described;
+import milena.metadata.CreatedTopic;
+import milena.metadata.EffectiveSettings;
+import milena.metadata.ImageSource;
+import milena.metadata.NewTopic;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+
+/** CreateTopics: creates topics, and answers when they can be used. */
+public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequestData> {
+  private static final int THROTTLED_SINCE_VERSION = 6;
+
+  private final ControllerClient controller;
+  private final ImageSource images;
+  private final EffectiveSettings settings;
+  private final TopicReadiness readiness;
+  private final MutationAdmission admission;
+
+  CreateTopicsHandler(
+      ControllerClient controller,
+      ImageSource images,
+      EffectiveSettings settings,
+      TopicReadiness readiness,
+      MutationAdmission admission) {
+    this.controller = controller;
+    this.images = images;
+    this.settings = settings;
+    this.readiness = readiness;
+    this.admission = admission;
+  }
+
+  @Override
+  public CompletionStage<CreateTopicsResponseData> handle(
+      RequestContext context, CreateTopicsRequestData request) {
+    Map<String, Outcome> refused = refused(request);
+    List<NewTopic> wanted = new ArrayList<>();
+    for (CreatableTopic topic : request.topics()) {
+      if (!refused.containsKey(topic.name())) {
+        wanted.add(wanted(topic));
+      }
+    }
+    CreateTopicsResponseData response = new CreateTopicsResponseData();
+    refused.forEach(
+        (name, outcome) -> response.topics().add(result(CreatedTopic.failed(name, outcome))));
+    return admission
+        .admit(
+            context,
+            wanted.stream().map(this::partitions).toList(),
+            THROTTLED_SINCE_VERSION,
+            request.timeoutMs())
+        .thenCompose(
+            admitted -> {
+              for (NewTopic topic : wanted.subList(admitted, wanted.size())) {
+                CreatedTopic refusal = CreatedTopic.failed(topic.name(), MutationAdmission.REFUSED);
+                response.topics().add(result(refusal));
+              }
+              return create(wanted.subList(0, admitted), request, response);
+            });
+  }
+
+  /** How many partitions a topic will have; none if it exists, since it isn't created then. */
+  private int partitions(NewTopic topic) {
+    if (images.current().topic(topic.name()) != null) {
+      return 0;
+    } else if (!topic.assignments().isEmpty()) {
+      return topic.assignments().size();
+    }
+    return topic.partitions() > 0 ? topic.partitions() : settings.broker().topics().partitions();
+  }
+
+  private CompletionStage<CreateTopicsResponseData> create(
+      List<NewTopic> wanted, CreateTopicsRequestData request, CreateTopicsResponseData response) {
+    if (wanted.isEmpty()) {
+      return CompletableFuture.completedFuture(response);
+    }
+    long started = System.nanoTime();
+    return controller
+        .<Controller.TopicsCreated>ask(
+            request.timeoutMs(),
+            replyTo -> new Controller.CreateTopics(wanted, request.validateOnly(), replyTo))
+        .thenCompose(
+            reply -> {
+              reply.topics().forEach(topic -> response.topics().add(result(topic)));
+              long spentMs = (System.nanoTime() - started) / 1_000_000;
+              return request.validateOnly()
+                  ? CompletableFuture.completedFuture(response)
+                  : readiness
+                      .await(made(reply.topics()), request.timeoutMs() - spentMs)
+                      .thenApply(ready -> response);
+            });
+  }
+
+  /** Topics that are refused without asking the controller. */
+  private static Map<String, Outcome> refused(CreateTopicsRequestData request) {
+    Map<String, Outcome> refused = new LinkedHashMap<>();
+    Set<String> names = new HashSet<>();
+    for (CreatableTopic topic : request.topics()) {
+      if (!names.add(topic.name())) {
+        refused.put(topic.name(), Outcome.of(Errors.INVALID_REQUEST, "Duplicate topic name."));
+      } else if (topic.name().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
+        refused.put(
+            topic.name(),
+            Outcome.of(
+                Errors.INVALID_REQUEST,
+                "Creation of internal topic " + topic.name() + " is prohibited."));
+      }
+    }
+    return refused;
+  }
+
+  private static NewTopic wanted(CreatableTopic topic) {
+    List<NewTopic.Assignment> assignments = new ArrayList<>();
+    for (CreatableReplicaAssignment assignment : topic.assignments()) {
+      assignments.add(new NewTopic.Assignment(assignment.partitionIndex(), assignment.brokerIds()));
+    }
+    Map<String, String> configs = new LinkedHashMap<>();
+    for (CreatableTopicConfig config : topic.configs()) {
+      configs.put(config.name(), config.value());
+    }
+    return new NewTopic(
+        topic.name(), topic.numPartitions(), topic.replicationFactor(), assignments, configs);
+  }
+
+  private static Map<Uuid, Integer> made(List<CreatedTopic> topics) {
+    Map<Uuid, Integer> made = new HashMap<>();
+    for (CreatedTopic topic : topics) {
+      if (topic.outcome().ok()) {
+        made.put(topic.id(), topic.partitions());
+      }
+    }
+    return made;
+  }
+
+  private CreatableTopicResult result(CreatedTopic topic) {
+    CreatableTopicResult result =
+        new CreatableTopicResult()
+            .setName(topic.name())
+            .setErrorCode(topic.outcome().errorCode())
+            .setErrorMessage(topic.outcome().message());
+    if (!topic.outcome().ok()) {
+      return result;
+    }
+    ConfigLayers broker = settings.broker().layers();
+    List<CreatableTopicConfigs> configs = new ArrayList<>();
+    for (Described setting : ConfigDescriptions.ofCreatedTopic(topic.configs(), broker)) {
+      configs.add(
+          new CreatableTopicConfigs()
+              .setName(setting.name())
+              .setValue(setting.value())
+              .setReadOnly(setting.readOnly())
+              .setConfigSource(setting.source().id())
+              .setIsSensitive(setting.sensitive()));
+    }
+    return result
+        .setTopicId(topic.id())
+        .setNumPartitions(topic.partitions())
+        .setReplicationFactor(topic.replicationFactor())
+        .setConfigs(configs);
+  }
+}

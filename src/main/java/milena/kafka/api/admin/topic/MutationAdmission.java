@@ -1,0 +1,57 @@
+package milena.kafka.api.admin.topic;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import milena.broker.controller.Controller.AdmitMutations;
+import milena.broker.controller.Controller.MutationsAdmitted;
+import milena.common.Outcome;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.RequestContext;
+import milena.quota.QuotaLimit;
+import milena.quota.QuotaType;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Asks the controller how many partitions a client may create or delete now, if the client has such
+ * a quota.
+ */
+record MutationAdmission(ControllerClient controller) {
+  private static final int COUNT_TIMEOUT_MS = 1_000;
+
+  /** The result of a change that isn't admitted. */
+  static final Outcome REFUSED = Outcome.of(Errors.THROTTLING_QUOTA_EXCEEDED);
+
+  /**
+   * Returns how many of a request's changes are admitted: the first ones.
+   *
+   * @param partitions how many each change creates or deletes
+   * @param knownSince clients know {@link #REFUSED} from this version on. Older ones only pause
+   */
+  CompletionStage<Integer> admit(
+      RequestContext context, List<Integer> partitions, int knownSince, int timeoutMs) {
+    Optional<QuotaLimit> limit = context.quota().limit(QuotaType.MUTATIONS);
+    if (partitions.isEmpty() || limit.isEmpty()) {
+      return CompletableFuture.completedFuture(partitions.size());
+    }
+    return controller
+        .<MutationsAdmitted>ask(
+            timeoutMs,
+            replyTo ->
+                new AdmitMutations(
+                    limit.get(), partitions, context.apiVersion() < knownSince, replyTo))
+        .thenApply(
+            reply -> {
+              reply.outcome().requireOk();
+              context.quota().pause(reply.pauseMs());
+              return reply.count();
+            });
+  }
+
+  /** Counts partitions that are created in any case; completes even if that fails. */
+  CompletionStage<?> countCreated(RequestContext context, int partitions) {
+    return admit(context, List.of(partitions), Integer.MAX_VALUE, COUNT_TIMEOUT_MS)
+        .exceptionally(failure -> 0);
+  }
+}

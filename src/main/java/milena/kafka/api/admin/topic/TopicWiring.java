@@ -1,0 +1,67 @@
+package milena.kafka.api.admin.topic;
+
+import java.util.List;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.changes.TopicChanges;
+import milena.kafka.api.permission.TopicPermissions;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.metadata.EffectiveSettings;
+import milena.metadata.ImageSource;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The APIs for topics and their leaders. */
+public final class TopicWiring {
+  private TopicWiring() {}
+
+  public static List<Api<?>> apis(ApiParts parts) {
+    ImageSource images = parts.images();
+    EffectiveSettings settings = parts.settings();
+    ControllerClient controller = parts.controller();
+    TopicReadiness readiness = readiness(parts);
+    AutoCreation creation = new AutoCreation(controller, settings, readiness);
+    MutationAdmission admission = new MutationAdmission(controller);
+    return List.of(
+        Api.of(
+            ApiKeys.METADATA,
+            new MetadataHandler(parts.nodeId(), images, settings, creation, admission),
+            () -> TopicPermissions.metadata(images, () -> settings.broker().topics().autoCreate())),
+        Api.of(
+            ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+            new DescribeTopicPartitionsHandler(images, settings),
+            () -> TopicPermissions.describeTopicPartitions(images)),
+        Api.of(ApiKeys.CREATE_TOPICS, createTopics(parts), TopicPermissions::createTopics)
+            .logged(TopicChanges::created),
+        Api.of(
+                ApiKeys.DELETE_TOPICS,
+                new DeleteTopicsHandler(images, settings, controller, parts.waits(), admission),
+                () -> TopicPermissions.deleteTopics(images))
+            .logged(TopicChanges::deleted),
+        Api.of(
+                ApiKeys.CREATE_PARTITIONS,
+                new CreatePartitionsHandler(images, controller, readiness, admission),
+                TopicPermissions::createPartitions)
+            .logged(TopicChanges::grown),
+        Api.onCluster(
+                ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(controller), AclOperation.ALTER)
+            .logged(TopicChanges::elected));
+  }
+
+  /** CreateTopics, also for topics that other APIs create in a client's name. */
+  public static ApiHandler<CreateTopicsRequestData> createTopics(ApiParts parts) {
+    return new CreateTopicsHandler(
+        parts.controller(),
+        parts.images(),
+        parts.settings(),
+        readiness(parts),
+        new MutationAdmission(parts.controller()));
+  }
+
+  /** Waits until new topics can be used. */
+  public static TopicReadiness readiness(ApiParts parts) {
+    return new TopicReadiness(parts.nodeId(), parts.waits(), parts.replicas());
+  }
+}

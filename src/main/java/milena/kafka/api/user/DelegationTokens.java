@@ -1,0 +1,109 @@
+package milena.kafka.api.user;
+
+import akka.actor.typed.ActorRef;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import milena.access.TokenPasswords;
+import milena.broker.controller.Controller;
+import milena.broker.controller.SecurityCommands.Altered;
+import milena.broker.controller.SecurityCommands.CreateToken;
+import milena.broker.controller.SecurityCommands.EndToken;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.ImageWaits;
+import milena.kafka.api.RequestContext;
+import milena.metadata.DelegationToken;
+import milena.metadata.ImageSource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+
+/**
+ * The cluster's delegation tokens, as their owners manage them. What a client may not do fails with
+ * Kafka's exception.
+ *
+ * @param passwords empty if the cluster has no delegation tokens
+ * @param blocking looks for passwords among all tokens
+ */
+record DelegationTokens(
+    Optional<TokenPasswords> passwords,
+    ImageSource images,
+    ImageWaits waits,
+    ControllerClient controller,
+    Executor blocking) {
+  private static final int TIMEOUT_MS = 30_000;
+
+  /** The tokens by id, also expired ones. */
+  Map<String, DelegationToken> all() {
+    return images.current().security().tokens();
+  }
+
+  /** Fails unless this client may create, change and see tokens. */
+  TokenPasswords require(RequestContext context) {
+    KafkaPrincipal principal = context.principal();
+    if (context.securityProtocol() == SecurityProtocol.PLAINTEXT
+        || principal.equals(KafkaPrincipal.ANONYMOUS)
+        || principal.tokenAuthenticated()) {
+      throw Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.exception();
+    }
+    return passwords.orElseThrow(Errors.DELEGATION_TOKEN_AUTH_DISABLED::exception);
+  }
+
+  CompletionStage<?> create(DelegationToken token) {
+    return change(token.id(), token::equals, replyTo -> new CreateToken(token, replyTo));
+  }
+
+  /**
+   * Changes when a token ends.
+   *
+   * @param periodMs from now; negative to remove the token
+   * @return the time at which it ends
+   */
+  CompletionStage<Long> end(RequestContext context, byte[] password, long periodMs) {
+    TokenPasswords derived = require(context);
+    return CompletableFuture.supplyAsync(() -> derived.find(all().keySet(), password), blocking)
+        .thenCompose(id -> end(context, id.map(all()::get).orElse(null), periodMs));
+  }
+
+  private CompletionStage<Long> end(RequestContext context, DelegationToken token, long periodMs) {
+    long nowMs = System.currentTimeMillis();
+    if (token == null) {
+      throw Errors.DELEGATION_TOKEN_NOT_FOUND.exception();
+    } else if (!token.isManagedBy(context.principal().toString())) {
+      throw Errors.DELEGATION_TOKEN_OWNER_MISMATCH.exception();
+    } else if (periodMs < 0) {
+      return change(token.id(), now -> now == null, replyTo -> new EndToken(token.id(), 0, replyTo))
+          .thenApply(done -> nowMs);
+    } else if (token.isExpired(nowMs)) {
+      throw Errors.DELEGATION_TOKEN_EXPIRED.exception();
+    }
+    long expiryMs = Math.min(token.maxMs(), later(nowMs, periodMs));
+    return change(
+            token.id(),
+            now -> now == null || now.expiryMs() == expiryMs,
+            replyTo -> new EndToken(token.id(), expiryMs, replyTo))
+        .thenApply(done -> expiryMs);
+  }
+
+  static long later(long nowMs, long periodMs) {
+    return periodMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + periodMs;
+  }
+
+  /** Completes when this node goes by the change, so that the client can rely on it here. */
+  private CompletionStage<?> change(
+      String id,
+      Predicate<DelegationToken> done,
+      Function<ActorRef<Altered>, Controller.Command> command) {
+    return controller
+        .ask(TIMEOUT_MS, command)
+        .thenCompose(
+            reply -> {
+              reply.outcome(0).requireOk();
+              return waits.until(image -> done.test(image.security().tokens().get(id)), TIMEOUT_MS);
+            });
+  }
+}

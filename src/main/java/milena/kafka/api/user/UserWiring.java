@@ -1,0 +1,97 @@
+package milena.kafka.api.user;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import milena.access.TokenPasswords;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.changes.AccessChanges;
+import milena.kafka.api.permission.TokenPermissions;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.metadata.ImageSource;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.server.authorizer.Authorizer;
+
+/** The APIs for access rules, SCRAM users, quotas and delegation tokens. */
+public final class UserWiring {
+  /** What a controller listener serves, too. */
+  public static final Set<ApiKeys> OF_CONTROLLERS =
+      Set.of(ApiKeys.DESCRIBE_ACLS, ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS);
+
+  private UserWiring() {}
+
+  public static List<Api<?>> apis(ApiParts parts) {
+    ImageSource images = parts.images();
+    ControllerClient controller = parts.controller();
+    BrokerConfig.Tokens settings = parts.config().tokens();
+    DelegationTokens tokens =
+        new DelegationTokens(
+            settings.secret().flatMap(TokenPasswords::of),
+            images,
+            parts.waits(),
+            controller,
+            parts.blocking());
+    return List.of(
+        Api.onCluster(
+            ApiKeys.DESCRIBE_ACLS, ofRules(parts, DescribeAclsHandler::new), AclOperation.DESCRIBE),
+        Api.onCluster(
+                ApiKeys.CREATE_ACLS, ofRules(parts, CreateAclsHandler::new), AclOperation.ALTER)
+            .logged(AccessChanges::rulesAdded),
+        Api.onCluster(
+                ApiKeys.DELETE_ACLS, ofRules(parts, DeleteAclsHandler::new), AclOperation.ALTER)
+            .logged(AccessChanges::rulesDeleted),
+        Api.onCluster(
+            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+            new DescribeUserScramCredentialsHandler(images),
+            AclOperation.DESCRIBE),
+        Api.onCluster(
+                ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                new AlterUserScramCredentialsHandler(images, controller),
+                AclOperation.ALTER)
+            .logged(AccessChanges::usersChanged),
+        Api.onCluster(
+            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+            new DescribeClientQuotasHandler(images),
+            AclOperation.DESCRIBE_CONFIGS),
+        Api.onCluster(
+                ApiKeys.ALTER_CLIENT_QUOTAS,
+                new AlterClientQuotasHandler(controller),
+                AclOperation.ALTER_CONFIGS)
+            .logged(AccessChanges::quotasChanged),
+        Api.of(
+                ApiKeys.CREATE_DELEGATION_TOKEN,
+                new CreateDelegationTokenHandler(tokens, settings),
+                TokenPermissions::create)
+            .logged(AccessChanges::tokenCreated),
+        Api.of(
+            ApiKeys.DESCRIBE_DELEGATION_TOKEN,
+            new DescribeDelegationTokenHandler(tokens),
+            TokenPermissions::describe),
+        // A token itself says who may renew it or let it expire.
+        Api.forAll(
+                ApiKeys.RENEW_DELEGATION_TOKEN, new RenewDelegationTokenHandler(tokens, settings))
+            .logged(AccessChanges::tokenRenewed),
+        Api.forAll(ApiKeys.EXPIRE_DELEGATION_TOKEN, new ExpireDelegationTokenHandler(tokens))
+            .logged(AccessChanges::tokenExpired));
+  }
+
+  /** A handler for access rules, or a refusal on a node without an authorizer. */
+  private static <Q extends ApiMessage> ApiHandler<Q> ofRules(
+      ApiParts parts, Function<Authorizer, ApiHandler<Q>> handler) {
+    return parts.authorizer().map(handler).orElse(UserWiring::disabled);
+  }
+
+  private static CompletionStage<ApiMessage> disabled(RequestContext context, ApiMessage request) {
+    return CompletableFuture.failedFuture(
+        new SecurityDisabledException("No authorizer is configured (authorizer.class.name)."));
+  }
+}
