@@ -19,11 +19,11 @@ final class CheckpointLines {
   }
 
   /**
-   * Returns the entries' lines.
+   * Returns the fields of each entry.
    *
    * @throws IllegalArgumentException when the version or the count is wrong
    */
-  static List<String> entries(List<String> lines) {
+  static List<String[]> entries(List<String> lines) {
     if (lines.size() < 2 || !VERSION.equals(lines.get(0).trim())) {
       throw new IllegalArgumentException("Not a checkpoint of version " + VERSION);
     }
@@ -32,6 +32,6 @@ final class CheckpointLines {
       throw new IllegalArgumentException(
           "The checkpoint says " + count + " entries and has " + (lines.size() - 2));
     }
-    return lines.subList(2, lines.size());
+    return lines.stream().skip(2).map(line -> line.trim().split("\\s+")).toList();
   }
 }

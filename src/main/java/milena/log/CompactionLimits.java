@@ -11,9 +11,6 @@ public record CompactionLimits(int maxKeys, Pace pace) {
   /** Bytes that a key takes in memory, however long it is. */
   public static final int KEY_BYTES = 24;
 
-  /** No throttle, and a key map of Kafka's default size. */
-  public static final CompactionLimits DEFAULT = new CompactionLimits(5_000_000, bytes -> {});
-
   /** Throttles a compaction. */
   public interface Pace {
     /** Called after each read or write; may block. */

@@ -29,10 +29,6 @@ final class KeyOffsets {
     }
   }
 
-  int size() {
-    return size;
-  }
-
   /** Stores the key's offset; false if the map is full. */
   boolean put(ByteBuffer key, long offset) {
     hash(key);

@@ -15,7 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -90,8 +89,6 @@ public final class LogDirectory implements Closeable {
 
   private final Path path;
   private final FileChannel lockFile;
-  private final Map<Checkpoint, Map<TopicPartition, Long>> written =
-      new EnumMap<>(Checkpoint.class);
 
   public static final class InUseException extends IOException {
     InUseException() {
@@ -210,13 +207,13 @@ public final class LogDirectory implements Closeable {
   }
 
   private List<String> names() throws IOException {
-    return PartitionFiles.namesIn(path).stream().sorted().toList();
+    return LogFiles.namesIn(path).stream().sorted().toList();
   }
 
   private static void add(List<PartitionDirectory> found, Path directory, TopicPartition name)
       throws IOException {
     if (name != null && Files.isDirectory(directory)) {
-      Uuid topicId = PartitionFiles.readTopicId(directory);
+      Uuid topicId = LogFiles.readTopicId(directory);
       found.add(
           new PartitionDirectory(directory, name, topicId == null ? Uuid.ZERO_UUID : topicId));
     }
@@ -295,7 +292,7 @@ public final class LogDirectory implements Closeable {
   /** The id of the topic whose partition has this name here; ZERO_UUID if there is none. */
   public Uuid topicIdOf(TopicPartition name) throws IOException {
     Path directory = partitionPath(name);
-    Uuid topicId = Files.isDirectory(directory) ? PartitionFiles.readTopicId(directory) : null;
+    Uuid topicId = Files.isDirectory(directory) ? LogFiles.readTopicId(directory) : null;
     return topicId == null ? Uuid.ZERO_UUID : topicId;
   }
 
@@ -308,7 +305,7 @@ public final class LogDirectory implements Closeable {
     Path directory = partitionPath(name);
     boolean isTorn = Files.exists(directory.resolve(LogFiles.PARTITION_METADATA));
     if (isTorn) {
-      PartitionFiles.writeTopicId(directory, topicId);
+      LogFiles.writeTopicId(directory, topicId);
     }
     return isTorn;
   }
@@ -323,7 +320,7 @@ public final class LogDirectory implements Closeable {
   /** Deletes a directory that {@link #markDeleted} renamed. */
   public void erase(Path markedDirectory) throws IOException {
     if (Files.isDirectory(markedDirectory, LinkOption.NOFOLLOW_LINKS)) {
-      for (String name : PartitionFiles.namesIn(markedDirectory)) {
+      for (String name : LogFiles.namesIn(markedDirectory)) {
         erase(markedDirectory.resolve(name));
       }
     }
@@ -339,8 +336,7 @@ public final class LogDirectory implements Closeable {
       if (lines.isEmpty()) {
         return offsets; // Kafka creates some of them so
       }
-      for (String line : CheckpointLines.entries(lines)) {
-        String[] fields = line.trim().split("\\s+");
+      for (String[] fields : CheckpointLines.entries(lines)) {
         offsets.put(
             new TopicPartition(fields[0], Integer.parseInt(fields[1])), Long.parseLong(fields[2]));
       }
@@ -356,20 +352,13 @@ public final class LogDirectory implements Closeable {
     }
   }
 
-  /** Replaces a checkpoint atomically and durably, unless it is unchanged. */
+  /** Replaces a checkpoint atomically and durably. One thread at a time may write each. */
   public void writeCheckpoint(Checkpoint checkpoint, Map<TopicPartition, Long> offsets)
       throws IOException {
-    synchronized (written) {
-      if (offsets.equals(written.get(checkpoint))) {
-        return;
-      }
-      List<String> entries = new ArrayList<>(offsets.size());
-      offsets.forEach(
-          (name, offset) -> entries.add(name.topic() + " " + name.partition() + " " + offset));
-      DurableFiles.replace(
-          path.resolve(checkpoint.fileName), CheckpointLines.format(entries), true);
-      written.put(checkpoint, Map.copyOf(offsets));
-    }
+    List<String> entries = new ArrayList<>(offsets.size());
+    offsets.forEach(
+        (name, offset) -> entries.add(name.topic() + " " + name.partition() + " " + offset));
+    DurableFiles.replace(path.resolve(checkpoint.fileName), CheckpointLines.format(entries), true);
   }
 
   /** Releases the lock. */

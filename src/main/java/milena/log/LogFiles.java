@@ -1,9 +1,20 @@
 package milena.log;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 
-/** Names of the files in a partition's directory: a segment's base offset and a suffix. */
+/**
+ * The files in a partition's directory: their names, mostly a segment's base offset and a suffix,
+ * and the one with the topic's id.
+ */
 final class LogFiles {
   static final String LOG = ".log";
   static final String OFFSET_INDEX = ".index";
@@ -42,12 +53,8 @@ final class LogFiles {
 
   /** A file name with the offset in 20 digits, so that names sort by offset. */
   static String name(long offset, String suffix) {
-    StringBuilder name = new StringBuilder(DIGITS + suffix.length());
     String digits = Long.toString(offset);
-    for (int i = digits.length(); i < DIGITS; i++) {
-      name.append('0');
-    }
-    return name.append(digits).append(suffix).toString();
+    return "0".repeat(DIGITS - digits.length()) + digits + suffix;
   }
 
   static Path path(Path directory, long offset, String suffix) {
@@ -70,5 +77,42 @@ final class LogFiles {
     } catch (NumberFormatException pastTheLargestLong) {
       return -1;
     }
+  }
+
+  /** Lists a directory. One that can't be listed must not pass for an empty one. */
+  static List<String> namesIn(Path directory) throws IOException {
+    List<String> names = new ArrayList<>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+      entries.forEach(entry -> names.add(entry.getFileName().toString()));
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
+    }
+    return names;
+  }
+
+  /**
+   * Reads the topic's id from {@code partition.metadata}; null if the file is missing or invalid.
+   */
+  static Uuid readTopicId(Path directory) throws IOException {
+    try {
+      String text =
+          new String(
+              Files.readAllBytes(directory.resolve(PARTITION_METADATA)), StandardCharsets.UTF_8);
+      for (String line : text.split("\n")) {
+        if (line.startsWith("topic_id:")) {
+          return Uuid.fromString(line.substring("topic_id:".length()).trim());
+        }
+      }
+      return null;
+    } catch (NoSuchFileException | IllegalArgumentException unknown) {
+      return null;
+    }
+  }
+
+  /** Writes the topic's id, which is not forced to disk. */
+  static void writeTopicId(Path directory, Uuid topicId) throws IOException {
+    Files.write(
+        directory.resolve(PARTITION_METADATA),
+        ("version: 0\ntopic_id: " + topicId + "\n").getBytes(StandardCharsets.UTF_8));
   }
 }

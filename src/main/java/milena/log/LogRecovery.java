@@ -16,8 +16,6 @@ import org.slf4j.LoggerFactory;
  * come from the newest valid snapshot and the batches after it.
  */
 final class LogRecovery {
-  /** Interval of index entries where {@code index.interval.bytes} is unknown. */
-  static final int REBUILT_INDEX_INTERVAL = 4096;
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 

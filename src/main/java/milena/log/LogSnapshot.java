@@ -5,13 +5,18 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import milena.common.OffsetAndEpoch;
+import milena.log.LogView.AbortedTransaction;
+import milena.log.LogView.ProducerStateView;
+import milena.log.LogView.TimestampAndOffset;
 import milena.record.VerificationGuard;
 
 /**
  * The view that a log's writer has published.
  *
- * @param segments in the order of their offsets, never empty; shared with other snapshots
+ * @param segments in the order of their offsets; shared with other snapshots. Only {@link
+ *     PartitionLog#UNOPENED} has none
  * @param activeSize size of the last segment at that time
  * @param activeLargest largest timestamp of the last segment at that time
  * @param producers live: always the present states, of which readers may use the thread-safe part
@@ -62,7 +67,7 @@ record LogSnapshot(
         return slice;
       }
     }
-    return new EmptySlice(fromOffset);
+    return SegmentSlice.empty(fromOffset);
   }
 
   /** Null if the segment has no batch that ends at or past the offset. */
@@ -84,7 +89,7 @@ record LogSnapshot(
         }
       } while (headers.header().lastOffset() < from);
       if (headers.header().nextOffset() > end) {
-        return new EmptySlice(from);
+        return SegmentSlice.empty(from);
       }
       int start = headers.position();
       int firstSize = headers.header().sizeInBytes();
@@ -98,10 +103,10 @@ record LogSnapshot(
         next = firstNext;
       }
       if (stop == start) {
-        return new EmptySlice(from);
+        return SegmentSlice.empty(from);
       }
       handedOver = true;
-      return new SegmentSlice(file, file.channel(), start, stop - start, next);
+      return new SegmentSlice(file, file.channel(), start, stop - start, next, new AtomicBoolean());
     } finally {
       if (!handedOver) {
         file.release();
@@ -167,7 +172,7 @@ record LogSnapshot(
         high = middle - 1;
       }
     }
-    return high;
+    return Math.max(0, high);
   }
 
   @Override
@@ -205,7 +210,9 @@ record LogSnapshot(
 
   @Override
   public Optional<TimestampAndOffset> offsetOfMaxTimestamp() throws IOException {
-    return new TimestampSearch(this).offsetOfMaxTimestamp();
+    return segments.length == 0
+        ? Optional.empty()
+        : new TimestampSearch(this).offsetOfMaxTimestamp();
   }
 
   @Override
@@ -226,6 +233,16 @@ record LogSnapshot(
   @Override
   public List<ProducerStateView> activeProducers() {
     Collection<ProducerState> live = producers.live();
-    return live.isEmpty() ? List.of() : live.stream().map(ProducerState::toView).toList();
+    return live.isEmpty() ? List.of() : live.stream().map(LogSnapshot::viewOf).toList();
+  }
+
+  private static ProducerStateView viewOf(ProducerState state) {
+    return new ProducerStateView(
+        state.producerId(),
+        state.epoch(),
+        state.lastSequence(),
+        state.lastTimestampMs(),
+        state.coordinatorEpoch(),
+        state.txnStartOffset());
   }
 }

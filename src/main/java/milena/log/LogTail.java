@@ -78,9 +78,9 @@ final class LogTail {
     }
     if (batch.hasProducerId()) {
       ControlRecord marker = batch.isControl() ? ControlRecord.of(batch) : null;
-      ProducerStates.EndedTransaction ended = producers.apply(batch, baseOffset, marker, nowMs);
-      if (ended != null && ended.aborted()) {
-        segments.active().abortedTransaction(ended, producers);
+      TransactionIndex.Entry aborted = producers.apply(batch, baseOffset, marker, nowMs);
+      if (aborted != null) {
+        segments.active().aborted().append(aborted);
       }
     }
     segments
@@ -98,7 +98,33 @@ final class LogTail {
             batch.lastOffset(),
             config.segments().bytes(),
             config.segments().indexBytes())
-        && !RollPolicy.isTooOld(active, config, name, activeSinceMs, batch.maxTimestamp(), nowMs);
+        && !isTooOld(config, batch.maxTimestamp(), nowMs);
+  }
+
+  /**
+   * Whether the active segment is older than {@code segment.ms}, or in compacted topics {@code
+   * max.compaction.lag.ms}. As in Kafka, the records' timestamps count; without any, the time since
+   * the segment became active.
+   *
+   * @param timestampMs of the batch to be appended
+   */
+  private boolean isTooOld(LogConfig config, long timestampMs, long nowMs) throws IOException {
+    Segment active = segments.active();
+    if (active.stagedSize() == 0) {
+      return false;
+    }
+    long first = active.firstTimestampMs();
+    long age = first >= 0 && timestampMs >= 0 ? timestampMs - first : nowMs - activeSinceMs;
+    long limit = config.segments().ms();
+    if (config.compaction().enabled()) {
+      limit = Math.min(limit, config.compaction().maxLagMs());
+    }
+    long jitterMs = Math.min(config.segments().jitterMs(), limit);
+    if (jitterMs > 0) {
+      // The jitter depends on the name, so that partitions created together don't roll together.
+      limit -= Math.floorMod(31L * name.hashCode() + active.baseOffset(), jitterMs);
+    }
+    return age > limit;
   }
 
   /** Writes the staged batches and starts a new segment. */

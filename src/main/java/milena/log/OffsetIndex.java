@@ -27,11 +27,6 @@ final class OffsetIndex extends SparseIndex {
     added();
   }
 
-  /** Start position of a scan for the first batch that ends at or past {@code offset}. */
-  int floorPosition(long offset) throws IOException {
-    return floorPosition(offset, Integer.MAX_VALUE);
-  }
-
   /**
    * The last indexed position at or below {@code maxPosition} of a batch that ends at or before
    * {@code offset}; 0 if there is none.

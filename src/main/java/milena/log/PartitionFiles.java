@@ -2,11 +2,7 @@ package milena.log;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -14,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.kafka.common.Uuid;
 
 /** The files in a partition's directory, after cleaning up what a crash left. */
 final class PartitionFiles {
@@ -36,7 +31,7 @@ final class PartitionFiles {
       Files.createDirectories(directory);
       return files;
     }
-    files.names.addAll(namesIn(directory));
+    files.names.addAll(LogFiles.namesIn(directory));
     files.completeSwaps();
     files.removeLeftovers();
     for (String name : files.names) {
@@ -50,17 +45,6 @@ final class PartitionFiles {
       }
     }
     return files;
-  }
-
-  /** Lists a directory. One that can't be listed must not pass for an empty one. */
-  static List<String> namesIn(Path directory) throws IOException {
-    List<String> names = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-      entries.forEach(entry -> names.add(entry.getFileName().toString()));
-    } catch (DirectoryIteratorException e) {
-      throw e.getCause();
-    }
-    return names;
   }
 
   /** Lets complete compacted segments replace their sources. */
@@ -82,7 +66,7 @@ final class PartitionFiles {
     }
     if (changed) {
       names.clear();
-      names.addAll(namesIn(directory));
+      names.addAll(LogFiles.namesIn(directory));
     }
   }
 
@@ -140,32 +124,5 @@ final class PartitionFiles {
       throw new DamagedLogException("A segment can't be larger than 2 GiB: " + log);
     }
     return (int) size;
-  }
-
-  /**
-   * Reads the topic's id from {@code partition.metadata}; null if the file is missing or invalid.
-   */
-  static Uuid readTopicId(Path directory) throws IOException {
-    try {
-      String text =
-          new String(
-              Files.readAllBytes(directory.resolve(LogFiles.PARTITION_METADATA)),
-              StandardCharsets.UTF_8);
-      for (String line : text.split("\n")) {
-        if (line.startsWith("topic_id:")) {
-          return Uuid.fromString(line.substring("topic_id:".length()).trim());
-        }
-      }
-      return null;
-    } catch (NoSuchFileException | IllegalArgumentException unknown) {
-      return null;
-    }
-  }
-
-  /** Writes the topic's id, which is not forced to disk. */
-  static void writeTopicId(Path directory, Uuid topicId) throws IOException {
-    Files.write(
-        directory.resolve(LogFiles.PARTITION_METADATA),
-        ("version: 0\ntopic_id: " + topicId + "\n").getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -40,6 +40,19 @@ public final class PartitionLog implements Closeable {
     public static final OpenOptions NEW = new OpenOptions(0, 0, 0, true, 86_400_000);
   }
 
+  /** An empty view, for a log that could not be opened. */
+  public static final LogView UNOPENED =
+      new LogSnapshot(
+          new Segment[0],
+          0,
+          SegmentIndexes.Largest.NONE,
+          0,
+          0,
+          0,
+          LeaderEpochs.EMPTY,
+          new ProducerStates(),
+          new RecentWrites());
+
   private final Path directory;
   private final TopicPartition name;
   private final Uuid topicId;
@@ -110,7 +123,7 @@ public final class PartitionLog implements Closeable {
       throws IOException {
     PartitionFiles files = PartitionFiles.find(directory);
     if (!files.has(LogFiles.PARTITION_METADATA)) {
-      PartitionFiles.writeTopicId(directory, topicId);
+      LogFiles.writeTopicId(directory, topicId);
     }
     LogRecovery recovered = new LogRecovery(directory, config, options, nowMs);
     try {

@@ -42,10 +42,10 @@ final class ProducerReplay {
       RecordBatch batch = headers.header();
       if (batch.hasProducerId() && batch.lastOffset() >= from) {
         ControlRecord marker = batch.isControl() ? ControlRecord.of(headers.readWhole()) : null;
-        ProducerStates.EndedTransaction ended =
+        TransactionIndex.Entry aborted =
             producers.apply(batch, batch.baseOffset(), marker, batch.maxTimestamp());
-        if (ended != null && ended.aborted()) {
-          segment.abortedTransaction(ended, producers);
+        if (aborted != null) {
+          segment.aborted().append(aborted);
         }
       }
     }

@@ -143,9 +143,4 @@ record ProducerState(
         -1,
         producerEpoch == epoch ? batches : NO_BATCHES);
   }
-
-  LogView.ProducerStateView toView() {
-    return new LogView.ProducerStateView(
-        producerId, epoch, lastSequence(), lastTimestampMs, coordinatorEpoch, txnStartOffset);
-  }
 }

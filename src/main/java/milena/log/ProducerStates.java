@@ -46,15 +46,12 @@ final class ProducerStates {
         }
       };
 
-  /** A transaction that a marker has ended. */
-  record EndedTransaction(long producerId, long firstOffset, long markerOffset, boolean aborted) {}
-
   /** A live view of the states. */
   Collection<ProducerState> live() {
     return Collections.unmodifiableCollection(producers.values());
   }
 
-  /** As {@link LogView#guard}. */
+  /** As {@code LogView.guard}. */
   VerificationGuard guard(long producerId, short epoch, int sequence, boolean ownEpoch) {
     ProducerState known = producers.get(producerId);
     return known != null && (epoch < known.epoch() || known.isOpenIn(epoch))
@@ -72,10 +69,6 @@ final class ProducerStates {
       state = producers.get(producerId);
     }
     return state == null ? ProducerState.unknown(producerId) : state;
-  }
-
-  boolean isEmpty() {
-    return producers.isEmpty() && open.isEmpty() && ended.isEmpty();
   }
 
   /**
@@ -127,8 +120,9 @@ final class ProducerStates {
     pending.clear();
   }
 
-  /** Applies a batch. Returns the transaction that it ends, if any. */
-  EndedTransaction apply(RecordBatch batch, long baseOffset, ControlRecord marker, long nowMs) {
+  /** Applies a batch. Returns the transaction that it aborts; null if there is none. */
+  TransactionIndex.Entry apply(
+      RecordBatch batch, long baseOffset, ControlRecord marker, long nowMs) {
     ProducerState known = get(batch.producerId());
     prepare(batch, baseOffset, marker, nowMs);
     producers.putAll(pending);
@@ -149,15 +143,18 @@ final class ProducerStates {
     }
     open.remove(start);
     ended.put(start, baseOffset);
-    return new EndedTransaction(batch.producerId(), start, baseOffset, !marker.committed());
+    return marker.committed()
+        ? null
+        : new TransactionIndex.Entry(
+            batch.producerId(), start, baseOffset, firstOpenOffset(baseOffset + 1));
   }
 
   /** First offset of the oldest open transaction; {@code orElse} if none is open. */
-  long firstOpenOffset(long orElse) {
+  private long firstOpenOffset(long orElse) {
     return open.isEmpty() ? orElse : open.first();
   }
 
-  /** As {@link PartitionLog#lastStableOffset}. */
+  /** As {@code PartitionLog.lastStableOffset}. */
   long lastStableOffset(long highWatermark) {
     if (open.isEmpty() && ended.isEmpty()) {
       return highWatermark;

@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * A file of batches with its indexes. Only a log's last segment is active: the log's writer stages
@@ -220,37 +219,15 @@ final class Segment {
     return byRecords >= 0 ? byRecords : Files.getLastModifiedTime(file.path()).toMillis();
   }
 
-  /** Adds an aborted transaction to the index, unless it is there already. */
-  void abortedTransaction(ProducerStates.EndedTransaction ended, ProducerStates producers)
-      throws IOException {
-    List<TransactionIndex.Entry> known = aborted.entries();
-    if (known.isEmpty() || known.get(known.size() - 1).lastOffset() < ended.markerOffset()) {
-      aborted.append(
-          new TransactionIndex.Entry(
-              ended.producerId(),
-              ended.firstOffset(),
-              ended.markerOffset(),
-              producers.firstOpenOffset(ended.markerOffset() + 1)));
-    }
-  }
-
   /** Renames the files with another suffix. Readers find them under either name. */
   void rename(Path directory, String suffix) throws IOException {
     for (String kind : LogFiles.toRename(suffix)) {
       Path to = path(directory, baseOffset, kind, suffix);
       switch (kind) {
-        case LogFiles.LOG:
-          file.rename(to);
-          break;
-        case LogFiles.OFFSET_INDEX:
-          indexes.offsets().rename(to);
-          break;
-        case LogFiles.TIME_INDEX:
-          indexes.times().rename(to);
-          break;
-        default:
-          aborted.rename(to);
-          break;
+        case LogFiles.LOG -> file.rename(to);
+        case LogFiles.OFFSET_INDEX -> indexes.offsets().rename(to);
+        case LogFiles.TIME_INDEX -> indexes.times().rename(to);
+        default -> aborted.rename(to);
       }
     }
   }

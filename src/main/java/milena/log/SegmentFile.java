@@ -31,14 +31,13 @@ final class SegmentFile {
   }
 
   /** Creates an empty file, replacing an old one. */
-  static SegmentFile create(Path path) throws IOException {
+  static void create(Path path) throws IOException {
     FileChannel.open(
             path,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)
         .close();
-    return new SegmentFile(path);
   }
 
   synchronized Path path() {

@@ -12,6 +12,9 @@ import java.nio.file.Path;
  * log's writer changes them; any thread may read.
  */
 final class SegmentIndexes {
+  /** Interval of index entries where {@code index.interval.bytes} is unknown. */
+  static final int REBUILT_INDEX_INTERVAL = 4096;
+
   /** A timestamp and the last offset of the first batch that has it; -1 and -1 for none. */
   record Largest(long timestampMs, long offset) {
     static final Largest NONE = new Largest(-1, -1);
@@ -159,7 +162,7 @@ final class SegmentIndexes {
             headers.header().maxTimestamp(),
             headers.position(),
             headers.header().sizeInBytes(),
-            LogRecovery.REBUILT_INDEX_INTERVAL);
+            REBUILT_INDEX_INTERVAL);
       }
       anew.finish();
       newOffsets.seal();

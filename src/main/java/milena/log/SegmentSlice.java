@@ -7,45 +7,24 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A slice of a segment; keeps the file open until it is closed. */
-final class SegmentSlice implements LogSlice {
+/**
+ * A slice of a segment; keeps the file open until it is closed.
+ *
+ * @param file the slice takes over one reference to it
+ */
+record SegmentSlice(
+    SegmentFile file,
+    FileChannel channel,
+    long position,
+    int sizeInBytes,
+    long nextOffset,
+    AtomicBoolean closed)
+    implements LogSlice {
   private static final Path NOWHERE = Path.of("/dev/null");
 
-  private final SegmentFile file;
-  private final FileChannel channel;
-  private final long position;
-  private final int sizeInBytes;
-  private final long nextOffset;
-  private final AtomicBoolean closed = new AtomicBoolean();
-
-  /** Takes over one reference to the file. */
-  SegmentSlice(
-      SegmentFile file, FileChannel channel, long position, int sizeInBytes, long nextOffset) {
-    this.file = file;
-    this.channel = channel;
-    this.position = position;
-    this.sizeInBytes = sizeInBytes;
-    this.nextOffset = nextOffset;
-  }
-
-  @Override
-  public FileChannel channel() {
-    return channel;
-  }
-
-  @Override
-  public long position() {
-    return position;
-  }
-
-  @Override
-  public int sizeInBytes() {
-    return sizeInBytes;
-  }
-
-  @Override
-  public long nextOffset() {
-    return nextOffset;
+  /** The result of a read that found no batches. */
+  static SegmentSlice empty(long nextOffset) {
+    return new SegmentSlice(null, null, 0, 0, nextOffset, null);
   }
 
   /** Sends the pages to a device that discards them, so that nothing is copied. */
@@ -65,7 +44,7 @@ final class SegmentSlice implements LogSlice {
 
   @Override
   public void close() {
-    if (closed.compareAndSet(false, true)) {
+    if (file != null && closed.compareAndSet(false, true)) {
       file.release();
     }
   }

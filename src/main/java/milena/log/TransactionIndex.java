@@ -81,9 +81,15 @@ final class TransactionIndex {
     return entries;
   }
 
-  /** Writes the entry after the known ones, over anything that a crash left there. */
+  /**
+   * Writes the entry after the known ones, over anything that a crash left there. Does nothing if
+   * it is known already.
+   */
   void append(Entry entry) throws IOException {
     List<Entry> before = entries();
+    if (!before.isEmpty() && before.get(before.size() - 1).lastOffset() >= entry.lastOffset()) {
+      return;
+    }
     try (FileChannel file =
         FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       long at = (long) before.size() * ENTRY_SIZE;

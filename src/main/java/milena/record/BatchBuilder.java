@@ -10,6 +10,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.ByteBufferOutputStream;
+import org.apache.kafka.common.utils.ByteUtils;
 
 /**
  * Builds one record batch. Defaults are a plain producer's: offsets from 0, no leader epoch, no
@@ -183,24 +184,24 @@ public final class BatchBuilder implements AutoCloseable {
   private void write(
       int offsetDelta, long timestampDelta, ByteBuffer key, ByteBuffer value, Header[] headers) {
     byte[][] names = new byte[headers.length][];
-    int size = 1 + Varints.sizeOfLong(timestampDelta) + Varints.sizeOfInt(offsetDelta);
+    int size = 1 + ByteUtils.sizeOfVarlong(timestampDelta) + ByteUtils.sizeOfVarint(offsetDelta);
     size = Math.addExact(size, sizeOf(key));
     size = Math.addExact(size, sizeOf(value));
-    size += Varints.sizeOfInt(headers.length);
+    size += ByteUtils.sizeOfVarint(headers.length);
     for (int i = 0; i < headers.length; i++) {
       names[i] = headers[i].key().getBytes(StandardCharsets.UTF_8);
-      size = Math.addExact(size, Varints.sizeOfInt(names[i].length) + names[i].length);
+      size = Math.addExact(size, ByteUtils.sizeOfVarint(names[i].length) + names[i].length);
       size = Math.addExact(size, sizeOf(wrapped(headers[i].value())));
     }
-    int whole = Math.addExact(size, Varints.sizeOfInt(size));
+    int whole = Math.addExact(size, ByteUtils.sizeOfVarint(size));
     ByteBuffer to = roomFor(whole);
-    Varints.writeInt(size, to);
+    ByteUtils.writeVarint(size, to);
     to.put((byte) 0);
-    Varints.writeLong(timestampDelta, to);
-    Varints.writeInt(offsetDelta, to);
+    ByteUtils.writeVarlong(timestampDelta, to);
+    ByteUtils.writeVarint(offsetDelta, to);
     put(key, to);
     put(value, to);
-    Varints.writeInt(headers.length, to);
+    ByteUtils.writeVarint(headers.length, to);
     for (int i = 0; i < headers.length; i++) {
       put(ByteBuffer.wrap(names[i]), to);
       put(wrapped(headers[i].value()), to);
@@ -231,14 +232,14 @@ public final class BatchBuilder implements AutoCloseable {
   }
 
   private static int sizeOf(ByteBuffer bytes) {
-    return bytes == null ? 1 : Varints.sizeOfInt(bytes.remaining()) + bytes.remaining();
+    return bytes == null ? 1 : ByteUtils.sizeOfVarint(bytes.remaining()) + bytes.remaining();
   }
 
   private static void put(ByteBuffer bytes, ByteBuffer to) {
     if (bytes == null) {
-      Varints.writeInt(-1, to);
+      ByteUtils.writeVarint(-1, to);
     } else {
-      Varints.writeInt(bytes.remaining(), to);
+      ByteUtils.writeVarint(bytes.remaining(), to);
       to.put(bytes.duplicate());
     }
   }

@@ -37,32 +37,4 @@ final class Varints {
     }
     throw new InvalidRecordException("A number of a record is longer than ten bytes");
   }
-
-  static void writeInt(int value, ByteBuffer to) {
-    int rest = (value << 1) ^ (value >> 31);
-    while ((rest & ~0x7f) != 0) {
-      to.put((byte) (rest | 0x80));
-      rest >>>= 7;
-    }
-    to.put((byte) rest);
-  }
-
-  static void writeLong(long value, ByteBuffer to) {
-    long rest = (value << 1) ^ (value >> 63);
-    while ((rest & ~0x7fL) != 0) {
-      to.put((byte) (rest | 0x80));
-      rest >>>= 7;
-    }
-    to.put((byte) rest);
-  }
-
-  static int sizeOfInt(int value) {
-    int bits = 32 - Integer.numberOfLeadingZeros(((value << 1) ^ (value >> 31)) | 1);
-    return (bits + 6) / 7;
-  }
-
-  static int sizeOfLong(long value) {
-    int bits = 64 - Long.numberOfLeadingZeros(((value << 1) ^ (value >> 63)) | 1);
-    return (bits + 6) / 7;
-  }
 }

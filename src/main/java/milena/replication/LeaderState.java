@@ -49,8 +49,6 @@ public final class LeaderState {
    */
   public record Limits(int minInSync, long lagMaxMs) {}
 
-  private final int self;
-  private final Brokers brokers;
   private final int leaderEpoch;
   private final long epochStart;
   private final Followers followers;
@@ -68,24 +66,14 @@ public final class LeaderState {
   private long highWatermark;
 
   /**
-   * Begins a leader epoch.
+   * Begins a leader epoch, or continues it after the leader's log was closed and opened again.
    *
    * @param self the leader's broker id
    * @param highWatermark the last known high watermark; the true one may be higher
+   * @param before the last state in which this replica led, in any epoch; null for none. Within the
+   *     same leader epoch, its proposals may still be accepted, so they stay pending
    */
   public LeaderState(
-      int self,
-      Brokers brokers,
-      int leaderEpoch,
-      Members members,
-      Limits limits,
-      long logEnd,
-      long highWatermark,
-      long nowMs) {
-    this(self, brokers, leaderEpoch, members, limits, logEnd, highWatermark, nowMs, null);
-  }
-
-  private LeaderState(
       int self,
       Brokers brokers,
       int leaderEpoch,
@@ -99,8 +87,7 @@ public final class LeaderState {
       throw new IllegalArgumentException(
           "The high watermark " + highWatermark + " is past the log's end " + logEnd);
     }
-    this.self = self;
-    this.brokers = brokers;
+
     this.leaderEpoch = leaderEpoch;
     this.epochStart = logEnd;
     this.followers = new Followers(self, brokers);
@@ -117,32 +104,6 @@ public final class LeaderState {
       retryAtMs = before.retryAtMs;
     }
     advance(nowMs);
-  }
-
-  /**
-   * Continues after the leader's log was closed and opened again. Within the same leader epoch, the
-   * proposals of the state before may still be accepted, so they stay pending.
-   *
-   * @param before the last state in which this replica led, in any epoch
-   */
-  public static LeaderState resumed(
-      LeaderState before,
-      int leaderEpoch,
-      Members members,
-      Limits limits,
-      long logEnd,
-      long highWatermark,
-      long nowMs) {
-    return new LeaderState(
-        before.self,
-        before.brokers,
-        leaderEpoch,
-        members,
-        limits,
-        logEnd,
-        highWatermark,
-        nowMs,
-        before);
   }
 
   /**

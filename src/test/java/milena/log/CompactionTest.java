@@ -98,7 +98,7 @@ public class CompactionTest extends JUnitSuite {
     if (due.isEmpty()) {
       return false;
     }
-    due.get().run(CompactionLimits.DEFAULT);
+    due.get().run(TestBatches.NO_LIMITS);
     log.cleanup().finishCompaction(due.get()).erase();
     return true;
   }
@@ -267,7 +267,7 @@ public class CompactionTest extends JUnitSuite {
       bytes[bytes.length - 2]++;
       Files.write(damaged, bytes);
       Compaction due = log.cleanup().planCompaction(NOW, log.logEndOffset()).orElseThrow();
-      Assert.assertThrows(DamagedLogException.class, () -> due.run(CompactionLimits.DEFAULT));
+      Assert.assertThrows(DamagedLogException.class, () -> due.run(TestBatches.NO_LIMITS));
       assertEquals(List.of(), List.of(directory().toFile().list((in, name) -> isNew(name))));
     }
   }
@@ -283,12 +283,12 @@ public class CompactionTest extends JUnitSuite {
       Compaction overtaken = log.cleanup().planCompaction(NOW, 4).orElseThrow();
       log.raiseLogStart(1);
       log.cleanup().delete(log.cleanup().planRetention(NOW, 4), NOW).erase();
-      overtaken.run(CompactionLimits.DEFAULT);
+      overtaken.run(TestBatches.NO_LIMITS);
       assertTrue(log.cleanup().finishCompaction(overtaken).isEmpty());
 
       Compaction truncated = log.cleanup().planCompaction(NOW, 4).orElseThrow();
       log.truncateTo(2);
-      truncated.run(CompactionLimits.DEFAULT);
+      truncated.run(TestBatches.NO_LIMITS);
       assertTrue(log.cleanup().finishCompaction(truncated).isEmpty());
       assertEquals(List.of("1:a=1"), contents(log));
       assertEquals(List.of(), List.of(directory().toFile().list((in, name) -> isNew(name))));
@@ -334,7 +334,7 @@ public class CompactionTest extends JUnitSuite {
           put(log, "k" + i % 7, "step " + step + " value " + i);
         }
         Compaction compaction = log.cleanup().planCompaction(NOW, log.logEndOffset()).orElseThrow();
-        compaction.run(CompactionLimits.DEFAULT);
+        compaction.run(TestBatches.NO_LIMITS);
         Map<String, String> before = lastValues(log);
         Compaction.Group group = compaction.groups().get(0);
         if (step > 0) {
@@ -398,7 +398,7 @@ public class CompactionTest extends JUnitSuite {
         LogView old = log.view();
         Optional<Compaction> due = log.cleanup().planCompaction(nowMs, end);
         if (due.isPresent()) {
-          due.get().run(CompactionLimits.DEFAULT);
+          due.get().run(TestBatches.NO_LIMITS);
           DeletedSegments replaced = log.cleanup().finishCompaction(due.get());
           assertEquals("an older view can still be read", end, lastOffset(old) + 1);
           replaced.erase();

@@ -252,8 +252,7 @@ public class DamagedLogTest extends JUnitSuite {
       }
       overwrite(2 * BATCH - 1, (byte) 0x55);
       Compaction compaction = log.cleanup().planCompaction(NOW, 5).orElseThrow();
-      Assert.assertThrows(
-          DamagedLogException.class, () -> compaction.run(CompactionLimits.DEFAULT));
+      Assert.assertThrows(DamagedLogException.class, () -> compaction.run(TestBatches.NO_LIMITS));
     }
   }
 }

@@ -60,7 +60,7 @@ public class LogFilesFuzzTest extends JUnitSuite {
 
   @Test
   public void indexes() throws Exception {
-    for (String name : PartitionFiles.namesIn(partition).stream().sorted().toList()) {
+    for (String name : LogFiles.namesIn(partition).stream().sorted().toList()) {
       if (name.endsWith("index")) {
         Path file = partition.resolve(name);
         byte[] sound = Files.readAllBytes(file);

@@ -148,7 +148,7 @@ public final class LogStory {
 
   private static PartitionLog open(LogDirectory directory, LogConfig config) throws IOException {
     Path folder = directory.partitionPath(NAME);
-    if (PartitionFiles.readTopicId(folder) == null) {
+    if (LogFiles.readTopicId(folder) == null) {
       Files.deleteIfExists(folder.resolve(LogFiles.PARTITION_METADATA)); // it was never flushed
     }
     var options =
@@ -246,7 +246,7 @@ public final class LogStory {
     cleanup.delete(cleanup.planRetention(NOW, highWatermark), NOW).erase();
     Optional<Compaction> due = cleanup.planCompaction(NOW, log.lastStableOffset(highWatermark));
     if (due.isPresent()) {
-      due.get().run(CompactionLimits.DEFAULT);
+      due.get().run(TestBatches.NO_LIMITS);
       cleanup.finishCompaction(due.get()).erase();
     }
   }
@@ -305,7 +305,7 @@ public final class LogStory {
   /** Without its epochs a log is read whole at the start, and without an index at each fetch. */
   private static void requireQuickStart(Path folder) throws IOException {
     assertNotNull("the epochs are lost", LeaderEpochs.read(folder.resolve(LogFiles.LEADER_EPOCHS)));
-    for (String name : PartitionFiles.namesIn(folder)) {
+    for (String name : LogFiles.namesIn(folder)) {
       long base = LogFiles.offsetOf(name, LogFiles.LOG);
       if (base >= 0 && Files.size(folder.resolve(name)) > SEGMENT_BYTES / 2) {
         Path index = LogFiles.path(folder, base, LogFiles.OFFSET_INDEX);

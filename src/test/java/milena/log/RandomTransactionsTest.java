@@ -248,7 +248,7 @@ public class RandomTransactionsTest extends JUnitSuite {
     Optional<Compaction> due =
         log.cleanup().planCompaction(nowMs, log.lastStableOffset(committedEnd));
     if (due.isPresent()) {
-      due.get().run(CompactionLimits.DEFAULT);
+      due.get().run(TestBatches.NO_LIMITS);
       log.cleanup().finishCompaction(due.get()).erase();
     }
   }

@@ -66,7 +66,8 @@ public class SegmentIndexesTest extends JUnitSuite {
     SegmentIndexes indexes = found();
     int position = indexes.floorPosition(BASE + BATCHES - 1, Integer.MAX_VALUE);
     assertEquals(0, position % (written.size() / BATCHES));
-    assertTrue("" + position, position > written.size() - 2 * LogRecovery.REBUILT_INDEX_INTERVAL);
+    assertTrue(
+        "" + position, position > written.size() - 2 * SegmentIndexes.REBUILT_INDEX_INTERVAL);
     byte[] anew = Files.readAllBytes(path);
     indexes.rebuild();
     assertArrayEquals(anew, Files.readAllBytes(path));

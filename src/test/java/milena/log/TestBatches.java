@@ -16,6 +16,9 @@ import org.apache.kafka.common.compress.Compression;
 final class TestBatches {
   static final long NOW = 1_700_000_000_000L;
 
+  /** No throttle, and a key map of Kafka's default size. */
+  static final CompactionLimits NO_LIMITS = new CompactionLimits(5_000_000, bytes -> {});
+
   private TestBatches() {}
 
   /** A record in comparable form. */

@@ -21,7 +21,15 @@ public class InSyncProposalsTest extends JUnitSuite {
     Members members = new Members(7, List.of(1, 2, 3), List.of(inSync));
     LeaderState leader =
         new LeaderState(
-            1, LeaderStateTest.NOT_FOUR, 4, members, new LeaderState.Limits(1, LAG), 10, 10, 0);
+            1,
+            LeaderStateTest.NOT_FOUR,
+            4,
+            members,
+            new LeaderState.Limits(1, LAG),
+            10,
+            10,
+            0,
+            null);
     for (int follower : inSync) {
       leader.onFollowerFetched(follower, 20 + follower, 10, 0);
     }
@@ -140,8 +148,16 @@ public class InSyncProposalsTest extends JUnitSuite {
 
   private static LeaderState reopened(LeaderState before, int leaderEpoch, int partitionEpoch) {
     Members members = new Members(partitionEpoch, List.of(1, 2, 3), List.of(1));
-    return LeaderState.resumed(
-        before, leaderEpoch, members, new LeaderState.Limits(1, LAG), 12, 10, 7);
+    return new LeaderState(
+        1,
+        LeaderStateTest.NOT_FOUR,
+        leaderEpoch,
+        members,
+        new LeaderState.Limits(1, LAG),
+        12,
+        10,
+        7,
+        before);
   }
 
   @Test

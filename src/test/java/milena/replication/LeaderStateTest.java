@@ -38,7 +38,8 @@ public class LeaderStateTest extends JUnitSuite {
         new LeaderState.Limits(minInSync, LAG),
         logEnd,
         highWatermark,
-        NOW);
+        NOW,
+        null);
   }
 
   @Test

@@ -145,9 +145,8 @@ final class SimulatedReplica {
     LeaderState.Limits limits = new LeaderState.Limits(world.minInSync, LAG_MAX_MS);
     long nowMs = broker.nowMs();
     leader =
-        before == null
-            ? new LeaderState(id, broker, epoch, members, limits, log.end(), highWatermark, nowMs)
-            : LeaderState.resumed(before, epoch, members, limits, log.end(), highWatermark, nowMs);
+        new LeaderState(
+            id, broker, epoch, members, limits, log.end(), highWatermark, nowMs, before);
     afterProgress();
   }
 

@@ -6,28 +6,20 @@ import milena.common.TopicIdPartition;
 /** A message to a node's fetchers. Followers send those that are named here. */
 public interface FetcherCommand {
   /**
-   * A replica has become a follower, or replaces its position.
+   * Where a follower is. It sends this when it has processed fetched data.
    *
    * @param offset the replica's log end
    * @param lastEpoch the leader epoch of its last record; -1 for none
-   * @param logStart the replica's log start
    */
-  record Follow(
-      TopicIdPartition id,
-      int leader,
-      int leaderEpoch,
-      long offset,
-      int lastEpoch,
-      long logStart,
-      ActorRef<PartitionReplica.Command> replica)
+  record Position(TopicIdPartition id, int leaderEpoch, long offset, int lastEpoch, long logStart)
+      implements FetcherCommand {}
+
+  /** A replica has become a follower of this broker, or replaces its position. */
+  record Follow(int leader, Position position, ActorRef<PartitionReplica.Command> replica)
       implements FetcherCommand {}
 
   /** A replica is no longer a follower. */
   record Unfollow(TopicIdPartition id) implements FetcherCommand {}
-
-  /** A replica has processed the fetched data; this is its new position. */
-  record Processed(TopicIdPartition id, int leaderEpoch, long offset, int lastEpoch, long logStart)
-      implements FetcherCommand {}
 
   /** A replica could not use the fetched data, so it has to be fetched again later. */
   record Rejected(TopicIdPartition id, int leaderEpoch) implements FetcherCommand {}

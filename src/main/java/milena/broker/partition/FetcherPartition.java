@@ -2,6 +2,7 @@ package milena.broker.partition;
 
 import akka.actor.typed.ActorRef;
 import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Position;
 import milena.common.TopicIdPartition;
 
 /**
@@ -9,12 +10,9 @@ import milena.common.TopicIdPartition;
  * include it.
  */
 final class FetcherPartition {
-  private final TopicIdPartition id;
-  private final int leaderEpoch;
+
   private final ActorRef<PartitionReplica.Command> replica;
-  private long offset;
-  private int lastEpoch;
-  private long logStart;
+  private Position position;
 
   /** Whether the replica is still processing fetched data. */
   private boolean processing;
@@ -27,36 +25,20 @@ final class FetcherPartition {
   private int failures;
 
   FetcherPartition(Follow follow) {
-    this.id = follow.id();
-    this.leaderEpoch = follow.leaderEpoch();
     this.replica = follow.replica();
-    this.offset = follow.offset();
-    this.lastEpoch = follow.lastEpoch();
-    this.logStart = follow.logStart();
+    this.position = follow.position();
   }
 
   TopicIdPartition id() {
-    return id;
-  }
-
-  int leaderEpoch() {
-    return leaderEpoch;
+    return position.id();
   }
 
   ActorRef<PartitionReplica.Command> replica() {
     return replica;
   }
 
-  long offset() {
-    return offset;
-  }
-
-  int lastEpoch() {
-    return lastEpoch;
-  }
-
-  long logStart() {
-    return logStart;
+  Position position() {
+    return position;
   }
 
   boolean isProcessing() {
@@ -71,7 +53,7 @@ final class FetcherPartition {
 
   /** Whether the replica has all committed records, as an in-sync replica has. */
   boolean isCaughtUp() {
-    return offset >= highWatermark;
+    return position.offset() >= highWatermark;
   }
 
   /**
@@ -79,13 +61,11 @@ final class FetcherPartition {
    *
    * @return whether the position has changed
    */
-  boolean processed(long newOffset, int newLastEpoch, long newLogStart) {
-    boolean moved = newOffset != offset || newLastEpoch != lastEpoch || newLogStart != logStart;
+  boolean processed(Position now) {
+    boolean moved = !now.equals(position);
     processing = false;
     failures = 0;
-    offset = newOffset;
-    lastEpoch = newLastEpoch;
-    logStart = newLogStart;
+    position = now;
     return moved;
   }
 
@@ -106,11 +86,10 @@ final class FetcherPartition {
     return paused;
   }
 
-  long pausedUntilNanos() {
-    return pausedUntilNanos;
-  }
-
-  void resume() {
-    paused = false;
+  /** Ends the pause if it is over; false if there is none, or it goes on. */
+  boolean resume(long nowNanos) {
+    boolean isOver = paused && pausedUntilNanos - nowNanos <= 0;
+    paused &= !isOver;
+    return isOver;
   }
 }

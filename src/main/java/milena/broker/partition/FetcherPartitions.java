@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FetcherCommand.Follow;
-import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -62,7 +62,7 @@ final class FetcherPartitions {
 
   /** Adds a partition, or replaces it with its new position. */
   void add(Follow follow) {
-    remove(follow.id());
+    remove(follow.position().id());
     FetcherPartition partition = new FetcherPartition(follow);
     all.put(partition.id(), partition);
     changed.put(partition.id(), partition);
@@ -130,13 +130,13 @@ final class FetcherPartitions {
   }
 
   /** The replica has processed the data; false for another leader epoch. */
-  boolean processed(Processed processed) {
+  boolean processed(Position processed) {
     FetcherPartition partition = processing(processed.id(), processed.leaderEpoch());
     if (partition == null) {
       return false;
     }
     processing--;
-    if (partition.processed(processed.offset(), processed.lastEpoch(), processed.logStart())) {
+    if (partition.processed(processed)) {
       changed.put(partition.id(), partition);
     }
     return true;
@@ -157,7 +157,9 @@ final class FetcherPartitions {
 
   private FetcherPartition processing(TopicIdPartition id, int leaderEpoch) {
     FetcherPartition partition = all.get(id);
-    return partition != null && partition.leaderEpoch() == leaderEpoch && partition.isProcessing()
+    return partition != null
+            && partition.position().leaderEpoch() == leaderEpoch
+            && partition.isProcessing()
         ? partition
         : null;
   }
@@ -196,8 +198,7 @@ final class FetcherPartitions {
   /** Resumes the partitions whose pause is over. */
   void resume(long nowNanos) {
     for (FetcherPartition partition : all.values()) {
-      if (partition.isPaused() && partition.pausedUntilNanos() - nowNanos <= 0) {
-        partition.resume();
+      if (partition.resume(nowNanos)) {
         paused--;
         changed.put(partition.id(), partition);
       }

@@ -60,10 +60,10 @@ final class FetcherSession {
           .add(
               new FetchPartition()
                   .setPartition(partition.id().partition())
-                  .setCurrentLeaderEpoch(partition.leaderEpoch())
-                  .setFetchOffset(partition.offset())
-                  .setLastFetchedEpoch(partition.lastEpoch())
-                  .setLogStartOffset(partition.logStart())
+                  .setCurrentLeaderEpoch(partition.position().leaderEpoch())
+                  .setFetchOffset(partition.position().offset())
+                  .setLastFetchedEpoch(partition.position().lastEpoch())
+                  .setLogStartOffset(partition.position().logStart())
                   .setPartitionMaxBytes(maxBytes));
     }
     Map<Uuid, ForgottenTopic> forgotten = new HashMap<>();

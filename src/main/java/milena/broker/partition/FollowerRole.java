@@ -2,7 +2,7 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import milena.broker.partition.FetcherCommand.Follow;
-import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
@@ -82,18 +82,18 @@ final class FollowerRole extends ReplicaRole {
   @Override
   void tellFetchers() {
     if (state.leader() != PartitionImage.NO_LEADER) {
-      PartitionLog open = log.get();
-      host.replication()
-          .tellFetchers(
-              new Follow(
-                  handle.id(),
-                  state.leader(),
-                  state.leaderEpoch(),
-                  open.logEndOffset(),
-                  open.latestEpoch(),
-                  open.logStartOffset(),
-                  handle.replica()));
+      host.replication().tellFetchers(new Follow(state.leader(), position(), handle.replica()));
     }
+  }
+
+  private Position position() {
+    PartitionLog open = log.get();
+    return new Position(
+        handle.id(),
+        state.leaderEpoch(),
+        open.logEndOffset(),
+        open.latestEpoch(),
+        open.logStartOffset());
   }
 
   @Override
@@ -112,12 +112,9 @@ final class FollowerRole extends ReplicaRole {
     if (joins) {
       handle.counter().add(ReplicaCount.REASSIGNMENT_BYTES_IN, bytes);
     }
-    long end = open.logEndOffset();
-    fetched
-        .fetcher()
-        .tell(new Processed(handle.id(), epoch, end, open.latestEpoch(), open.logStartOffset()));
+    fetched.fetcher().tell(position());
     log.lowerRecoveryPoint();
-    handle.behind(Math.max(0, fetched.answer().highWatermark() - end));
+    handle.behind(Math.max(0, fetched.answer().highWatermark() - open.logEndOffset()));
     publish();
     log.saveStart();
     log.flushWhenDue();

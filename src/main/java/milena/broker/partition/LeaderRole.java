@@ -67,20 +67,18 @@ final class LeaderRole extends ReplicaRole {
     open.truncateTo(open.logEndOffset()); // drops trailing epochs that have no records
     open.beginEpoch(epoch);
     long end = open.logEndOffset();
-    long committed = before.highWatermark();
-    long nowMs = host.nowMs();
+
     this.state =
-        lastLed == null
-            ? new LeaderState(
-                host.brokerId(),
-                host.replication(),
-                epoch,
-                members(),
-                limits(),
-                end,
-                committed,
-                nowMs)
-            : LeaderState.resumed(lastLed, epoch, members(), limits(), end, committed, nowMs);
+        new LeaderState(
+            host.brokerId(),
+            host.replication(),
+            epoch,
+            members(),
+            limits(),
+            end,
+            before.highWatermark(),
+            host.nowMs(),
+            lastLed);
     this.lastLed = state;
     this.counter = handle.counter();
     this.safeEnd = end;

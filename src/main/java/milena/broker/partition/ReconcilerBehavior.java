@@ -91,13 +91,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     this.setup = setup;
     this.placement = new DirectoryChoice(setup.directories(), setup.host());
     this.configs = new TopicConfigs(setup.configs(), setup.host().brokerId());
-    this.moves =
-        new ReplicaMoves(
-            plan ->
-                context.spawnAnonymous(
-                    ReplicaMove.create(plan),
-                    DispatcherSelector.fromConfig("milena.blocking-dispatcher")),
-            context::stop);
+    this.moves = new ReplicaMoves(context);
     this.entriesEnd =
         setup
             .host()

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ public final class ReplicaDirectory {
   private final Uuid id;
   private final OptionalLong cleanStopEpoch;
 
-  private final Map<Checkpoint, Map<TopicPartition, Long>> checkpoints;
+  private final Map<Checkpoint, Map<TopicPartition, Long>> checkpoints = new HashMap<>();
   private final Map<Checkpoint, Map<TopicPartition, Long>> written = new ConcurrentHashMap<>();
 
   /** The checkpoints that may differ from their files; comparing them takes long. */
@@ -59,57 +58,40 @@ public final class ReplicaDirectory {
       LogDirectory files,
       Uuid id,
       OptionalLong cleanStopEpoch,
-      List<PartitionDirectory> foundAtStart,
-      Collection<PartitionDirectory> copies,
-      Map<Checkpoint, Map<TopicPartition, Long>> checkpoints) {
+      Map<Checkpoint, Map<TopicPartition, Long>> found) {
     this.files = files;
     this.id = id;
     this.cleanStopEpoch = cleanStopEpoch;
-
-    this.checkpoints = checkpoints;
-    checkpoints.forEach((checkpoint, offsets) -> written.put(checkpoint, Map.copyOf(offsets)));
-    foundAtStart.forEach(partition -> unopened.put(partition.name(), partition));
-    copies.forEach(copy -> this.copies.put(copy.name(), copy));
+    for (Checkpoint checkpoint : Checkpoint.values()) {
+      written.put(checkpoint, Map.copyOf(found.getOrDefault(checkpoint, Map.of())));
+      checkpoints.put(checkpoint, new ConcurrentHashMap<>(written.get(checkpoint)));
+    }
   }
 
   /** Reads a directory that this node has locked. */
   public static ReplicaDirectory load(LogDirectory files, Uuid id) throws IOException {
-    Map<Checkpoint, Map<TopicPartition, Long>> checkpoints = new HashMap<>();
+    Map<Checkpoint, Map<TopicPartition, Long>> found = new HashMap<>();
     for (Checkpoint checkpoint : Checkpoint.values()) {
-      checkpoints.put(checkpoint, new ConcurrentHashMap<>(files.readCheckpoint(checkpoint)));
+      found.put(checkpoint, files.readCheckpoint(checkpoint));
     }
-    OptionalLong cleanStopEpoch = files.takeCleanShutdownMark();
-    return new ReplicaDirectory(
-        files, id, cleanStopEpoch, files.partitions(), onePerPartition(files), checkpoints);
+    ReplicaDirectory loaded = new ReplicaDirectory(files, id, files.takeCleanShutdownMark(), found);
+    for (PartitionDirectory partition : files.partitions()) {
+      loaded.unopened.put(partition.name(), partition);
+    }
+    for (PartitionDirectory copy : files.copies()) {
+      if (loaded.copies.putIfAbsent(copy.name(), copy) != null) {
+        files.erase(copy.path()); // one for each partition is enough
+      }
+    }
+    return loaded;
   }
 
   /** A directory that can't be used in this run. Its id is unknown. */
   public static ReplicaDirectory failed(Path path, IOException cause) {
-    Map<Checkpoint, Map<TopicPartition, Long>> checkpoints = new HashMap<>();
-    for (Checkpoint checkpoint : Checkpoint.values()) {
-      checkpoints.put(checkpoint, new ConcurrentHashMap<>());
-    }
     ReplicaDirectory directory =
-        new ReplicaDirectory(
-            LogDirectory.unusable(path),
-            UNKNOWN,
-            OptionalLong.empty(),
-            List.of(),
-            List.of(),
-            checkpoints);
+        new ReplicaDirectory(LogDirectory.unusable(path), UNKNOWN, OptionalLong.empty(), Map.of());
     directory.failure.set(cause);
     return directory;
-  }
-
-  private static Collection<PartitionDirectory> onePerPartition(LogDirectory files)
-      throws IOException {
-    Map<TopicPartition, PartitionDirectory> copies = new HashMap<>();
-    for (PartitionDirectory copy : files.copies()) {
-      if (copies.putIfAbsent(copy.name(), copy) != null) {
-        files.erase(copy.path());
-      }
-    }
-    return copies.values();
   }
 
   public Uuid id() {
@@ -138,13 +120,13 @@ public final class ReplicaDirectory {
     return Optional.ofNullable(failure.get());
   }
 
-  /** Whether an error in this directory means that its disk has failed or is full. */
-  boolean isDiskFailure(IOException error) {
-    return files.isDiskFailure(error);
-  }
-
-  boolean fail(IOException cause) {
-    boolean isNews = failure.compareAndSet(null, cause);
+  /**
+   * Goes offline if the error means that the disk has failed or is full.
+   *
+   * @return true only for the call that takes the directory offline
+   */
+  boolean failIfDisk(IOException error) {
+    boolean isNews = isOnline() && files.isDiskFailure(error) && failure.compareAndSet(null, error);
     if (isNews) {
       BootMark.remove(path());
     }
@@ -227,7 +209,7 @@ public final class ReplicaDirectory {
   private void forgetNamesake(TopicPartition name) throws IOException {
     for (Checkpoint checkpoint : Checkpoint.values()) {
       note(checkpoint, name, 0);
-      if (written.getOrDefault(checkpoint, Map.of()).containsKey(name)) {
+      if (written.get(checkpoint).containsKey(name)) {
         writeCheckpoint(checkpoint);
       }
     }

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import milena.broker.partition.FetcherCommand.Follow;
-import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.common.OffsetAndEpoch;
@@ -86,7 +86,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   @Override
   public Receive<FetcherCommand> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Processed.class, this::onProcessed)
+        .onMessage(Position.class, this::onProcessed)
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Due.class, this::onDue)
         .onMessage(Follow.class, this::onFollow)
@@ -115,7 +115,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     return this;
   }
 
-  private Behavior<FetcherCommand> onProcessed(Processed processed) {
+  private Behavior<FetcherCommand> onProcessed(Position processed) {
     if (partitions.processed(processed)) {
       fetchNow();
     }
@@ -255,8 +255,8 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
         .replica()
         .tell(
             new PartitionReplica.Fetched(
-                partition.leaderEpoch(),
-                partition.offset(),
+                partition.position().leaderEpoch(),
+                partition.position().offset(),
                 new Answer(data.highWatermark(), data.logStartOffset(), diverging, outOfRange),
                 records,
                 memory,

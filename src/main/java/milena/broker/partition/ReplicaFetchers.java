@@ -75,7 +75,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
   }
 
   private Behavior<FetcherCommand> onFollow(Follow follow) {
-    Follow before = followed.put(follow.id(), follow);
+    Follow before = followed.put(follow.position().id(), follow);
     if (before != null && before.leader() != follow.leader()) {
       drop(before);
     }
@@ -94,7 +94,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
   private void drop(Follow before) {
     ActorRef<FetcherCommand> fetcher = fetchers.get(before.leader());
     if (fetcher != null) {
-      fetcher.tell(new Unfollow(before.id()));
+      fetcher.tell(new Unfollow(before.position().id()));
     }
   }
 
@@ -113,7 +113,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
     List<Follow> orphans = new ArrayList<>(followed.values());
     orphans.removeIf(follow -> fetchers.containsKey(follow.leader()));
     for (Follow follow : orphans) {
-      followed.remove(follow.id());
+      followed.remove(follow.position().id());
       follow.replica().tell(PartitionReplica.Tick.FOLLOW);
     }
     return this;

@@ -58,7 +58,7 @@ final class ReplicaHandle implements PartitionHandle {
             image.partitionEpoch(),
             0,
             0,
-            UnopenedLog.INSTANCE,
+            PartitionLog.UNOPENED,
             false,
             false);
   }

@@ -57,26 +57,6 @@ public record ReplicaHost(
   /** One of the four blocking threads must stay free for flushes and checkpoints. */
   private static final int COMPACTIONS_MAX = 3;
 
-  private static final long ALONE_LAG_MAX_MS = 30_000;
-
-  /** A host without replication. */
-  public ReplicaHost(
-      int brokerId,
-      PartitionRegistry registry,
-      LongSupplier clock,
-      Executor blocking,
-      int producerIdExpirationMs,
-      Consumer<ReplicaDirectory> directoryFailed) {
-    this(
-        brokerId,
-        registry,
-        clock,
-        blocking,
-        UpkeepSettings.of(producerIdExpirationMs),
-        directoryFailed,
-        new ReplicationServices(ALONE_LAG_MAX_MS));
-  }
-
   public ReplicaHost(
       int brokerId,
       PartitionRegistry registry,
@@ -124,7 +104,7 @@ public record ReplicaHost(
    * @return whether the directory is offline
    */
   boolean failIfDisk(ReplicaDirectory directory, IOException error) {
-    if (directory.isOnline() && directory.isDiskFailure(error) && directory.fail(error)) {
+    if (directory.failIfDisk(error)) {
       directoryFailed.accept(directory);
     }
     return !directory.isOnline();

@@ -1,10 +1,10 @@
 package milena.broker.partition;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.ActorContext;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import milena.common.TopicIdPartition;
 
 /** A node's running moves between log directories. Owned by the {@link ReplicaReconciler}. */
@@ -15,15 +15,11 @@ final class ReplicaMoves {
     }
   }
 
-  private final Function<ReplicaMove.Plan, ActorRef<ReplicaMove.Command>> spawn;
-  private final Consumer<ActorRef<ReplicaMove.Command>> stop;
+  private final ActorContext<?> context;
   private final Map<TopicIdPartition, Move> moves = new HashMap<>();
 
-  ReplicaMoves(
-      Function<ReplicaMove.Plan, ActorRef<ReplicaMove.Command>> spawn,
-      Consumer<ActorRef<ReplicaMove.Command>> stop) {
-    this.spawn = spawn;
-    this.stop = stop;
+  ReplicaMoves(ActorContext<?> context) {
+    this.context = context;
   }
 
   /** Starts a move, unless it is running; a move to another target is cancelled. */
@@ -32,7 +28,8 @@ final class ReplicaMoves {
     Move before = moves.get(id);
     if (before == null || before.target() != plan.target()) {
       cancel(id);
-      moves.put(id, new Move(plan, spawn.apply(plan)));
+      DispatcherSelector blocking = DispatcherSelector.fromConfig("milena.blocking-dispatcher");
+      moves.put(id, new Move(plan, context.spawnAnonymous(ReplicaMove.create(plan), blocking)));
     }
   }
 
@@ -41,13 +38,13 @@ final class ReplicaMoves {
     Move move = moves.remove(id);
     if (move != null) {
       move.plan().cancelled().set(true);
-      stop.accept(move.mover());
+      context.stop(move.mover());
     }
   }
 
   /** Stops all moves but keeps the copies, for the next run to continue. */
   void suspendAll() {
-    moves.values().forEach(move -> stop.accept(move.mover()));
+    moves.values().forEach(move -> context.stop(move.mover()));
     moves.clear();
   }
 
@@ -60,9 +57,8 @@ final class ReplicaMoves {
         .forEach(this::cancel);
   }
 
-  /** A move has ended; false when another one has replaced it. */
-  boolean ended(TopicIdPartition id, ReplicaDirectory target) {
-    Move move = moves.get(id);
-    return move != null && move.target() == target && moves.remove(id, move);
+  /** A move has ended; another one may have replaced it. */
+  void ended(TopicIdPartition id, ReplicaDirectory target) {
+    moves.computeIfPresent(id, (same, move) -> move.target() == target ? null : move);
   }
 }

@@ -10,6 +10,8 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.log.LogDirectory.Checkpoint;
 import org.apache.kafka.common.TopicPartition;
@@ -115,39 +117,22 @@ final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
 
   private Behavior<Command> onTick(Tick tick) {
     switch (tick) {
-      case RETENTION:
-        String deleted = host.retention().take(); // by the previous round
-        if (deleted != null) {
-          getContext().getLog().info(deleted);
-        }
+      case RETENTION -> {
+        host.retention().take().ifPresent(getContext().getLog()::info); // of the previous round
         tellAll(PartitionReplica.Tick.RETENTION);
-        break;
-      case PRODUCERS:
-        tellAll(PartitionReplica.Tick.PRODUCERS);
-        break;
-      case COMPACTION:
+      }
+      case PRODUCERS -> tellAll(PartitionReplica.Tick.PRODUCERS);
+      case COMPACTION -> {
         writeCheckpoint(Checkpoint.CLEANED_UP_TO);
-        askForCompactions();
-        break;
-      case LAG:
-        for (PartitionHandle handle : host.registry().all()) {
-          if (handle instanceof ReplicaHandle replica && replica.needsChecks()) {
-            replica.replica().tell(PartitionReplica.Tick.LAG);
-          }
-        }
-        break;
-      case HIGH_WATERMARKS:
-        writeCheckpoint(Checkpoint.HIGH_WATERMARK);
-        break;
-      case LOG_STARTS:
-        writeCheckpoint(Checkpoint.LOG_START);
-        break;
-      case RECOVERY_POINTS:
-        writeCheckpoint(Checkpoint.RECOVERY_POINT);
-        break;
-      case SETTINGS_CHANGED:
-        onSettings(host.upkeep().current());
-        break;
+        forEach(ReplicaHandle::isCompacted, each -> host.compactions().ask(each.replica()));
+      }
+      case LAG ->
+          forEach(
+              ReplicaHandle::needsChecks, each -> each.replica().tell(PartitionReplica.Tick.LAG));
+      case HIGH_WATERMARKS -> writeCheckpoint(Checkpoint.HIGH_WATERMARK);
+      case LOG_STARTS -> writeCheckpoint(Checkpoint.LOG_START);
+      case RECOVERY_POINTS -> writeCheckpoint(Checkpoint.RECOVERY_POINT);
+      case SETTINGS_CHANGED -> onSettings(host.upkeep().current());
     }
     return this;
   }
@@ -156,20 +141,16 @@ final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
     host.registry().all().forEach(handle -> handle.replica().tell(tick));
   }
 
-  private void askForCompactions() {
+  private void forEach(Predicate<ReplicaHandle> which, Consumer<ReplicaHandle> action) {
     for (PartitionHandle handle : host.registry().all()) {
-      if (handle instanceof ReplicaHandle replica && replica.isCompacted()) {
-        host.compactions().ask(replica.replica());
+      if (handle instanceof ReplicaHandle replica && which.test(replica)) {
+        action.accept(replica);
       }
     }
   }
 
   private void writeCheckpoint(Checkpoint checkpoint) {
-    for (PartitionHandle handle : host.registry().all()) {
-      if (handle instanceof ReplicaHandle replica && !replica.isOffline()) {
-        note(replica, checkpoint);
-      }
-    }
+    forEach(each -> !each.isOffline(), each -> note(each, checkpoint));
     for (ReplicaDirectory directory : directories) {
       onDisk(directory, () -> directory.writeCheckpoint(checkpoint));
     }
@@ -180,17 +161,11 @@ final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
     TopicPartition name = view.name();
     ReplicaDirectory directory = replica.directory();
     switch (checkpoint) {
-      case HIGH_WATERMARK:
-        directory.note(checkpoint, name, view.highWatermark());
-        break;
-      case LOG_START:
-        directory.note(checkpoint, name, () -> replica.view().log().logStartOffset());
-        break;
-      case RECOVERY_POINT:
-        directory.note(checkpoint, name, replica.recoveryPoint());
-        break;
-      default:
-        break;
+      case HIGH_WATERMARK -> directory.note(checkpoint, name, view.highWatermark());
+      case LOG_START ->
+          directory.note(checkpoint, name, () -> replica.view().log().logStartOffset());
+      case RECOVERY_POINT -> directory.note(checkpoint, name, replica.recoveryPoint());
+      case CLEANED_UP_TO -> {} // the replica notes it after each compaction
     }
   }
 

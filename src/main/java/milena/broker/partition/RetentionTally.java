@@ -1,5 +1,7 @@
 package milena.broker.partition;
 
+import java.util.Optional;
+
 /**
  * Counts the segments that retention deletes. One log line covers a whole round, since a node with
  * thousands of partitions deletes segments all the time. Thread-safe.
@@ -13,14 +15,14 @@ final class RetentionTally {
     segments += count;
   }
 
-  /** The log line since the last call; null when nothing was deleted. */
-  synchronized String take() {
+  /** The log line since the last call; empty when nothing was deleted. */
+  synchronized Optional<String> take() {
     String line =
         partitions == 0
             ? null
             : "Retention deleted " + segments + " segments of " + partitions + " partitions.";
     partitions = 0;
     segments = 0;
-    return line;
+    return Optional.ofNullable(line);
   }
 }

@@ -1,10 +1,8 @@
 package milena.broker.partition;
 
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import milena.common.config.BrokerConfig.Upkeep;
-import milena.common.config.ConfigLayers;
 
 /** The current log maintenance settings, which may change while the node runs. Thread-safe. */
 public final class UpkeepSettings {
@@ -13,12 +11,6 @@ public final class UpkeepSettings {
 
   public UpkeepSettings(Upkeep current) {
     this.current = current;
-  }
-
-  /** Kafka's defaults with another producer expiration. */
-  static UpkeepSettings of(int producerIdExpirationMs) {
-    Map<String, String> given = Map.of("producer.id.expiration.ms", "" + producerIdExpirationMs);
-    return new UpkeepSettings(Upkeep.of(ConfigLayers.of(given)));
   }
 
   Upkeep current() {

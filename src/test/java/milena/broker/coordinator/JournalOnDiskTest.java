@@ -20,6 +20,7 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
+import milena.broker.partition.TestHosts;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
@@ -162,13 +163,8 @@ public class JournalOnDiskTest extends JUnitSuite {
       files = LogDirectory.open(path);
       ReplicaDirectory directory = ReplicaDirectory.load(files, new Uuid(1, 1));
       ReplicaHost host =
-          new ReplicaHost(
-              CoordinatorWorld.NODE,
-              registry,
-              world.clockMs::get,
-              blocking,
-              86_400_000,
-              failed -> {});
+          TestHosts.alone(
+              CoordinatorWorld.NODE, registry, world.clockMs::get, blocking, failed -> {});
       world.makeTopic("t");
       for (int t = 0; t < TOPICS; t++) {
         world.makeTopic("t" + t);

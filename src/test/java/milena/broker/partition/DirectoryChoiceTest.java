@@ -145,7 +145,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
   /** The id of the chosen directory. */
   private Optional<Uuid> choice(List<ReplicaDirectory> directories, Uuid known) {
     ReplicaHost host =
-        new ReplicaHost(1, new PartitionRegistry(), () -> 0, Runnable::run, 1, failed -> {});
+        TestHosts.alone(1, new PartitionRegistry(), () -> 0, Runnable::run, failed -> {});
     PartitionImage image =
         new PartitionImage(List.of(1), List.of(known), List.of(1), List.of(), 1, 0, 0);
     DirectoryChoice choice = new DirectoryChoice(directories, host);

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FetcherCommand.Follow;
-import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -25,7 +25,8 @@ public class FetcherPartitionsTest extends JUnitSuite {
   private final FetcherPartitions partitions = new FetcherPartitions(BACKOFF_MS);
 
   private void follow(int partition, long offset) {
-    partitions.add(new Follow(Replicas.id(partition), LEADER, EPOCH, offset, EPOCH, 0, null));
+    partitions.add(
+        new Follow(LEADER, new Position(Replicas.id(partition), EPOCH, offset, EPOCH, 0), null));
   }
 
   /** The next request, which is then answered. */
@@ -48,7 +49,7 @@ public class FetcherPartitionsTest extends JUnitSuite {
   }
 
   private boolean processed(int partition, int epoch, long offset) {
-    return partitions.processed(new Processed(Replicas.id(partition), epoch, offset, EPOCH, 0));
+    return partitions.processed(new Position(Replicas.id(partition), epoch, offset, EPOCH, 0));
   }
 
   private static long nanos(long ms) {
@@ -120,7 +121,7 @@ public class FetcherPartitionsTest extends JUnitSuite {
     assertFalse(partitions.isAnyPaused());
     request();
     startProcessing(0);
-    assertTrue(partitions.processed(new Processed(Replicas.id(0), EPOCH, 11, EPOCH, 0)));
+    assertTrue(partitions.processed(new Position(Replicas.id(0), EPOCH, 11, EPOCH, 0)));
     for (int i = 0; i < 5; i++) {
       request();
       partitions.pause(partitions.awaiting(Replicas.id(0)), 0);

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
@@ -109,7 +109,7 @@ public class PartitionReplicaTest extends JUnitSuite {
             ByteBuffer.allocate(0),
             new ResponseMemory(() -> {}),
             fetcher.ref()));
-    assertEquals(1, fetcher.expectMessageClass(Processed.class).offset());
+    assertEquals(1, fetcher.expectMessageClass(Position.class).offset());
     // The answer to another message shows that this one was handled.
     node.append(replica, 1, node.batch("refused")).await();
     assertEquals(1L, (long) node.files.readCheckpoint(Checkpoint.RECOVERY_POINT).get(name));

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import milena.broker.partition.FetcherCommand.Follow;
-import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
@@ -129,9 +129,9 @@ public class ReplicaFetcherTest extends JUnitSuite {
     settled("0@0", "1@0").answer(data(0, 5), data(1, 7));
     assertEquals(5, replica.expectMessageClass(Fetched.class).answer().highWatermark());
     assertEquals(7, replica.expectMessageClass(Fetched.class).answer().highWatermark());
-    tell(new Processed(id(1), LEADER_EPOCH, 9, LEADER_EPOCH, 0));
+    tell(new Position(id(1), LEADER_EPOCH, 9, LEADER_EPOCH, 0));
     assertNull("fetched too early", asked.poll(100, TimeUnit.MILLISECONDS));
-    tell(new Processed(id(0), LEADER_EPOCH, 8, LEADER_EPOCH, 0));
+    tell(new Position(id(0), LEADER_EPOCH, 8, LEADER_EPOCH, 0));
     assertEquals(List.of("0@8", "1@9"), named(next()));
   }
 
@@ -144,8 +144,8 @@ public class ReplicaFetcherTest extends JUnitSuite {
     Fetched one = replica.expectMessageClass(Fetched.class);
     Fetched other = replica.expectMessageClass(Fetched.class);
     // The fetcher releases it before it handles the next message.
-    tell(new Processed(id(0), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
-    tell(new Processed(id(1), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
+    tell(new Position(id(0), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
+    tell(new Position(id(1), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
     next();
     one.memory().release();
     assertFalse(first.free.get());
@@ -256,7 +256,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
     settled("0@0", "1@0").answer(data(0, 5), data(1, 5));
     replica.expectMessageClass(Fetched.class);
     replica.expectMessageClass(Fetched.class);
-    tell(new Processed(id(0), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
+    tell(new Position(id(0), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
     tell(new Unfollow(id(1)));
     Asked second = next();
     assertEquals(List.of("0@1"), named(second));
@@ -268,12 +268,14 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   private void follow(int partition, long offset) {
-    tell(new Follow(id(partition), LEADER, LEADER_EPOCH, offset, -1, 0, replica.getRef()));
+    tell(
+        new Follow(
+            LEADER, new Position(id(partition), LEADER_EPOCH, offset, -1, 0), replica.getRef()));
   }
 
   private void processed(int partition, long offset) {
     assertEquals(LEADER_EPOCH, replica.expectMessageClass(Fetched.class).leaderEpoch());
-    tell(new Processed(id(partition), LEADER_EPOCH, offset, LEADER_EPOCH, 0));
+    tell(new Position(id(partition), LEADER_EPOCH, offset, LEADER_EPOCH, 0));
   }
 
   /** The first request that names all of these; earlier ones were cancelled. */

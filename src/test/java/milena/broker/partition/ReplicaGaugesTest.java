@@ -6,7 +6,7 @@ import akka.actor.typed.ActorRef;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import milena.broker.partition.FetcherCommand.Processed;
+import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.common.config.BrokerConfig;
 import milena.common.config.LogConfig;
@@ -90,7 +90,7 @@ public class ReplicaGaugesTest extends JUnitSuite {
             node.batch("a", "b"),
             new ResponseMemory(() -> {}),
             fetcher.ref()));
-    assertEquals(2, fetcher.expectMessageClass(Processed.class).offset());
+    assertEquals(2, fetcher.expectMessageClass(Position.class).offset());
     Map<String, Double> shown = shown();
     String labels = "{clientId=\"Replica\",topic=\"t\",partition=\"0\"}";
     assertEquals(3, shown.get("kafka_server_fetcherlagmetrics_consumerlag" + labels), 0);

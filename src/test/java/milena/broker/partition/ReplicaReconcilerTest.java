@@ -275,7 +275,7 @@ public class ReplicaReconcilerTest extends JUnitSuite {
     images.change(image -> withTopic(withBroker(image, 10), 1, "t", 3, 1));
     reconciler.tell(new ReplicaReconciler.Begin(10));
     awaitPartitions("t-0", "t-1", "t-2");
-    assertTrue(node.directory.fail(new IOException("on purpose")));
+    assertTrue(node.directory.failIfDisk(new IOException("on purpose")));
     reconciler.tell(new ReplicaReconciler.DirectoryFailed(node.directory));
     node.kit
         .createTestProbe()

@@ -75,16 +75,16 @@ public class ReplicaTroubleTest extends JUnitSuite {
 
   @Test
   public void errorsSayWhetherTheDiskFailed() throws IOException {
-    assertTrue(node.directory.isDiskFailure(new IOException("No space left on device")));
+    assertTrue(node.files.isDiskFailure(new IOException("No space left on device")));
     assertFalse(
-        node.directory.isDiskFailure(new FileSystemException("x", null, "Too many open files")));
-    assertFalse(node.directory.isDiskFailure(new NoSuchFileException("x")));
-    assertFalse(node.directory.isDiskFailure(new ClosedByInterruptException()));
-    assertFalse(node.directory.isDiskFailure(new DamagedLogException("x")));
+        node.files.isDiskFailure(new FileSystemException("x", null, "Too many open files")));
+    assertFalse(node.files.isDiskFailure(new NoSuchFileException("x")));
+    assertFalse(node.files.isDiskFailure(new ClosedByInterruptException()));
+    assertFalse(node.files.isDiskFailure(new DamagedLogException("x")));
 
     Files.move(node.directory.path(), folder.getRoot().toPath().resolve("unmounted"));
     Files.createDirectory(node.directory.path());
-    assertTrue(node.directory.isDiskFailure(new NoSuchFileException("x")));
+    assertTrue(node.files.isDiskFailure(new NoSuchFileException("x")));
   }
 
   @Test

@@ -55,7 +55,7 @@ final class Replicas implements AutoCloseable {
   Replicas(Path path) throws IOException {
     files = LogDirectory.open(path);
     directory = ReplicaDirectory.load(files, new Uuid(1, 1));
-    host = new ReplicaHost(SELF, registry, nowMs::get, blocking, 86_400_000, failed::add);
+    host = TestHosts.alone(SELF, registry, nowMs::get, blocking, failed::add);
   }
 
   static TopicIdPartition id(int partition) {

@@ -1,0 +1,33 @@
+package milena.broker.partition;
+
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import milena.common.config.BrokerConfig.Upkeep;
+import milena.common.config.ConfigLayers;
+
+/** Hosts for replicas without a node. */
+public final class TestHosts {
+  private static final long LAG_MAX_MS = 30_000;
+
+  private TestHosts() {}
+
+  /** A host without replication, with Kafka's default settings. */
+  public static ReplicaHost alone(
+      int brokerId,
+      PartitionRegistry registry,
+      LongSupplier clock,
+      Executor blocking,
+      Consumer<ReplicaDirectory> directoryFailed) {
+    UpkeepSettings defaults = new UpkeepSettings(Upkeep.of(ConfigLayers.of(Map.of())));
+    return new ReplicaHost(
+        brokerId,
+        registry,
+        clock,
+        blocking,
+        defaults,
+        directoryFailed,
+        new ReplicationServices(LAG_MAX_MS));
+  }
+}
