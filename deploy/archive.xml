@@ -19,6 +19,7 @@
         <include>LICENSE</include>
         <include>NOTICE</include>
         <include>README.md</include>
+        <include>application.conf</include>
         <include>config/**</include>
         <include>docs/**</include>
         <include>deploy/**</include>

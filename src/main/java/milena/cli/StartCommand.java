@@ -20,10 +20,13 @@ import picocli.CommandLine.Spec;
     name = "start",
     description = {
       "Runs a node. SIGTERM or Ctrl-C stops it cleanly.",
-      "Without --config it reads config/server.properties, next to the folder bin."
+      "Without --config it reads config/server.properties, next to the folder bin.",
+      "What the file leaves open comes from application.conf."
     },
     mixinStandardHelpOptions = true)
 final class StartCommand implements Callable<Integer> {
+  private static final String APPLICATION_CONF = "milena.application-conf";
+
   @Option(
       names = "--config",
       paramLabel = "FILE",
@@ -76,11 +79,11 @@ final class StartCommand implements Callable<Integer> {
 
   private static Path standard() {
     Path home = Path.of(System.getProperty("milena.home", "."));
-    // Its place in earlier releases.
-    Path earlier = home.resolve("application.conf");
+    Path conf = home.resolve("application.conf");
     Path standard = home.resolve("config/server.properties");
-    if (Files.exists(earlier)) {
-      return earlier;
+    // The node adds the standard file to it, unless it describes the node by itself.
+    if (Files.exists(conf) && conf.toString().equals(System.getProperty(APPLICATION_CONF))) {
+      return conf;
     } else if (!Files.exists(standard)) {
       throw new CannotStart("There is no " + standard + ": name the settings file with --config.");
     }

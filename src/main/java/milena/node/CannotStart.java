@@ -1,5 +1,6 @@
 package milena.node;
 
+import com.typesafe.config.ConfigException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -15,7 +16,9 @@ public final class CannotStart extends RuntimeException {
     super(message, cause);
   }
 
-  /** Unwraps the exceptions of futures, and metadata of a later release from all that wrap it. */
+  /**
+   * Unwraps the exceptions of futures, and a wrong setting or later metadata from all that wrap it.
+   */
   static CannotStart because(Throwable failure) {
     if (failure instanceof CannotStart known) {
       return known;
@@ -23,6 +26,8 @@ public final class CannotStart extends RuntimeException {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LaterReleaseException) {
         return new CannotStart("The node can't start: " + cause.getMessage() + ".");
+      } else if (cause instanceof ConfigException) {
+        return new CannotStart(cause.getMessage(), failure);
       }
     }
     boolean wrapped =

@@ -47,7 +47,7 @@ record NodeConfig(
     try {
       NodeConfig config = of(parsed.config(), settings.config());
       config.remarks().tell(parsed);
-      settings.unknownOwn().forEach(LOG::warn);
+      settings.warnings().forEach(LOG::warn);
       return config;
     } catch (CannotStart e) {
       throw new CannotStart(settings.withoutSecrets(e.getMessage()));
@@ -61,10 +61,11 @@ record NodeConfig(
       NodeConfig config = of(parsed.config(), settings.config());
       KafkaListeners.requireSecure(parsed.config());
       AclSettings.of(parsed.config());
+      NodeSystem.check(config.own(), config.remoting());
       SettingsReport credentials = CredentialsCheck.of(config);
       List<String> warnings = new ArrayList<>(credentials.warnings());
       warnings.addAll(parsed.warnings());
-      warnings.addAll(settings.unknownOwn());
+      warnings.addAll(settings.warnings());
       warnings.addAll(SettingsRemarks.idle(parsed));
       return new SettingsReport(credentials.problems(), warnings);
     } catch (CannotStart e) {
@@ -91,6 +92,7 @@ record NodeConfig(
     List<Voter> voters = InitialVoters.of(broker);
     NodeHttp.address(own);
     try {
+      own.getBoolean(JmxMetrics.SETTING);
       int remotePort = own.getInt(REMOTE_PORT);
       if (remotePort < 0 || remotePort > 65535) {
         throw new CannotStart(REMOTE_PORT + ": there is no port " + remotePort + ".");

@@ -87,7 +87,7 @@ final class NodeHttp implements AutoCloseable {
   /**
    * The address in the settings; empty if there is none.
    *
-   * @throws CannotStart when it is none, or the proxies are wrong
+   * @throws CannotStart when it is none, or another setting of the port is wrong
    */
   static Optional<InetSocketAddress> address(Config own) {
     try {
@@ -96,6 +96,7 @@ final class NodeHttp implements AutoCloseable {
         return Optional.empty();
       }
       proxies(own);
+      own.getBoolean(NodeConsole.WRITE);
       URI parsed = URI.create("http://" + listener);
       if (parsed.getHost() == null || parsed.getPort() < 0 || !parsed.getPath().isEmpty()) {
         throw new IllegalArgumentException();

@@ -4,7 +4,10 @@ import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.cluster.ClusterSettings;
+import akka.remote.RemoteSettings;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,22 @@ final class NodeSystem {
   }
 
   /**
+   * Lets Akka read its main settings, without starting anything.
+   *
+   * @throws CannotStart when it refuses one
+   */
+  static void check(Config config, Remoting remoting) {
+    try {
+      Config whole = forAkka(config, remoting, List.of()).resolve();
+      new akka.actor.ActorSystem.Settings(CLASS_PATH, whole, NAME);
+      new RemoteSettings(whole);
+      new ClusterSettings(whole, NAME);
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw new CannotStart(e.getMessage(), e);
+    }
+  }
+
+  /**
    * @param config the settings under {@code milena}, with defaults
    * @param remoting the addresses of Akka's remoting
    * @param roles the node's roles in the Akka cluster
@@ -42,22 +61,9 @@ final class NodeSystem {
     if (port.isEmpty()) {
       remoting.requireFreePort();
     }
-    Config own =
-        ConfigFactory.parseMap(
-            Map.of(
-                "akka.remote.artery.canonical.hostname", remoting.host(),
-                "akka.remote.artery.canonical.port", remoting.port(),
-                "akka.remote.artery.bind.hostname", remoting.bindHost(),
-                "akka.remote.artery.bind.port", remoting.bindPort(),
-                "akka.remote.artery.transport", "tcp",
-                "akka.cluster.roles", roles),
-            "this node's place");
     Config whole =
-        own.withFallback(
-                ConfigFactory.parseMap(port.isPresent() ? RemotingMailbox.SETTINGS : Map.of()))
-            .withFallback(config.getConfig("milena").withOnlyPath("akka"))
-            .withFallback(ConfigFactory.empty().withValue("milena", config.getValue("milena")))
-            .withFallback(libraryDefaults())
+        ConfigFactory.parseMap(port.isPresent() ? RemotingMailbox.SETTINGS : Map.of())
+            .withFallback(forAkka(config, remoting, roles))
             .resolve();
     ActorSystemSetup setup =
         ActorSystemSetup.create(
@@ -73,5 +79,20 @@ final class NodeSystem {
           "This version of Akka opens a port of its own, which Milena can't secure.");
     }
     return system;
+  }
+
+  private static Config forAkka(Config config, Remoting remoting, List<String> roles) {
+    return ConfigFactory.parseMap(
+            Map.of(
+                "akka.remote.artery.canonical.hostname", remoting.host(),
+                "akka.remote.artery.canonical.port", remoting.port(),
+                "akka.remote.artery.bind.hostname", remoting.bindHost(),
+                "akka.remote.artery.bind.port", remoting.bindPort(),
+                "akka.remote.artery.transport", "tcp",
+                "akka.cluster.roles", roles),
+            "this node's place")
+        .withFallback(config.getConfig("milena").withOnlyPath("akka"))
+        .withFallback(config.withOnlyPath("milena"))
+        .withFallback(libraryDefaults());
   }
 }

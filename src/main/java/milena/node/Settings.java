@@ -3,21 +3,12 @@ package milena.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigList;
-import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigValue;
-import com.typesafe.config.ConfigValueType;
-import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,8 +26,13 @@ import milena.common.config.SimilarNames;
  * @param config the settings under {@code milena}, with the defaults of {@code
  *     milena-defaults.conf}
  * @param references the values that were given as {@code ${file:...}} or the like, by name
+ * @param warnings about mistyped settings of Milena's own, and files that have no effect
  */
-record Settings(Map<String, String> broker, Config config, Map<String, String> references) {
+record Settings(
+    Map<String, String> broker,
+    Config config,
+    Map<String, String> references,
+    List<String> warnings) {
   private static final String OWN = "milena.";
   private static final String AKKAS = "milena.akka.";
 
@@ -71,13 +67,9 @@ record Settings(Map<String, String> broker, Config config, Map<String, String> r
     return names;
   }
 
-  /** A warning for each mistyped setting of Milena's own. What Akka knows isn't listed there. */
-  List<String> unknownOwn() {
-    List<String> own =
-        broker.keySet().stream()
-            .filter(name -> name.startsWith(OWN) && !name.startsWith(AKKAS))
-            .sorted()
-            .toList();
+  /** A warning for each of these names that is no setting of Milena's. Akka's aren't checked. */
+  static List<String> unknown(Stream<String> names) {
+    List<String> own = names.filter(name -> !name.startsWith(AKKAS)).sorted().toList();
     if (own.isEmpty()) {
       return List.of(); // without reading the defaults again, which would slow down the start
     }
@@ -102,76 +94,22 @@ record Settings(Map<String, String> broker, Config config, Map<String, String> r
     }
   }
 
-  /** Uses only these settings and the defaults. */
+  /** Uses these settings, and no file but {@link ApplicationConf}. */
   static Settings of(Map<String, String> given) {
-    return merge(new TreeMap<>(), ConfigFactory.empty(), given);
+    return merge(ApplicationConf.with(Optional.empty(), given), given);
   }
 
   /**
-   * Reads a file: HOCON if its name ends in {@code .conf}, {@code .json} or {@code .hocon}, else
-   * properties.
+   * Reads a properties or HOCON file.
    *
    * @param overrides settings that take precedence over the file
    */
   static Settings read(Path file, Map<String, String> overrides) {
-    if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw new CannotStart("The configuration file " + file + " can't be read.");
-    }
-    String name = file.getFileName().toString();
-    if (name.endsWith(".conf") || name.endsWith(".json") || name.endsWith(".hocon")) {
-      return readHocon(file, overrides);
-    }
-    return merge(readProperties(file), ConfigFactory.empty(), overrides);
+    return merge(ApplicationConf.with(Optional.of(file), overrides), overrides);
   }
 
-  private static Settings readHocon(Path file, Map<String, String> overrides) {
-    try {
-      Config config =
-          ConfigFactory.parseFile(
-                  file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false))
-              .resolve();
-      Map<String, String> broker = new TreeMap<>();
-      if (config.hasPath("milena.broker")) {
-        flatten("", config.getObject("milena.broker"), broker);
-      }
-      return merge(broker, config.withoutPath("milena.broker"), overrides);
-    } catch (ConfigException e) {
-      throw new CannotStart("The configuration file can't be parsed: " + e.getMessage(), e);
-    }
-  }
-
-  private static Map<String, String> readProperties(Path file) {
-    Properties properties = new Properties();
-    try {
-      properties.load(new StringReader(text(Files.readAllBytes(file))));
-    } catch (IOException | IllegalArgumentException e) {
-      throw new CannotStart(
-          "The configuration file " + file + " can't be parsed: " + e.getMessage(), e);
-    }
-    Map<String, String> broker = new TreeMap<>();
-    properties.stringPropertyNames().forEach(n -> broker.put(n, properties.getProperty(n)));
-    return broker;
-  }
-
-  /** Decodes properties: Latin-1, or Unicode as editors on Windows write it. */
-  private static String text(byte[] bytes) {
-    Charset charset = StandardCharsets.ISO_8859_1;
-    if (bytes.length > 1) {
-      int start = (bytes[0] & 0xFF) << 8 | bytes[1] & 0xFF;
-      if (start == 0xFEFF || start < 0x100) {
-        charset = StandardCharsets.UTF_16BE;
-      } else if (start == 0xFFFE || (start & 0xFF) == 0) {
-        charset = StandardCharsets.UTF_16LE;
-      } else if (start == 0xEFBB) {
-        charset = StandardCharsets.UTF_8;
-      }
-    }
-    String text = new String(bytes, charset);
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
-  }
-
-  private static Settings merge(
-      Map<String, String> given, Config file, Map<String, String> overrides) {
+  private static Settings merge(SettingsFile file, Map<String, String> overrides) {
+    Map<String, String> given = new TreeMap<>(file.named());
     given.putAll(overrides);
     Map<String, String> broker = resolved(given);
     Map<String, String> own = new LinkedHashMap<>();
@@ -184,14 +122,16 @@ record Settings(Map<String, String> broker, Config config, Map<String, String> r
     try {
       Config config =
           ConfigFactory.parseMap(own, "the settings given")
-              .withFallback(file)
+              .withFallback(file.hocon())
               .withFallback(ConfigFactory.systemProperties())
               .withFallback(defaults())
               .resolve();
       Map<String, String> references = new TreeMap<>(given);
       references.keySet().removeIf(name -> broker.getOrDefault(name, "").isBlank());
       references.entrySet().removeIf(each -> each.getValue().equals(broker.get(each.getKey())));
-      return new Settings(Map.copyOf(broker), config, references);
+      List<String> warnings = new ArrayList<>(unknown(own.keySet().stream()));
+      warnings.addAll(file.warnings());
+      return new Settings(Map.copyOf(broker), config, references, warnings);
     } catch (ConfigException e) {
       throw new CannotStart("The configuration can't be parsed: " + e.getMessage(), e);
     }
@@ -200,24 +140,5 @@ record Settings(Map<String, String> broker, Config config, Map<String, String> r
   /** Loads the defaults by URL; searching for the name would open every jar. */
   private static Config defaults() {
     return ConfigFactory.parseURL(Settings.class.getResource("/milena-defaults.conf"));
-  }
-
-  /** Converts nested HOCON to Kafka's flat names: {@code log { retention.ms = 1 }} is one name. */
-  private static void flatten(String prefix, ConfigObject object, Map<String, String> flat) {
-    object.forEach(
-        (key, value) -> {
-          String name = prefix.isEmpty() ? key : prefix + "." + key;
-          if (value.valueType() == ConfigValueType.OBJECT) {
-            flatten(name, (ConfigObject) value, flat);
-          } else if (value.valueType() != ConfigValueType.NULL) {
-            flat.put(name, text(value));
-          }
-        });
-  }
-
-  private static String text(ConfigValue value) {
-    return value instanceof ConfigList list
-        ? list.stream().map(Settings::text).collect(Collectors.joining(","))
-        : String.valueOf(value.unwrapped());
   }
 }

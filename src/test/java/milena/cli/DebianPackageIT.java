@@ -61,13 +61,18 @@ public class DebianPackageIT extends JUnitSuite {
     String unit = Files.readString(root.resolve("usr/lib/systemd/system/milena.service"));
     assertTrue(unit.contains("\nUMask=0027\n") && unit.contains("\nStateDirectoryMode=0750\n"));
 
+    Path conf = settings.resolveSibling("application.conf");
+    assertEquals(Files.readString(Path.of("application.conf")), Files.readString(conf));
+
     Files.writeString(settings, "node.id=7\n");
+    Files.writeString(conf, "akka.loglevel = INFO\n");
     Files.createFile(root.resolve("run/systemd/active")); // started by hand, not enabled
     dpkg("--unpack", current);
     assertEquals("the node serves while files are unpacked", List.of(), unit());
     dpkg("--configure", "milena");
     assertEquals(List.of("stop", "start"), unit());
     assertEquals("node.id=7\n", Files.readString(settings));
+    assertEquals("akka.loglevel = INFO\n", Files.readString(conf));
 
     Files.createDirectories(root.resolve("var/cache/milena/milena"));
     Files.createFile(root.resolve("opt/milena/milena-17-1.jsa"));

@@ -53,12 +53,28 @@ public class ImageSettingsTest extends JUnitSuite {
   }
 
   @Test
-  public void listsMayHaveSpaces() throws Exception {
+  public void aMountedApplicationConfIsTheNodes() throws Exception {
+    Path root = install();
+    write("mnt/shared/config/application.conf", "akka.loglevel = INFO");
+    Shell.run(
+        Map.of("CLUSTER_ID", "id", "KAFKA_LOG_DIRS", root + "/data"),
+        root.resolve("etc/kafka/docker/run"));
+    assertEquals(
+        "akka.loglevel = INFO", Files.readString(root.resolve("opt/kafka/application.conf")));
+  }
+
+  private Path install() throws Exception {
     Path root = folder.getRoot().toPath();
     Files.createDirectories(root.resolve("opt/kafka/config"));
     Files.createDirectories(root.resolve("etc/kafka"));
     Shell.run(Map.of(), "cp", "-Rp", "deploy/image", root.resolve("etc/kafka/docker"));
     Shell.script(root.resolve("opt/kafka/bin/kafka-server-start.sh"), "true");
+    return root;
+  }
+
+  @Test
+  public void listsMayHaveSpaces() throws Exception {
+    Path root = install();
     Shell.run(
         Map.of("CLUSTER_ID", "id", "KAFKA_LOG_DIRS", "%1$s/a , %1$s/b c ".formatted(root)),
         root.resolve("etc/kafka/docker/run"));

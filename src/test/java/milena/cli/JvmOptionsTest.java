@@ -114,6 +114,27 @@ public class JvmOptionsTest extends JUnitSuite {
     assertTrue(with, with.contains(" -cp milena.jar:libs/mine.jar:lib/tools/metrics-core-1.jar "));
   }
 
+  @Test
+  public void aNodeGetsTheApplicationConfOfItsInstallation() throws Exception {
+    String property = "milena.application-conf = ";
+    assertTrue(node(Map.of()).contains(property + home.resolve("application.conf")));
+    String tool = Shell.run(Map.of("KAFKA_OPTS", SHOW), home.resolve("bin/kafka-topics.sh"));
+    assertFalse(tool.contains(property));
+
+    Path packaged = Files.createDirectories(home.resolve("opt/milena"));
+    Shell.run(
+        Map.of(),
+        "mv",
+        home.resolve("bin"),
+        home.resolve("lib"),
+        home.resolve("milena.jar"),
+        packaged);
+    Path conf = Files.createDirectories(home.resolve("etc/milena")).resolve("application.conf");
+    Files.createFile(conf);
+    home = packaged;
+    assertTrue(node(Map.of()).contains(property + conf));
+  }
+
   private String node(Map<String, String> given) throws Exception {
     Map<String, String> variables = new HashMap<>(given);
     variables.merge("MILENA_OPTS", SHOW, String::concat);

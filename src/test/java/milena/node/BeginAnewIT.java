@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.util.AbstractMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +62,8 @@ public class BeginAnewIT extends JUnitSuite {
     Settings given = Settings.of(alone());
     Watched watched = new Watched(given.broker());
     NodeRuns runs =
-        NodeRuns.start(new Settings(watched, given.config(), Map.of()), () -> ended.set(true));
+        NodeRuns.start(
+            new Settings(watched, given.config(), Map.of(), List.of()), () -> ended.set(true));
     RunningNode first = runs.current();
     CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     CountDownLatch told = new CountDownLatch(1);
