@@ -36,9 +36,6 @@ public final class TlsEngines implements AutoCloseable {
   private final String listener;
   private final boolean isServer;
 
-  /** What takes the place of settings. */
-  private final Map<String, Object> fixed;
-
   private final Supplier<SslFactory> factories;
 
   /** Held while {@link #source} is replaced or an engine for a channel is made from it. */
@@ -53,14 +50,9 @@ public final class TlsEngines implements AutoCloseable {
    */
   private record Source(SslFactory java, Optional<SslContext> library, String identification) {}
 
-  private TlsEngines(
-      ListenerSecurity settings,
-      boolean isServer,
-      Map<String, Object> fixed,
-      Supplier<SslFactory> factories) {
+  private TlsEngines(ListenerSecurity settings, boolean isServer, Supplier<SslFactory> factories) {
     this.listener = settings.listener();
     this.isServer = isServer;
-    this.fixed = fixed;
     this.factories = factories;
     try {
       this.source = source(values(settings));
@@ -77,26 +69,22 @@ public final class TlsEngines implements AutoCloseable {
   static TlsEngines ofListener(ListenerSecurity settings, boolean betweenBrokers) {
     requireKey(settings);
     return new TlsEngines(
-        settings,
-        true,
-        Map.of(),
-        () -> new SslFactory(ConnectionMode.SERVER, null, betweenBrokers));
+        settings, true, () -> new SslFactory(ConnectionMode.SERVER, null, betweenBrokers));
   }
 
   /**
    * @throws SettingsException when the certificates can't be used
    */
   public static TlsEngines ofClient(ListenerSecurity settings) {
-    return new TlsEngines(settings, false, Map.of(), () -> new SslFactory(ConnectionMode.CLIENT));
+    return new TlsEngines(settings, false, () -> new SslFactory(ConnectionMode.CLIENT));
   }
 
-  private Map<String, Object> values(ListenerSecurity settings) {
+  private static Map<String, Object> values(ListenerSecurity settings) {
     Map<String, Object> values = SecurityValues.of(settings);
     if (!values.containsKey("ssl.engine.factory.class")) {
       requireFile("ssl.keystore.location", values);
       requireFile("ssl.truststore.location", values);
     }
-    values.putAll(fixed);
     return values;
   }
 
@@ -226,10 +214,6 @@ public final class TlsEngines implements AutoCloseable {
     }
   }
 
-  private KeyStore keys() {
-    return source.java().sslEngineFactory().keystore();
-  }
-
   /** The day on which the first of the own certificates expires; empty if there is none. */
   public Optional<Date> expiry() {
     return own().map(X509Certificate::getNotAfter).min(Comparator.naturalOrder());
@@ -246,7 +230,7 @@ public final class TlsEngines implements AutoCloseable {
   }
 
   private Stream<X509Certificate> own() {
-    KeyStore keys = keys();
+    KeyStore keys = source.java().sslEngineFactory().keystore();
     List<X509Certificate> certificates = new ArrayList<>();
     try {
       for (String alias : keys == null ? List.<String>of() : Collections.list(keys.aliases())) {

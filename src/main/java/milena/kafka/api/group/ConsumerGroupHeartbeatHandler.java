@@ -22,21 +22,11 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicP
 import org.apache.kafka.common.protocol.Errors;
 
 /** ConsumerGroupHeartbeat (KIP-848): members join with it, get their partitions, and leave. */
-public final class ConsumerGroupHeartbeatHandler
+record ConsumerGroupHeartbeatHandler(
+    GroupAccess groups, GroupProtocols protocols, PatternMatching patterns)
     implements ApiHandler<ConsumerGroupHeartbeatRequestData> {
   /** From this version on, clients make their member ids. */
   private static final short WITH_OWN_MEMBER_ID = 1;
-
-  private final GroupAccess groups;
-  private final GroupProtocols protocols;
-  private final PatternMatching patterns;
-
-  public ConsumerGroupHeartbeatHandler(
-      GroupAccess groups, GroupProtocols protocols, PatternMatching patterns) {
-    this.groups = groups;
-    this.protocols = protocols;
-    this.patterns = patterns;
-  }
 
   @Override
   public CompletionStage<ConsumerGroupHeartbeatResponseData> handle(

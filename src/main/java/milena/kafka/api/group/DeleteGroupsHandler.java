@@ -15,20 +15,14 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupRe
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DeleteGroups: deletes groups without members, and their offsets. */
-public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequestData> {
-  private final GroupAccess groups;
-  private final Function<String, CompletionStage<Errors>> shareStates;
-
-  /**
-   * @param shareStates deletes what the share coordinator has of a group, if it is a share group
-   */
-  public DeleteGroupsHandler(
-      GroupAccess groups, Function<String, CompletionStage<Errors>> shareStates) {
-    this.groups = groups;
-    this.shareStates = shareStates;
-  }
-
+/**
+ * DeleteGroups: deletes groups without members, and their offsets.
+ *
+ * @param shareStates deletes what the share coordinator has of a group, if it is a share group
+ */
+record DeleteGroupsHandler(
+    GroupAccess groups, Function<String, CompletionStage<Errors>> shareStates)
+    implements ApiHandler<DeleteGroupsRequestData> {
   @Override
   public CompletionStage<DeleteGroupsResponseData> handle(
       RequestContext context, DeleteGroupsRequestData request) {

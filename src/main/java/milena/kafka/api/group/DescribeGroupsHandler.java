@@ -14,9 +14,11 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
 
 /** DescribeGroups: the members of classic groups. */
-public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsRequestData> {
+public record DescribeGroupsHandler(GroupAccess groups)
+    implements ApiHandler<DescribeGroupsRequestData> {
   private static final short WITH_AUTHORIZED_OPERATIONS = 3;
   private static final short WITH_GROUP_NOT_FOUND = 6;
   private static final short WITH_TAGS = 5;
@@ -26,12 +28,6 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
    * clients ignore tags that they don't know.
    */
   public static final int AWAITED_TAG = 10_000;
-
-  private final GroupAccess groups;
-
-  public DescribeGroupsHandler(GroupAccess groups) {
-    this.groups = groups;
-  }
 
   @Override
   public CompletionStage<DescribeGroupsResponseData> handle(
@@ -51,11 +47,7 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
         new Describe(),
         Described.class,
         described -> answer(groupId, described, version, wantsOperations),
-        refusal ->
-            new DescribedGroup()
-                .setGroupId(groupId)
-                .setErrorCode(refusal.code())
-                .setAuthorizedOperations(AuthorizedOperations.UNKNOWN));
+        refusal -> DescribeGroupsResponse.groupError(groupId, refusal));
   }
 
   private static DescribedGroup answer(

@@ -14,44 +14,32 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import milena.share.state.SharePartitionKey;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.FindCoordinatorResponse;
 
 /**
  * FindCoordinator: the leader of the partition that stores a group, a transactional id or a share
  * group's state. Creates the topic if necessary.
+ *
+ * @param refusesConnections whether this broker is down, though the controller has not replaced it
+ *     yet. Producers that are told of it ask again thousands of times a second.
  */
-public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequestData> {
-  private static final short WITH_KEYS = 4;
+public record FindCoordinatorHandler(
+    ImageSource images,
+    CoordinatorTopic offsets,
+    CoordinatorTopic transactions,
+    CoordinatorTopic shareStates,
+    IntPredicate refusesConnections)
+    implements ApiHandler<FindCoordinatorRequestData> {
   private static final short WITH_SHARE_GROUPS = 6;
   private static final byte GROUP = 0;
   private static final byte TRANSACTION = 1;
   private static final byte SHARE = 2;
-
-  private final ImageSource images;
-  private final CoordinatorTopic offsets;
-  private final CoordinatorTopic transactions;
-  private final CoordinatorTopic shareStates;
-  private final IntPredicate refusesConnections;
-
-  /**
-   * @param refusesConnections whether this broker is down, though the controller has not replaced
-   *     it yet. Producers that are told of it ask again thousands of times a second.
-   */
-  public FindCoordinatorHandler(
-      ImageSource images,
-      CoordinatorTopic offsets,
-      CoordinatorTopic transactions,
-      CoordinatorTopic shareStates,
-      IntPredicate refusesConnections) {
-    this.images = images;
-    this.offsets = offsets;
-    this.transactions = transactions;
-    this.shareStates = shareStates;
-    this.refusesConnections = refusesConnections;
-  }
 
   @Override
   public CompletionStage<FindCoordinatorResponseData> handle(
@@ -77,7 +65,7 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
       RequestContext context, FindCoordinatorRequestData request) {
     ListenerView view = new ListenerView(images.current(), context.listenerName());
     CoordinatorTopic stored = topicFor(context, request.keyType());
-    if (context.apiVersion() >= WITH_KEYS) {
+    if (context.apiVersion() >= FindCoordinatorRequest.MIN_BATCHED_VERSION) {
       List<Coordinator> found =
           request.coordinatorKeys().stream().map(key -> find(view, stored, key)).toList();
       return new FindCoordinatorResponseData().setCoordinators(found);
@@ -103,7 +91,7 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
     if (topic == null || topic.partitions().isEmpty()) {
       String why = stored.obstacle();
       Errors error = Errors.COORDINATOR_NOT_AVAILABLE;
-      return failed(key, error, why.isEmpty() ? error.message() : why);
+      return failed(key, error).setErrorMessage(why.isEmpty() ? error.message() : why);
     }
     int partition = Coordinators.partitionFor(key, topic.partitions().size());
     int leader = topic.partition(partition).leader();
@@ -121,16 +109,6 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
   }
 
   private static Coordinator failed(String key, Errors error) {
-    return failed(key, error, error.message());
-  }
-
-  private static Coordinator failed(String key, Errors error, String message) {
-    return new Coordinator()
-        .setKey(key)
-        .setNodeId(-1)
-        .setHost("")
-        .setPort(-1)
-        .setErrorCode(error.code())
-        .setErrorMessage(message);
+    return FindCoordinatorResponse.prepareCoordinatorResponse(error, key, Node.noNode());
   }
 }

@@ -9,17 +9,7 @@ import milena.group.message.GroupResponse.Refused;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Sends handlers' requests to the groups that this node coordinates. */
-public final class GroupAccess {
-  private final GroupCoordinators coordinators;
-
-  public GroupAccess(GroupCoordinators coordinators) {
-    this.coordinators = coordinators;
-  }
-
-  GroupCoordinators coordinators() {
-    return coordinators;
-  }
-
+public record GroupAccess(GroupCoordinators coordinators) {
   /**
    * Asks a group and converts its answer or error to a response.
    *

@@ -7,7 +7,6 @@ import java.util.function.Function;
 import milena.group.classic.ClassicConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.changes.GroupChanges;
-import milena.kafka.api.permission.Access;
 import milena.kafka.api.permission.GroupPermissions;
 import milena.kafka.api.permission.OffsetFetchCheck;
 import milena.kafka.api.permission.PermissionCheck;
@@ -26,7 +25,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.server.authorizer.Authorizer;
 
 /** The APIs for classic groups and consumer groups, and for their offsets. */
 public final class GroupWiring {
@@ -44,10 +42,8 @@ public final class GroupWiring {
       ClassicConfig classic,
       FindCoordinatorHandler findCoordinator,
       Function<String, CompletionStage<Errors>> deleteShareStates) {
-    TopicVisibility visibility =
-        parts.authorizer().map(GroupWiring::visibility).orElse(TopicVisibility.ALL);
     PatternMatching patterns =
-        new PatternMatching(groups, parts.images(), visibility, parts.blocking());
+        new PatternMatching(groups, parts.images(), parts.authorizer(), parts.blocking());
     return List.of(
         Api.of(ApiKeys.FIND_COORDINATOR, findCoordinator, GroupPermissions::findCoordinator),
         ofMembers(
@@ -114,10 +110,5 @@ public final class GroupWiring {
       ApiKeys key, ApiHandler<Q> handler, Function<Q, String> group) {
     return Api.of(
         key, handler, () -> PermissionCheck.whole(AclOperation.READ, ResourceType.GROUP, group));
-  }
-
-  private static TopicVisibility visibility(Authorizer authorizer) {
-    return (context, names) ->
-        new Access(authorizer, context).visible(AclOperation.DESCRIBE, ResourceType.TOPIC, names);
   }
 }

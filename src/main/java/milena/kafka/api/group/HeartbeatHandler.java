@@ -11,13 +11,7 @@ import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Heartbeat: keeps a member's session alive, and tells it whether to rejoin. */
-public final class HeartbeatHandler implements ApiHandler<HeartbeatRequestData> {
-  private final GroupAccess groups;
-
-  public HeartbeatHandler(GroupAccess groups) {
-    this.groups = groups;
-  }
-
+record HeartbeatHandler(GroupAccess groups) implements ApiHandler<HeartbeatRequestData> {
   @Override
   public CompletionStage<HeartbeatResponseData> handle(
       RequestContext context, HeartbeatRequestData request) {

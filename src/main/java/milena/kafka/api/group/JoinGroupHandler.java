@@ -19,26 +19,18 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.protocol.Errors;
 
-/** JoinGroup: answered when the generation is complete, which may take minutes. */
-public final class JoinGroupHandler implements ApiHandler<JoinGroupRequestData> {
+/**
+ * JoinGroup: answered when the generation is complete, which may take minutes.
+ *
+ * @param freshIds generates the unique part of member ids
+ */
+record JoinGroupHandler(GroupAccess groups, ClassicConfig config, Supplier<String> freshIds)
+    implements ApiHandler<JoinGroupRequestData> {
   private static final short WITH_REBALANCE_TIMEOUT = 1;
   private static final short WITH_REQUIRED_MEMBER_ID = 4;
   private static final short WITH_NULLABLE_PROTOCOL = 7;
   private static final short WITH_SKIPPED_ASSIGNMENT = 9;
   private static final int LONGEST_FRESH_ID = 64;
-
-  private final GroupAccess groups;
-  private final ClassicConfig config;
-  private final Supplier<String> freshIds;
-
-  /**
-   * @param freshIds generates the unique part of member ids
-   */
-  public JoinGroupHandler(GroupAccess groups, ClassicConfig config, Supplier<String> freshIds) {
-    this.groups = groups;
-    this.config = config;
-    this.freshIds = freshIds;
-  }
 
   /** A waiting join must not hold up its client's LeaveGroup after the connection closes. */
   @Override

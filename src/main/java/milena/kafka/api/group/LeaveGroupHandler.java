@@ -14,14 +14,8 @@ import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /** LeaveGroup: one member leaves or, from version 3, several. */
-public final class LeaveGroupHandler implements ApiHandler<LeaveGroupRequestData> {
+record LeaveGroupHandler(GroupAccess groups) implements ApiHandler<LeaveGroupRequestData> {
   private static final short WITH_MEMBERS = 3;
-
-  private final GroupAccess groups;
-
-  public LeaveGroupHandler(GroupAccess groups) {
-    this.groups = groups;
-  }
 
   @Override
   public CompletionStage<LeaveGroupResponseData> handle(

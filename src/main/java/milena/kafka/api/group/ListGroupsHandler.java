@@ -12,13 +12,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ListGroups: the groups that this node coordinates. */
-public final class ListGroupsHandler implements ApiHandler<ListGroupsRequestData> {
-  private final GroupAccess groups;
-
-  public ListGroupsHandler(GroupAccess groups) {
-    this.groups = groups;
-  }
-
+record ListGroupsHandler(GroupAccess groups) implements ApiHandler<ListGroupsRequestData> {
   @Override
   public CompletionStage<ListGroupsResponseData> handle(
       RequestContext context, ListGroupsRequestData request) {

@@ -16,17 +16,10 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetCommit, by topic name or, from version 10, by topic id. */
-public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequestData> {
+record OffsetCommitHandler(GroupAccess groups, ImageSource images)
+    implements ApiHandler<OffsetCommitRequestData> {
   private static final short WITH_GROUP_NOT_FOUND = 9;
   private static final short BY_TOPIC_ID = 10;
-
-  private final GroupAccess groups;
-  private final ImageSource images;
-
-  public OffsetCommitHandler(GroupAccess groups, ImageSource images) {
-    this.groups = groups;
-    this.images = images;
-  }
 
   @Override
   public CompletionStage<OffsetCommitResponseData> handle(

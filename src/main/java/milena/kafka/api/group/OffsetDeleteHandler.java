@@ -20,15 +20,8 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetDelete: deletes offsets of topics that the group doesn't read. */
-public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequestData> {
-  private final GroupAccess groups;
-  private final ImageSource images;
-
-  public OffsetDeleteHandler(GroupAccess groups, ImageSource images) {
-    this.groups = groups;
-    this.images = images;
-  }
-
+record OffsetDeleteHandler(GroupAccess groups, ImageSource images)
+    implements ApiHandler<OffsetDeleteRequestData> {
   @Override
   public CompletionStage<OffsetDeleteResponseData> handle(
       RequestContext context, OffsetDeleteRequestData request) {

@@ -12,6 +12,7 @@ import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.permission.OffsetFetchCheck;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
@@ -21,32 +22,22 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
 
 /** OffsetFetch: of one group or, from version 8, several; from version 10 by topic id. */
-public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
-  private static final short WITH_GROUP_ERROR = 2;
-  private static final short WITH_LEADER_EPOCH = 5;
-  private static final short WITH_GROUPS = 8;
+record OffsetFetchHandler(GroupAccess groups, ImageSource images)
+    implements ApiHandler<OffsetFetchRequestData> {
   private static final short BY_TOPIC_ID = 10;
-
-  private final GroupAccess groups;
-  private final ImageSource images;
-
-  public OffsetFetchHandler(GroupAccess groups, ImageSource images) {
-    this.groups = groups;
-    this.images = images;
-  }
 
   @Override
   public CompletionStage<OffsetFetchResponseData> handle(
       RequestContext context, OffsetFetchRequestData request) {
     short version = context.apiVersion();
-    if (version < WITH_GROUPS) {
+    if (version < OffsetFetchRequest.BATCH_MIN_VERSION) {
       return fetch(onlyGroup(request), request.requireStable(), false)
           .thenApply(group -> withoutGroups(group, version));
     }
@@ -80,7 +71,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
       for (OffsetFetchRequestTopics topic : group.topics()) {
         TopicImage known = byId ? image.topic(topic.topicId()) : image.topic(topic.name());
         if (byId && known == null) {
-          unknown.add(unknownTopic(topic));
+          unknown.add(OffsetFetchCheck.refused(topic, Errors.UNKNOWN_TOPIC_ID));
         } else {
           String name = byId ? known.name() : topic.name();
           Uuid id = known == null ? Uuid.ZERO_UUID : known.id();
@@ -94,24 +85,6 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
         OffsetsFetched.class,
         fetched -> answer(group, fetched, unknown, byId ? image : null),
         refusal -> failed(group, refusal));
-  }
-
-  private static OffsetFetchResponseTopics unknownTopic(OffsetFetchRequestTopics topic) {
-    return new OffsetFetchResponseTopics()
-        .setTopicId(topic.topicId())
-        .setPartitions(
-            topic.partitionIndexes().stream()
-                .map(partition -> nothing(partition, Errors.UNKNOWN_TOPIC_ID))
-                .toList());
-  }
-
-  private static OffsetFetchResponsePartitions nothing(int partition, Errors error) {
-    return new OffsetFetchResponsePartitions()
-        .setPartitionIndex(partition)
-        .setCommittedOffset(-1)
-        .setCommittedLeaderEpoch(-1)
-        .setMetadata("")
-        .setErrorCode(error.code());
   }
 
   /**
@@ -147,43 +120,19 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
   }
 
   private static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup group, Errors error) {
-    List<OffsetFetchResponseTopics> topics = new ArrayList<>();
-    if (group.topics() != null) {
-      for (OffsetFetchRequestTopics topic : group.topics()) {
-        topics.add(
-            new OffsetFetchResponseTopics()
-                .setName(topic.name())
-                .setTopicId(topic.topicId())
-                .setPartitions(
-                    topic.partitionIndexes().stream().map(p -> nothing(p, error)).toList()));
-      }
-    }
+    List<OffsetFetchRequestTopics> asked = group.topics() == null ? List.of() : group.topics();
     return new OffsetFetchResponseGroup()
         .setGroupId(group.groupId())
         .setErrorCode(error.code())
-        .setTopics(topics);
+        .setTopics(asked.stream().map(topic -> OffsetFetchCheck.refused(topic, error)).toList());
   }
 
-  /** The answer of API versions with a single group. */
+  /** The answer of API versions with a single group. Metrics count only errors that are sent. */
   private static OffsetFetchResponseData withoutGroups(
       OffsetFetchResponseGroup group, short version) {
-    List<OffsetFetchResponseTopic> topics = new ArrayList<>();
-    for (OffsetFetchResponseTopics topic : group.topics()) {
-      List<OffsetFetchResponsePartition> partitions = new ArrayList<>();
-      for (OffsetFetchResponsePartitions partition : topic.partitions()) {
-        partitions.add(
-            new OffsetFetchResponsePartition()
-                .setPartitionIndex(partition.partitionIndex())
-                .setCommittedOffset(partition.committedOffset())
-                .setCommittedLeaderEpoch(
-                    version >= WITH_LEADER_EPOCH ? partition.committedLeaderEpoch() : -1)
-                .setMetadata(partition.metadata())
-                .setErrorCode(partition.errorCode()));
-      }
-      topics.add(new OffsetFetchResponseTopic().setName(topic.name()).setPartitions(partitions));
-    }
-    return new OffsetFetchResponseData()
-        .setTopics(topics)
-        .setErrorCode(version >= WITH_GROUP_ERROR ? group.errorCode() : 0);
+    OffsetFetchResponseData response = new OffsetFetchResponse.Builder(group).build(version).data();
+    return version < OffsetFetchRequest.TOP_LEVEL_ERROR_AND_NULL_TOPICS_MIN_VERSION
+        ? response.setErrorCode(Errors.NONE.code())
+        : response;
   }
 }

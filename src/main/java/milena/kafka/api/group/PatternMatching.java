@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,8 +13,12 @@ import java.util.concurrent.Executor;
 import milena.group.consumer.ConsumerRequest.PatternsMatched;
 import milena.group.consumer.TopicPatterns;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.permission.Access;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * since that may take long. A group gets only topics that the sender of its heartbeat may know. It
  * has one match at a time; of what it asks meanwhile, the last counts.
  */
-public final class PatternMatching {
+final class PatternMatching {
   private static final Logger LOG = LoggerFactory.getLogger(PatternMatching.class);
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
@@ -34,7 +39,7 @@ public final class PatternMatching {
 
   private final GroupAccess groups;
   private final ImageSource images;
-  private final TopicVisibility visibility;
+  private final Optional<Authorizer> authorizer;
   private final Executor blocking;
 
   /** The last question of each group that waits for a result. */
@@ -42,11 +47,14 @@ public final class PatternMatching {
 
   private record Question(RequestContext context, Set<String> patterns) {}
 
-  public PatternMatching(
-      GroupAccess groups, ImageSource images, TopicVisibility visibility, Executor blocking) {
+  /**
+   * @param authorizer empty if everybody may know all topics
+   */
+  PatternMatching(
+      GroupAccess groups, ImageSource images, Optional<Authorizer> authorizer, Executor blocking) {
     this.groups = groups;
     this.images = images;
-    this.visibility = visibility;
+    this.authorizer = authorizer;
     this.blocking = blocking;
   }
 
@@ -71,7 +79,7 @@ public final class PatternMatching {
       Map<String, Set<String>> matches = new HashMap<>();
       for (String pattern : question.patterns()) {
         Set<String> topics = topicsOf(pattern, groupId, image);
-        matches.put(pattern, visibility.visible(question.context(), topics));
+        matches.put(pattern, visible(question.context(), topics));
       }
       groups.coordinators().ask(groupId, new PatternsMatched(matches, image.lastSequence()));
     } finally {
@@ -79,6 +87,14 @@ public final class PatternMatching {
         blocking.execute(() -> answer(groupId)); // the group has asked again meanwhile
       }
     }
+  }
+
+  private Set<String> visible(RequestContext context, Set<String> topics) {
+    return authorizer
+        .map(
+            by ->
+                new Access(by, context).visible(AclOperation.DESCRIBE, ResourceType.TOPIC, topics))
+        .orElseGet(() -> Set.copyOf(topics));
   }
 
   private static Set<String> topicsOf(String pattern, String groupId, ClusterImage image) {

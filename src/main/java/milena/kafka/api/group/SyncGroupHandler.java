@@ -14,14 +14,8 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** SyncGroup: answered when the leader's assignment is stored. */
-public final class SyncGroupHandler implements ApiHandler<SyncGroupRequestData> {
+record SyncGroupHandler(GroupAccess groups) implements ApiHandler<SyncGroupRequestData> {
   private static final short WITH_PROTOCOL = 5;
-
-  private final GroupAccess groups;
-
-  public SyncGroupHandler(GroupAccess groups) {
-    this.groups = groups;
-  }
 
   @Override
   public CompletionStage<SyncGroupResponseData> handle(

@@ -32,26 +32,15 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * TxnOffsetCommit: commits a group's offsets in a producer's transaction. The group's partition of
  * {@code __consumer_offsets} must belong to the transaction before the first offset is written.
  */
-public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequestData> {
+record TxnOffsetCommitHandler(
+    GroupAccess groups,
+    ImageSource images,
+    PartitionRegistry replicas,
+    TransactionVerifier verifier)
+    implements ApiHandler<TxnOffsetCommitRequestData> {
   private static final short WITH_LOADING = 2;
   private static final short WITH_ABORTABLE = 4;
   private static final short ADDS_PARTITION = 5;
-
-  private final GroupAccess groups;
-  private final ImageSource images;
-  private final PartitionRegistry replicas;
-  private final TransactionVerifier verifier;
-
-  public TxnOffsetCommitHandler(
-      GroupAccess groups,
-      ImageSource images,
-      PartitionRegistry replicas,
-      TransactionVerifier verifier) {
-    this.groups = groups;
-    this.images = images;
-    this.replicas = replicas;
-    this.verifier = verifier;
-  }
 
   @Override
   public CompletionStage<TxnOffsetCommitResponseData> handle(

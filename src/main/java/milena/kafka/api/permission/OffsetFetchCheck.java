@@ -114,7 +114,8 @@ public record OffsetFetchCheck(ImageSource images)
         .get(0);
   }
 
-  private static OffsetFetchResponseTopics refused(OffsetFetchRequestTopics topic, Errors error) {
+  /** The answer to a topic whose partitions all fail with this error. */
+  public static OffsetFetchResponseTopics refused(OffsetFetchRequestTopics topic, Errors error) {
     OffsetFetchRequestGroup asked = new OffsetFetchRequestGroup().setTopics(List.of(topic));
     return OffsetFetchResponse.groupError(asked, error, WITHOUT_GROUP_ERROR)
         .topics()

@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /** GetTelemetrySubscriptions: tells a client which metrics to push, and how often (KIP-714). */
-public final class GetTelemetrySubscriptionsHandler
+record GetTelemetrySubscriptionsHandler(PushingClients clients, int maxBytes, LongSupplier nowMs)
     implements ApiHandler<GetTelemetrySubscriptionsRequestData> {
   /** The codecs that clients may use, the preferred one first. */
   private static final List<Byte> CODECS =
@@ -22,16 +22,6 @@ public final class GetTelemetrySubscriptionsHandler
           CompressionType.LZ4.id,
           CompressionType.GZIP.id,
           CompressionType.SNAPPY.id);
-
-  private final PushingClients clients;
-  private final int maxBytes;
-  private final LongSupplier nowMs;
-
-  GetTelemetrySubscriptionsHandler(PushingClients clients, int maxBytes, LongSupplier nowMs) {
-    this.clients = clients;
-    this.maxBytes = maxBytes;
-    this.nowMs = nowMs;
-  }
 
   @Override
   public CompletionStage<GetTelemetrySubscriptionsResponseData> handle(

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import milena.broker.controller.SecurityCommands.AlterUsers;
 import milena.broker.controller.SecurityCommands.Altered;
 import milena.common.Outcome;
@@ -136,7 +137,11 @@ record AlterUserScramCredentialsHandler(ImageSource images, ControllerClient con
 
     /** The mechanism of this type; null after a problem. */
     private ScramMechanism unusedMechanism(byte type) {
-      ScramMechanism mechanism = mechanism(type);
+      ScramMechanism mechanism =
+          Stream.of(ScramMechanism.values())
+              .filter(each -> each.type() == type)
+              .findAny()
+              .orElse(null);
       if (mechanism == null) {
         fail(Errors.UNSUPPORTED_SASL_MECHANISM, "There is no SCRAM mechanism " + type + ".");
       } else if (keys.containsKey(mechanism) || removed.contains(mechanism)) {
@@ -147,15 +152,6 @@ record AlterUserScramCredentialsHandler(ImageSource images, ControllerClient con
         return null;
       }
       return mechanism;
-    }
-
-    private static ScramMechanism mechanism(byte type) {
-      for (ScramMechanism mechanism : ScramMechanism.values()) {
-        if (mechanism.type() == type) {
-          return mechanism;
-        }
-      }
-      return null;
     }
 
     private void fail(Errors error, String sentence) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import milena.access.TokenPasswords;
+import milena.broker.controller.SecurityCommands.CreateToken;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -48,7 +49,7 @@ record CreateDelegationTokenHandler(DelegationTokens tokens, BrokerConfig.Tokens
             Math.min(maxMs, DelegationTokens.later(nowMs, config.renewalMs())),
             maxMs);
     return tokens
-        .create(token)
+        .change(token.id(), token::equals, replyTo -> new CreateToken(token, replyTo))
         .thenApply(
             done ->
                 CreateDelegationTokenResponse.prepareResponse(

@@ -3,7 +3,6 @@ package milena.kafka.api.user;
 import akka.actor.typed.ActorRef;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -11,8 +10,6 @@ import java.util.function.Predicate;
 import milena.access.TokenPasswords;
 import milena.broker.controller.Controller;
 import milena.broker.controller.SecurityCommands.Altered;
-import milena.broker.controller.SecurityCommands.CreateToken;
-import milena.broker.controller.SecurityCommands.EndToken;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.RequestContext;
@@ -53,48 +50,12 @@ record DelegationTokens(
     return passwords.orElseThrow(Errors.DELEGATION_TOKEN_AUTH_DISABLED::exception);
   }
 
-  CompletionStage<?> create(DelegationToken token) {
-    return change(token.id(), token::equals, replyTo -> new CreateToken(token, replyTo));
-  }
-
-  /**
-   * Changes when a token ends.
-   *
-   * @param periodMs from now; negative to remove the token
-   * @return the time at which it ends
-   */
-  CompletionStage<Long> end(RequestContext context, byte[] password, long periodMs) {
-    TokenPasswords derived = require(context);
-    return CompletableFuture.supplyAsync(() -> derived.find(all().keySet(), password), blocking)
-        .thenCompose(id -> end(context, id.map(all()::get).orElse(null), periodMs));
-  }
-
-  private CompletionStage<Long> end(RequestContext context, DelegationToken token, long periodMs) {
-    long nowMs = System.currentTimeMillis();
-    if (token == null) {
-      throw Errors.DELEGATION_TOKEN_NOT_FOUND.exception();
-    } else if (!token.isManagedBy(context.principal().toString())) {
-      throw Errors.DELEGATION_TOKEN_OWNER_MISMATCH.exception();
-    } else if (periodMs < 0) {
-      return change(token.id(), now -> now == null, replyTo -> new EndToken(token.id(), 0, replyTo))
-          .thenApply(done -> nowMs);
-    } else if (token.isExpired(nowMs)) {
-      throw Errors.DELEGATION_TOKEN_EXPIRED.exception();
-    }
-    long expiryMs = Math.min(token.maxMs(), later(nowMs, periodMs));
-    return change(
-            token.id(),
-            now -> now == null || now.expiryMs() == expiryMs,
-            replyTo -> new EndToken(token.id(), expiryMs, replyTo))
-        .thenApply(done -> expiryMs);
-  }
-
   static long later(long nowMs, long periodMs) {
     return periodMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + periodMs;
   }
 
   /** Completes when this node goes by the change, so that the client can rely on it here. */
-  private CompletionStage<?> change(
+  CompletionStage<?> change(
       String id,
       Predicate<DelegationToken> done,
       Function<ActorRef<Altered>, Controller.Command> command) {

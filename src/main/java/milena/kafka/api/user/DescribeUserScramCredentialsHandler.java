@@ -1,6 +1,5 @@
 package milena.kafka.api.user;
 
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +53,7 @@ record DescribeUserScramCredentialsHandler(ImageSource images)
     if (keys.isEmpty()) {
       return failed(user, Errors.RESOURCE_NOT_FOUND, "There is no user %s who uses SCRAM.");
     }
-    Collection<CredentialInfo> infos =
+    List<CredentialInfo> infos =
         keys.entrySet().stream()
             .map(
                 entry ->
@@ -62,9 +61,7 @@ record DescribeUserScramCredentialsHandler(ImageSource images)
                         .setMechanism(entry.getKey().type())
                         .setIterations(entry.getValue().credential().iterations()))
             .toList();
-    return new DescribeUserScramCredentialsResult()
-        .setUser(user)
-        .setCredentialInfos(List.copyOf(infos));
+    return new DescribeUserScramCredentialsResult().setUser(user).setCredentialInfos(infos);
   }
 
   private static DescribeUserScramCredentialsResult failed(

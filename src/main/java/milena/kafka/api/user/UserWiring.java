@@ -40,6 +40,7 @@ public final class UserWiring {
             parts.waits(),
             controller,
             parts.blocking());
+    TokenExpiryHandlers expiry = new TokenExpiryHandlers(tokens, settings);
     return List.of(
         Api.onCluster(
             ApiKeys.DESCRIBE_ACLS, ofRules(parts, DescribeAclsHandler::new), AclOperation.DESCRIBE),
@@ -77,10 +78,9 @@ public final class UserWiring {
             new DescribeDelegationTokenHandler(tokens),
             TokenPermissions::describe),
         // A token itself says who may renew it or let it expire.
-        Api.forAll(
-                ApiKeys.RENEW_DELEGATION_TOKEN, new RenewDelegationTokenHandler(tokens, settings))
+        Api.forAll(ApiKeys.RENEW_DELEGATION_TOKEN, expiry::renew)
             .logged(AccessChanges::tokenRenewed),
-        Api.forAll(ApiKeys.EXPIRE_DELEGATION_TOKEN, new ExpireDelegationTokenHandler(tokens))
+        Api.forAll(ApiKeys.EXPIRE_DELEGATION_TOKEN, expiry::expire)
             .logged(AccessChanges::tokenExpired));
   }
 

@@ -6,6 +6,7 @@ import static org.junit.Assert.assertNull;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -60,7 +61,7 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
     return new ConsumerGroupHeartbeatHandler(
         groups,
         new GroupProtocols(world.images(), List.of(protocols)),
-        new PatternMatching(groups, world.images(), TopicVisibility.ALL, Runnable::run));
+        new PatternMatching(groups, world.images(), Optional.empty(), Runnable::run));
   }
 
   /** A member joins, with what the test changes in its request. */

@@ -130,16 +130,16 @@ public class DelegationTokensTest extends JUnitSuite {
   }
 
   private CompletionStage<Long> renew(RequestContext sender, byte[] password, long periodMs) {
-    return new RenewDelegationTokenHandler(tokens, CONFIG)
-        .handle(
+    return new TokenExpiryHandlers(tokens, CONFIG)
+        .renew(
             sender,
             new RenewDelegationTokenRequestData().setHmac(password).setRenewPeriodMs(periodMs))
         .thenApply(response -> response.expiryTimestampMs());
   }
 
   private CompletionStage<Long> expire(RequestContext sender, byte[] password, long periodMs) {
-    return new ExpireDelegationTokenHandler(tokens)
-        .handle(
+    return new TokenExpiryHandlers(tokens, CONFIG)
+        .expire(
             sender,
             new ExpireDelegationTokenRequestData()
                 .setHmac(password)
@@ -206,7 +206,14 @@ public class DelegationTokensTest extends JUnitSuite {
     }
     assertEquals(
         Errors.DELEGATION_TOKEN_AUTH_DISABLED,
-        error(() -> tokens(Optional.empty()).end(ann, password, 1)));
+        error(
+            () ->
+                new TokenExpiryHandlers(tokens(Optional.empty()), CONFIG)
+                    .expire(
+                        ann,
+                        new ExpireDelegationTokenRequestData()
+                            .setHmac(password)
+                            .setExpiryTimePeriodMs(1))));
     assertEquals(Errors.DELEGATION_TOKEN_NOT_FOUND, error(() -> renew(ann, new byte[64], 1)));
     assertEquals(Errors.DELEGATION_TOKEN_OWNER_MISMATCH, error(() -> expire(bob, password, -1)));
     assertEquals(

@@ -20,14 +20,8 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.R
 import org.apache.kafka.common.protocol.Errors;
 
 /** AlterPartitionReassignments: moves partitions to other brokers, or cancels a move (KIP-455). */
-public final class AlterPartitionReassignmentsHandler
+record AlterPartitionReassignmentsHandler(ControllerClient controller)
     implements ApiHandler<AlterPartitionReassignmentsRequestData> {
-  private final ControllerClient controller;
-
-  public AlterPartitionReassignmentsHandler(ControllerClient controller) {
-    this.controller = controller;
-  }
-
   @Override
   public CompletionStage<AlterPartitionReassignmentsResponseData> handle(
       RequestContext context, AlterPartitionReassignmentsRequestData request) {

@@ -28,29 +28,22 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterRepl
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** AlterReplicaLogDirs: starts moving replicas between this broker's log directories. */
-public final class AlterReplicaLogDirsHandler
+/**
+ * AlterReplicaLogDirs: starts moving replicas between this broker's log directories.
+ *
+ * @param directories this broker's log directories
+ * @param replicas moves the replicas
+ */
+record AlterReplicaLogDirsHandler(
+    ImageSource images,
+    List<ReplicaDirectory> directories,
+    ActorRef<ReplicaReconciler.Command> replicas,
+    Scheduler scheduler)
     implements ApiHandler<AlterReplicaLogDirsRequestData> {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final ImageSource images;
-  private final List<ReplicaDirectory> directories;
-  private final ActorRef<ReplicaReconciler.Command> replicas;
-  private final Scheduler scheduler;
-
-  /**
-   * @param directories this broker's log directories
-   * @param replicas moves the replicas
-   */
-  public AlterReplicaLogDirsHandler(
-      ImageSource images,
-      List<ReplicaDirectory> directories,
-      ActorRef<ReplicaReconciler.Command> replicas,
-      Scheduler scheduler) {
-    this.images = images;
-    this.directories = List.copyOf(directories);
-    this.replicas = replicas;
-    this.scheduler = scheduler;
+  AlterReplicaLogDirsHandler {
+    directories = List.copyOf(directories);
   }
 
   @Override

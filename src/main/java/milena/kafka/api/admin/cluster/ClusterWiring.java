@@ -42,7 +42,7 @@ public final class ClusterWiring {
       ApiParts parts, ApiHandler<DescribeClusterRequestData> describeCluster) {
     ImageSource images = parts.images();
     ControllerClient controller = parts.controller();
-    Voters voters = new Voters(controller, images);
+    VoterHandlers voters = new VoterHandlers(controller, images);
     LongSupplier clockMs = System::currentTimeMillis;
     FollowerPositions followers = new FollowerPositions(images, parts.replicas(), clockMs);
     return List.of(
@@ -52,10 +52,9 @@ public final class ClusterWiring {
             new DescribeQuorumHandler(
                 controller, parts.settings().broker(), images, followers, clockMs),
             AclOperation.DESCRIBE),
-        Api.onCluster(ApiKeys.ADD_RAFT_VOTER, new AddRaftVoterHandler(voters), AclOperation.ALTER)
+        Api.onCluster(ApiKeys.ADD_RAFT_VOTER, voters::add, AclOperation.ALTER)
             .logged(ClusterChanges::voterAdded),
-        Api.onCluster(
-                ApiKeys.REMOVE_RAFT_VOTER, new RemoveRaftVoterHandler(voters), AclOperation.ALTER)
+        Api.onCluster(ApiKeys.REMOVE_RAFT_VOTER, voters::remove, AclOperation.ALTER)
             .logged(ClusterChanges::voterRemoved),
         Api.onCluster(
                 ApiKeys.UNREGISTER_BROKER,

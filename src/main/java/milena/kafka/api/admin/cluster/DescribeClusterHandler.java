@@ -18,17 +18,10 @@ import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClust
 import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeCluster: the cluster's id and brokers, including fenced ones on request. */
-public final class DescribeClusterHandler implements ApiHandler<DescribeClusterRequestData> {
+public record DescribeClusterHandler(int nodeId, ImageSource images)
+    implements ApiHandler<DescribeClusterRequestData> {
   static final byte BROKERS = 1;
   static final byte CONTROLLERS = 2;
-
-  private final int nodeId;
-  private final ImageSource images;
-
-  public DescribeClusterHandler(int nodeId, ImageSource images) {
-    this.nodeId = nodeId;
-    this.images = images;
-  }
 
   @Override
   public CompletionStage<DescribeClusterResponseData> handle(

@@ -26,13 +26,10 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeLogDirs: the replicas and free space of this broker's log directories. */
-public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequestData> {
-  private final PartitionRegistry registry;
-  private final List<ReplicaDirectory> directories;
-
-  public DescribeLogDirsHandler(PartitionRegistry registry, List<ReplicaDirectory> directories) {
-    this.registry = registry;
-    this.directories = List.copyOf(directories);
+record DescribeLogDirsHandler(PartitionRegistry registry, List<ReplicaDirectory> directories)
+    implements ApiHandler<DescribeLogDirsRequestData> {
+  DescribeLogDirsHandler {
+    directories = List.copyOf(directories);
   }
 
   /** File system calls may block, so they don't run on the event loop. */
@@ -49,19 +46,10 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
       PartitionView view = handle.view();
       if (!handle.isOffline() && (wanted == null || wanted.contains(view.name()))) {
         ReplicaDirectory directory = handle.directory();
-        topics
-            .computeIfAbsent(directory, any -> new TreeMap<>())
-            .computeIfAbsent(view.name().topic(), name -> new DescribeLogDirsTopic().setName(name))
-            .partitions()
-            .add(partition(view));
+        partitions(topics, directory, view).add(partition(view));
         PartitionRegistry.Copy copy = registry.copyOf(handle.id());
         if (copy != null && copy.directory() != directory) {
-          topics
-              .computeIfAbsent(copy.directory(), any -> new TreeMap<>())
-              .computeIfAbsent(
-                  view.name().topic(), name -> new DescribeLogDirsTopic().setName(name))
-              .partitions()
-              .add(copied(view, copy));
+          partitions(topics, copy.directory(), view).add(copied(view, copy));
         }
       }
     }
@@ -74,6 +62,17 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
       response.results().add(result);
     }
     return response;
+  }
+
+  /** The list for a replica's topic in a directory. */
+  private static List<DescribeLogDirsPartition> partitions(
+      Map<ReplicaDirectory, Map<String, DescribeLogDirsTopic>> topics,
+      ReplicaDirectory directory,
+      PartitionView view) {
+    return topics
+        .computeIfAbsent(directory, any -> new TreeMap<>())
+        .computeIfAbsent(view.name().topic(), name -> new DescribeLogDirsTopic().setName(name))
+        .partitions();
   }
 
   private static DescribeLogDirsResult describe(ReplicaDirectory directory) {

@@ -30,36 +30,22 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 /**
  * DescribeQuorum: the state of the metadata quorum according to its leader. The log has the same
  * name as Kafka's; offsets are indexes of the Raft log.
+ *
+ * @param config has the voters' addresses
+ * @param followers answers for the partitions of topics
+ * @param clockMs wall clock
  */
-public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumRequestData> {
+record DescribeQuorumHandler(
+    ControllerClient controller,
+    BrokerConfig config,
+    ImageSource images,
+    FollowerPositions followers,
+    LongSupplier clockMs)
+    implements ApiHandler<DescribeQuorumRequestData> {
   private static final String METADATA_TOPIC = "__cluster_metadata";
   private static final int PATIENCE_MS = 5_000;
 
   private static final short WITH_NODES = 2;
-
-  private final ControllerClient controller;
-  private final BrokerConfig config;
-  private final ImageSource images;
-  private final FollowerPositions followers;
-  private final LongSupplier clockMs;
-
-  /**
-   * @param config has the voters' addresses
-   * @param followers answers for the partitions of topics
-   * @param clockMs wall clock
-   */
-  DescribeQuorumHandler(
-      ControllerClient controller,
-      BrokerConfig config,
-      ImageSource images,
-      FollowerPositions followers,
-      LongSupplier clockMs) {
-    this.controller = controller;
-    this.config = config;
-    this.images = images;
-    this.followers = followers;
-    this.clockMs = clockMs;
-  }
 
   @Override
   public CompletionStage<DescribeQuorumResponseData> handle(

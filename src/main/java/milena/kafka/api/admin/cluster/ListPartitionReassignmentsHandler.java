@@ -17,14 +17,8 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.On
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
 
 /** ListPartitionReassignments: the reassignments in progress, from this node's image. */
-public final class ListPartitionReassignmentsHandler
+record ListPartitionReassignmentsHandler(ImageSource images)
     implements ApiHandler<ListPartitionReassignmentsRequestData> {
-  private final ImageSource images;
-
-  public ListPartitionReassignmentsHandler(ImageSource images) {
-    this.images = images;
-  }
-
   @Override
   public CompletionStage<ListPartitionReassignmentsResponseData> handle(
       RequestContext context, ListPartitionReassignmentsRequestData request) {

@@ -19,20 +19,12 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * Asks a broker for the problems of all nodes. The question is a tag in DescribeLogDirs: brokers
  * answer that without a controller, to those who may describe the cluster, and ignore a tag that
  * they don't know.
+ *
+ * @param directories serves the requests without the tag
  */
-public final class ProblemsQuestion implements ApiHandler<DescribeLogDirsRequestData> {
+public record ProblemsQuestion(DescribeLogDirsHandler directories, Problems problems)
+    implements ApiHandler<DescribeLogDirsRequestData> {
   private static final int TAG = 10_000;
-
-  private final DescribeLogDirsHandler directories;
-  private final Problems problems;
-
-  /**
-   * @param directories serves the requests without the tag
-   */
-  ProblemsQuestion(DescribeLogDirsHandler directories, Problems problems) {
-    this.directories = directories;
-    this.problems = problems;
-  }
 
   /** The question, for version 2 and later. */
   public static DescribeLogDirsRequestData request() {

@@ -12,14 +12,9 @@ import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** UnregisterBroker: removes a broker that is gone for good (KIP-631). */
-public final class UnregisterBrokerHandler implements ApiHandler<UnregisterBrokerRequestData> {
+record UnregisterBrokerHandler(ControllerClient controller)
+    implements ApiHandler<UnregisterBrokerRequestData> {
   private static final int PATIENCE_MS = 30_000;
-
-  private final ControllerClient controller;
-
-  public UnregisterBrokerHandler(ControllerClient controller) {
-    this.controller = controller;
-  }
 
   @Override
   public CompletionStage<UnregisterBrokerResponseData> handle(

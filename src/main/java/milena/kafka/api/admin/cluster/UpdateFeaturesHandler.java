@@ -30,21 +30,12 @@ import org.apache.kafka.common.protocol.Errors;
  * request. If that is the current release, unsupported features are ignored, because one error
  * would fail the whole request.
  */
-public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesRequestData> {
+record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerClient controller)
+    implements ApiHandler<UpdateFeaturesRequestData> {
   private static final String METADATA_VERSION = "metadata.version";
   private static final byte UPGRADE_ONLY = 1;
   private static final byte UNSAFE_DOWNGRADE = 3;
   private static final short ALL_OR_NONE = 2;
-
-  private final ImageSource images;
-  private final ImageWaits waits;
-  private final ControllerClient controller;
-
-  public UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerClient controller) {
-    this.images = images;
-    this.waits = waits;
-    this.controller = controller;
-  }
 
   @Override
   public CompletionStage<UpdateFeaturesResponseData> handle(

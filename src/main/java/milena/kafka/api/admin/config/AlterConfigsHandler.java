@@ -1,55 +1,56 @@
 package milena.kafka.api.admin.config;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
-import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.admin.config.ConfigAlterations.Asked;
-import milena.kafka.api.admin.config.ConfigAlterations.Resource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
-import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.AlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 
-/** AlterConfigs: replaces all settings of a resource. */
-public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequestData> {
-  private final ConfigAlterations alterations;
-
-  public AlterConfigsHandler(ConfigAlterations alterations) {
-    this.alterations = alterations;
-  }
-
+/** AlterConfigs: replaces all settings of a resource. It is served as the newer API's SET. */
+record AlterConfigsHandler(IncrementalAlterConfigsHandler incremental)
+    implements ApiHandler<AlterConfigsRequestData> {
   @Override
   public CompletionStage<AlterConfigsResponseData> handle(
       RequestContext context, AlterConfigsRequestData request) {
-    List<Resource> resources = new ArrayList<>();
-    for (AlterConfigsResource resource : request.resources()) {
-      List<Asked> changes = new ArrayList<>();
-      for (AlterableConfig config : resource.configs()) {
-        changes.add(new Asked(config.name(), LoggerChanges.SET, config.value()));
-      }
-      resources.add(new Resource(resource.resourceType(), resource.resourceName(), changes));
-    }
-    return alterations
-        .alter(resources, true, request.validateOnly())
-        .thenApply(outcomes -> answer(resources, outcomes));
+    IncrementalAlterConfigsRequestData changes =
+        new IncrementalAlterConfigsRequestData().setValidateOnly(request.validateOnly());
+    request.resources().forEach(resource -> changes.resources().add(changes(resource)));
+    return incremental
+        .alter(changes, true)
+        .thenApply(
+            results ->
+                new AlterConfigsResponseData()
+                    .setResponses(results.stream().map(AlterConfigsHandler::result).toList()));
   }
 
-  private static AlterConfigsResponseData answer(List<Resource> resources, List<Outcome> outcomes) {
-    AlterConfigsResponseData response = new AlterConfigsResponseData();
-    for (int i = 0; i < resources.size(); i++) {
-      response
-          .responses()
+  private static AlterConfigsResource changes(AlterConfigsRequestData.AlterConfigsResource asked) {
+    AlterConfigsResource resource =
+        new AlterConfigsResource()
+            .setResourceType(asked.resourceType())
+            .setResourceName(asked.resourceName());
+    for (AlterConfigsRequestData.AlterableConfig config : asked.configs()) {
+      resource
+          .configs()
           .add(
-              new AlterConfigsResourceResponse()
-                  .setResourceType(resources.get(i).type())
-                  .setResourceName(resources.get(i).name())
-                  .setErrorCode(outcomes.get(i).errorCode())
-                  .setErrorMessage(outcomes.get(i).message()));
+              new AlterableConfig()
+                  .setName(config.name())
+                  .setConfigOperation(LoggerChanges.SET)
+                  .setValue(config.value()));
     }
-    return response;
+    return resource;
+  }
+
+  private static AlterConfigsResourceResponse result(
+      IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse result) {
+    return new AlterConfigsResourceResponse()
+        .setResourceType(result.resourceType())
+        .setResourceName(result.resourceName())
+        .setErrorCode(result.errorCode())
+        .setErrorMessage(result.errorMessage());
   }
 }

@@ -15,8 +15,8 @@ import milena.common.config.ConfigSource;
 import milena.common.config.GroupDefaults;
 import milena.common.config.Setting;
 import milena.common.config.TopicSettings;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /** Settings as DescribeConfigs and CreateTopics return them: value, source and synonyms. */
 public final class ConfigDescriptions {
@@ -48,21 +48,8 @@ public final class ConfigDescriptions {
 
     /** The protocol's number for the type. */
     byte type() {
-      ConfigDef.Type type = setting == null ? null : setting.type();
-      if (type == null) {
-        return 0;
-      }
-      return switch (type) {
-        case BOOLEAN -> 1;
-        case STRING -> 2;
-        case INT -> 3;
-        case SHORT -> 4;
-        case LONG -> 5;
-        case DOUBLE -> 6;
-        case LIST -> 7;
-        case CLASS -> 8;
-        case PASSWORD -> 9;
-      };
+      boolean isKnown = setting != null && setting.type() != null;
+      return (isKnown ? ConfigType.valueOf(setting.type().name()) : ConfigType.UNKNOWN).id();
     }
 
     String documentation() {

@@ -23,8 +23,8 @@ public final class ConfigWiring {
    */
   public static List<Api<?>> apis(
       ApiParts parts, boolean isForAnyBroker, LogLevels logLevels, Certificates certificates) {
-    ConfigAlterations alterations =
-        new ConfigAlterations(
+    IncrementalAlterConfigsHandler incremental =
+        new IncrementalAlterConfigsHandler(
             parts.nodeId(),
             isForAnyBroker,
             parts.controller(),
@@ -39,12 +39,12 @@ public final class ConfigWiring {
             ConfigPermissions::describe),
         Api.of(
                 ApiKeys.ALTER_CONFIGS,
-                new AlterConfigsHandler(alterations),
+                new AlterConfigsHandler(incremental),
                 ConfigPermissions::alter)
             .logged(ClusterChanges::settingsReplaced),
         Api.of(
                 ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                new IncrementalAlterConfigsHandler(alterations),
+                incremental,
                 ConfigPermissions::alterIncrementally)
             .logged(ClusterChanges::settingsChanged),
         Api.onCluster(

@@ -32,20 +32,9 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * DescribeConfigs: the settings of topics, groups, this broker and its loggers, with their sources.
  */
-public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestData> {
-  private final int nodeId;
-  private final ImageSource images;
-  private final EffectiveSettings settings;
-  private final LogLevels logLevels;
-
-  public DescribeConfigsHandler(
-      int nodeId, ImageSource images, EffectiveSettings settings, LogLevels logLevels) {
-    this.nodeId = nodeId;
-    this.images = images;
-    this.settings = settings;
-    this.logLevels = logLevels;
-  }
-
+record DescribeConfigsHandler(
+    int nodeId, ImageSource images, EffectiveSettings settings, LogLevels logLevels)
+    implements ApiHandler<DescribeConfigsRequestData> {
   @Override
   public CompletionStage<DescribeConfigsResponseData> handle(
       RequestContext context, DescribeConfigsRequestData request) {
@@ -59,10 +48,7 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
       try {
         result.setConfigs(entries(request, resource, described(image, resource)));
       } catch (ApiException e) {
-        result
-            .setErrorCode(Errors.forException(e).code())
-            .setErrorMessage(e.getMessage())
-            .setConfigs(List.of());
+        result.setErrorCode(Errors.forException(e).code()).setErrorMessage(e.getMessage());
       }
       response.results().add(result);
     }
@@ -72,51 +58,46 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
   private List<Described> described(ClusterImage image, DescribeConfigsResource resource) {
     String name = resource.resourceName();
     ConfigLayers broker = settings.broker(image).layers();
-    return switch (ConfigResource.Type.forId(resource.resourceType())) {
+    ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
+    Map<String, String> own = image.config(new ConfigResource(type, name));
+    return switch (type) {
       case TOPIC -> {
         Topic.validate(name);
         if (image.topic(name) == null) {
           throw new UnknownTopicOrPartitionException(Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
         }
-        yield ConfigDescriptions.ofTopic(
-            image.config(new ConfigResource(ConfigResource.Type.TOPIC, name)), broker);
+        yield ConfigDescriptions.ofTopic(own, broker);
       }
       case BROKER -> {
         if (name.isEmpty()) {
-          yield ConfigDescriptions.ofAllBrokers(
-              image.config(new ConfigResource(ConfigResource.Type.BROKER, "")));
+          yield ConfigDescriptions.ofAllBrokers(own);
         }
         ConfigResources.requireNode(name, nodeId, " or empty string");
         yield ConfigDescriptions.ofBroker(broker);
       }
       case BROKER_LOGGER -> {
-        if (name.isEmpty()) {
-          throw new InvalidRequestException("Broker id must not be empty");
-        }
+        requireName(name, "Broker id");
         ConfigResources.requireNode(name, nodeId, "");
         yield loggers();
       }
       case CLIENT_METRICS -> {
-        if (name.isEmpty()) {
-          throw new InvalidRequestException("Client metrics subscription name must not be empty");
-        }
-        yield ConfigDescriptions.ofClientMetrics(
-            image.config(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name)));
+        requireName(name, "Client metrics subscription name");
+        yield ConfigDescriptions.ofClientMetrics(own);
       }
       case GROUP -> {
-        if (name.isEmpty()) {
-          throw new InvalidRequestException("Group name must not be empty");
-        }
-        yield ConfigDescriptions.ofGroup(
-            image.config(new ConfigResource(ConfigResource.Type.GROUP, name)), broker);
+        requireName(name, "Group name");
+        yield ConfigDescriptions.ofGroup(own, broker);
       }
       default ->
           throw new InvalidRequestException(
-              "Unexpected resource type "
-                  + resource.resourceType()
-                  + " for resource "
-                  + resource.resourceName());
+              "Unexpected resource type " + resource.resourceType() + " for resource " + name);
     };
+  }
+
+  private static void requireName(String name, String what) {
+    if (name.isEmpty()) {
+      throw new InvalidRequestException(what + " must not be empty");
+    }
   }
 
   private List<Described> loggers() {

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
  * ListConfigResources (KIP-1142): all resources with settings. Version 0 returns only subscriptions
  * to clients' metrics.
  */
-public final class ListConfigResourcesHandler
+record ListConfigResourcesHandler(ImageSource images)
     implements ApiHandler<ListConfigResourcesRequestData> {
   private static final List<Byte> ALL =
       List.of(
@@ -29,12 +29,6 @@ public final class ListConfigResourcesHandler
           Type.BROKER_LOGGER.id(),
           Type.CLIENT_METRICS.id(),
           Type.GROUP.id());
-
-  private final ImageSource images;
-
-  public ListConfigResourcesHandler(ImageSource images) {
-    this.images = images;
-  }
 
   @Override
   public CompletionStage<ListConfigResourcesResponseData> handle(

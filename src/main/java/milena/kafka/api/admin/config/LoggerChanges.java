@@ -1,12 +1,12 @@
 package milena.kafka.api.admin.config;
 
-import java.util.List;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import milena.kafka.api.admin.config.ConfigAlterations.Asked;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 
 /** Changes this node's log levels. They are lost when the node stops. */
 final class LoggerChanges {
@@ -20,19 +20,16 @@ final class LoggerChanges {
   private static final Set<String> LEVELS =
       Set.of("FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE");
 
-  private final LogLevels logLevels;
-
-  LoggerChanges(LogLevels logLevels) {
-    this.logLevels = logLevels;
-  }
+  private LoggerChanges() {}
 
   /** Applies all changes or, if one is invalid, none. */
-  void alter(List<Asked> changes, boolean validateOnly) {
+  static void alter(
+      LogLevels logLevels, Collection<AlterableConfig> changes, boolean validateOnly) {
     Map<String, String> present = logLevels.levels();
     changes.forEach(change -> check(change, present));
     if (!validateOnly) {
-      for (Asked change : changes) {
-        if (change.operation() == SET) {
+      for (AlterableConfig change : changes) {
+        if (change.configOperation() == SET) {
           logLevels.set(change.name(), change.value());
         } else {
           logLevels.unset(change.name());
@@ -41,8 +38,8 @@ final class LoggerChanges {
     }
   }
 
-  private static void check(Asked change, Map<String, String> present) {
-    switch (change.operation()) {
+  private static void check(AlterableConfig change, Map<String, String> present) {
+    switch (change.configOperation()) {
       case SET -> {
         requirePresent(change.name(), present);
         if (!LEVELS.contains(change.value())) {
@@ -64,12 +61,12 @@ final class LoggerChanges {
       }
       case APPEND, SUBTRACT ->
           throw new InvalidRequestException(
-              (change.operation() == APPEND ? "APPEND" : "SUBTRACT")
+              (change.configOperation() == APPEND ? "APPEND" : "SUBTRACT")
                   + " operation is not allowed for the BROKER_LOGGER resource");
       default ->
           throw new InvalidRequestException(
               "Unknown operation type "
-                  + change.operation()
+                  + change.configOperation()
                   + " is not allowed for the BROKER_LOGGER resource");
     }
   }

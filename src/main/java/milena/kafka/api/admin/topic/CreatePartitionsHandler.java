@@ -2,7 +2,6 @@ package milena.kafka.api.admin.topic;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import milena.broker.controller.Controller;
 import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
+import milena.kafka.api.Repeats;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ImageSource;
 import milena.metadata.NewPartitions;
@@ -26,30 +26,19 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartit
 import org.apache.kafka.common.protocol.Errors;
 
 /** CreatePartitions: adds partitions to topics, and answers when they can be used. */
-public final class CreatePartitionsHandler implements ApiHandler<CreatePartitionsRequestData> {
+record CreatePartitionsHandler(
+    ImageSource images,
+    ControllerClient controller,
+    TopicReadiness readiness,
+    MutationAdmission admission)
+    implements ApiHandler<CreatePartitionsRequestData> {
   private static final int THROTTLED_SINCE_VERSION = 3;
-
-  private final ImageSource images;
-  private final ControllerClient controller;
-  private final TopicReadiness readiness;
-  private final MutationAdmission admission;
-
-  CreatePartitionsHandler(
-      ImageSource images,
-      ControllerClient controller,
-      TopicReadiness readiness,
-      MutationAdmission admission) {
-    this.images = images;
-    this.controller = controller;
-    this.readiness = readiness;
-    this.admission = admission;
-  }
 
   @Override
   public CompletionStage<CreatePartitionsResponseData> handle(
       RequestContext context, CreatePartitionsRequestData request) {
     CreatePartitionsResponseData response = new CreatePartitionsResponseData();
-    Set<String> repeated = repeated(request);
+    Set<String> repeated = Repeats.in(request.topics(), CreatePartitionsTopic::name);
     List<NewPartitions> wanted = new ArrayList<>();
     for (CreatePartitionsTopic topic : request.topics()) {
       if (!repeated.contains(topic.name())) {
@@ -63,16 +52,12 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
     return admission
         .admit(
             context,
-            wanted.stream().map(this::added).toList(),
+            wanted,
+            this::added,
             THROTTLED_SINCE_VERSION,
-            request.timeoutMs())
-        .thenCompose(
-            admitted -> {
-              for (NewPartitions topic : wanted.subList(admitted, wanted.size())) {
-                response.results().add(result(topic.topic(), MutationAdmission.REFUSED));
-              }
-              return create(wanted.subList(0, admitted), request, response);
-            });
+            request.timeoutMs(),
+            topic -> response.results().add(result(topic.topic(), MutationAdmission.REFUSED)))
+        .thenCompose(admitted -> create(admitted, request, response));
   }
 
   private int added(NewPartitions topic) {
@@ -111,17 +96,6 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
                       .await(grown, request.timeoutMs() - spentMs)
                       .thenApply(ready -> response);
             });
-  }
-
-  private static Set<String> repeated(CreatePartitionsRequestData request) {
-    Set<String> seen = new HashSet<>();
-    Set<String> repeated = new HashSet<>();
-    for (CreatePartitionsTopic topic : request.topics()) {
-      if (!seen.add(topic.name())) {
-        repeated.add(topic.name());
-      }
-    }
-    return repeated;
   }
 
   private static NewPartitions wanted(CreatePartitionsTopic topic) {

@@ -33,27 +33,14 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicRe
 import org.apache.kafka.common.protocol.Errors;
 
 /** CreateTopics: creates topics, and answers when they can be used. */
-public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequestData> {
+record CreateTopicsHandler(
+    ControllerClient controller,
+    ImageSource images,
+    EffectiveSettings settings,
+    TopicReadiness readiness,
+    MutationAdmission admission)
+    implements ApiHandler<CreateTopicsRequestData> {
   private static final int THROTTLED_SINCE_VERSION = 6;
-
-  private final ControllerClient controller;
-  private final ImageSource images;
-  private final EffectiveSettings settings;
-  private final TopicReadiness readiness;
-  private final MutationAdmission admission;
-
-  CreateTopicsHandler(
-      ControllerClient controller,
-      ImageSource images,
-      EffectiveSettings settings,
-      TopicReadiness readiness,
-      MutationAdmission admission) {
-    this.controller = controller;
-    this.images = images;
-    this.settings = settings;
-    this.readiness = readiness;
-    this.admission = admission;
-  }
 
   @Override
   public CompletionStage<CreateTopicsResponseData> handle(
@@ -66,22 +53,16 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
       }
     }
     CreateTopicsResponseData response = new CreateTopicsResponseData();
-    refused.forEach(
-        (name, outcome) -> response.topics().add(result(CreatedTopic.failed(name, outcome))));
+    refused.forEach((name, outcome) -> response.topics().add(result(name, outcome)));
     return admission
         .admit(
             context,
-            wanted.stream().map(this::partitions).toList(),
+            wanted,
+            this::partitions,
             THROTTLED_SINCE_VERSION,
-            request.timeoutMs())
-        .thenCompose(
-            admitted -> {
-              for (NewTopic topic : wanted.subList(admitted, wanted.size())) {
-                CreatedTopic refusal = CreatedTopic.failed(topic.name(), MutationAdmission.REFUSED);
-                response.topics().add(result(refusal));
-              }
-              return create(wanted.subList(0, admitted), request, response);
-            });
+            request.timeoutMs(),
+            topic -> response.topics().add(result(topic.name(), MutationAdmission.REFUSED)))
+        .thenCompose(admitted -> create(admitted, request, response));
   }
 
   /** How many partitions a topic will have; none if it exists, since it isn't created then. */
@@ -157,12 +138,15 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
     return made;
   }
 
+  private static CreatableTopicResult result(String name, Outcome outcome) {
+    return new CreatableTopicResult()
+        .setName(name)
+        .setErrorCode(outcome.errorCode())
+        .setErrorMessage(outcome.message());
+  }
+
   private CreatableTopicResult result(CreatedTopic topic) {
-    CreatableTopicResult result =
-        new CreatableTopicResult()
-            .setName(topic.name())
-            .setErrorCode(topic.outcome().errorCode())
-            .setErrorMessage(topic.outcome().message());
+    CreatableTopicResult result = result(topic.name(), topic.outcome());
     if (!topic.outcome().ok()) {
       return result;
     }

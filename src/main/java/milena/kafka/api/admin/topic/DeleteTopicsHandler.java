@@ -2,7 +2,6 @@ package milena.kafka.api.admin.topic;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +12,7 @@ import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
+import milena.kafka.api.Repeats;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
@@ -26,27 +26,14 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicRe
 import org.apache.kafka.common.protocol.Errors;
 
 /** DeleteTopics, by name or id: answers when this node's image no longer has them. */
-public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequestData> {
+record DeleteTopicsHandler(
+    ImageSource images,
+    EffectiveSettings settings,
+    ControllerClient controller,
+    ImageWaits waits,
+    MutationAdmission admission)
+    implements ApiHandler<DeleteTopicsRequestData> {
   private static final int THROTTLED_SINCE_VERSION = 5;
-
-  private final ImageSource images;
-  private final EffectiveSettings settings;
-  private final ControllerClient controller;
-  private final ImageWaits waits;
-  private final MutationAdmission admission;
-
-  DeleteTopicsHandler(
-      ImageSource images,
-      EffectiveSettings settings,
-      ControllerClient controller,
-      ImageWaits waits,
-      MutationAdmission admission) {
-    this.images = images;
-    this.settings = settings;
-    this.controller = controller;
-    this.waits = waits;
-    this.admission = admission;
-  }
 
   @Override
   public CompletionStage<DeleteTopicsResponseData> handle(
@@ -54,7 +41,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
     Map<Uuid, String> doomed = new HashMap<>();
     List<DeleteTopicState> wanted = wanted(request);
-    Set<Object> repeated = repeated(wanted);
+    Set<Object> repeated = Repeats.in(wanted, DeleteTopicsHandler::key);
     for (DeleteTopicState topic : wanted) {
       Outcome outcome = check(context.apiVersion(), topic, repeated);
       TopicImage image = outcome.ok() ? find(images.current(), topic) : null;
@@ -73,20 +60,15 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                     Outcome.of(Errors.INVALID_REQUEST, "The topic is named twice.")));
       }
     }
-    List<Uuid> ids = List.copyOf(doomed.keySet());
     return admission
         .admit(
             context,
-            ids.stream().map(this::partitions).toList(),
+            List.copyOf(doomed.keySet()),
+            this::partitions,
             THROTTLED_SINCE_VERSION,
-            request.timeoutMs())
-        .thenCompose(
-            admitted -> {
-              for (Uuid id : ids.subList(admitted, ids.size())) {
-                response.responses().add(result(doomed.get(id), id, MutationAdmission.REFUSED));
-              }
-              return delete(ids.subList(0, admitted), doomed, request.timeoutMs(), response);
-            });
+            request.timeoutMs(),
+            id -> response.responses().add(result(doomed.get(id), id, MutationAdmission.REFUSED)))
+        .thenCompose(admitted -> delete(admitted, doomed, request.timeoutMs(), response));
   }
 
   private int partitions(Uuid id) {
@@ -127,16 +109,8 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
     return wanted;
   }
 
-  private static Set<Object> repeated(List<DeleteTopicState> wanted) {
-    Set<Object> seen = new HashSet<>();
-    Set<Object> repeated = new HashSet<>();
-    for (DeleteTopicState topic : wanted) {
-      Object key = topic.name() == null ? topic.topicId() : topic.name();
-      if (!seen.add(key)) {
-        repeated.add(key);
-      }
-    }
-    return repeated;
+  private static Object key(DeleteTopicState topic) {
+    return topic.name() == null ? topic.topicId() : topic.name();
   }
 
   private Outcome check(short version, DeleteTopicState topic, Set<Object> repeated) {
@@ -153,7 +127,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
       return Outcome.of(
           Errors.INVALID_REQUEST, "You may not specify both topic name and topic id.");
     }
-    if (repeated.contains(topic.name() == null ? topic.topicId() : topic.name())) {
+    if (repeated.contains(key(topic))) {
       return Outcome.of(
           Errors.INVALID_REQUEST, byId ? "Duplicate topic id." : "Duplicate topic name.");
     }

@@ -1,6 +1,5 @@
 package milena.kafka.api.admin.topic;
 
-import java.util.Iterator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -28,16 +27,8 @@ import org.apache.kafka.common.protocol.Errors;
  * DescribeTopicPartitions (KIP-966): partitions in pages, sorted by topic name. The answer's cursor
  * is the start of the next page.
  */
-public final class DescribeTopicPartitionsHandler
+record DescribeTopicPartitionsHandler(ImageSource images, EffectiveSettings settings)
     implements ApiHandler<DescribeTopicPartitionsRequestData> {
-  private final ImageSource images;
-  private final EffectiveSettings settings;
-
-  public DescribeTopicPartitionsHandler(ImageSource images, EffectiveSettings settings) {
-    this.images = images;
-    this.settings = settings;
-  }
-
   @Override
   public CompletionStage<DescribeTopicPartitionsResponseData> handle(
       RequestContext context, DescribeTopicPartitionsRequestData request) {
@@ -56,10 +47,8 @@ public final class DescribeTopicPartitionsHandler
     }
     int most = settings.broker().network().requests().maxDescribedPartitions();
     Page page = new Page(view, Math.max(1, Math.min(most, request.responsePartitionLimit())));
-    Iterator<String> rest = names.iterator();
-    while (rest.hasNext()) {
-      String name = rest.next();
-      if (!page.add(name, name.equals(from) ? fromPartition : 0, all)) {
+    for (String name : names) {
+      if (!page.add(name, name.equals(from) ? fromPartition : 0)) {
         break;
       }
     }
@@ -90,16 +79,14 @@ public final class DescribeTopicPartitionsHandler
     }
 
     /** Adds a topic's partitions; false when the page is full. */
-    boolean add(String name, int first, boolean skipUnknown) {
+    boolean add(String name, int first) {
       if (room == 0) {
         response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(first));
         return false;
       }
       TopicImage topic = view.image().topic(name);
       if (topic == null) {
-        if (!skipUnknown) {
-          response.topics().add(unknown(name));
-        }
+        response.topics().add(unknown(name));
         return true;
       }
       DescribeTopicPartitionsResponseTopic answer =

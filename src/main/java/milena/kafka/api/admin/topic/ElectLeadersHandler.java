@@ -24,13 +24,8 @@ import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionR
 import org.apache.kafka.common.protocol.Errors;
 
 /** ElectLeaders: elects preferred replicas or, for unclean elections, any replica (KIP-460). */
-public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequestData> {
-  private final ControllerClient controller;
-
-  public ElectLeadersHandler(ControllerClient controller) {
-    this.controller = controller;
-  }
-
+record ElectLeadersHandler(ControllerClient controller)
+    implements ApiHandler<ElectLeadersRequestData> {
   @Override
   public CompletionStage<ElectLeadersResponseData> handle(
       RequestContext context, ElectLeadersRequestData request) {

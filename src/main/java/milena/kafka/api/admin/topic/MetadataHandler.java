@@ -30,27 +30,14 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.Errors;
 
 /** Metadata: brokers, topics and partition leaders. Creates missing topics on request. */
-public final class MetadataHandler implements ApiHandler<MetadataRequestData> {
+record MetadataHandler(
+    int nodeId,
+    ImageSource images,
+    EffectiveSettings settings,
+    AutoCreation creation,
+    MutationAdmission admission)
+    implements ApiHandler<MetadataRequestData> {
   private static final short BY_TOPIC_ID = 12;
-
-  private final int nodeId;
-  private final ImageSource images;
-  private final EffectiveSettings settings;
-  private final AutoCreation creation;
-  private final MutationAdmission admission;
-
-  MetadataHandler(
-      int nodeId,
-      ImageSource images,
-      EffectiveSettings settings,
-      AutoCreation creation,
-      MutationAdmission admission) {
-    this.nodeId = nodeId;
-    this.images = images;
-    this.settings = settings;
-    this.creation = creation;
-    this.admission = admission;
-  }
 
   @Override
   public CompletionStage<MetadataResponseData> handle(

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import milena.broker.controller.Controller.AdmitMutations;
 import milena.broker.controller.Controller.MutationsAdmitted;
 import milena.common.Outcome;
@@ -24,34 +26,47 @@ record MutationAdmission(ControllerClient controller) {
   static final Outcome REFUSED = Outcome.of(Errors.THROTTLING_QUOTA_EXCEEDED);
 
   /**
-   * Returns how many of a request's changes are admitted: the first ones.
+   * Returns those of a request's changes that are admitted: the first ones.
    *
-   * @param partitions how many each change creates or deletes
+   * @param partitions how many a change creates or deletes
    * @param knownSince clients know {@link #REFUSED} from this version on. Older ones only pause
+   * @param refuse gets each of the other changes
    */
-  CompletionStage<Integer> admit(
-      RequestContext context, List<Integer> partitions, int knownSince, int timeoutMs) {
+  <T> CompletionStage<List<T>> admit(
+      RequestContext context,
+      List<T> changes,
+      Function<T, Integer> partitions,
+      int knownSince,
+      int timeoutMs,
+      Consumer<T> refuse) {
     Optional<QuotaLimit> limit = context.quota().limit(QuotaType.MUTATIONS);
-    if (partitions.isEmpty() || limit.isEmpty()) {
-      return CompletableFuture.completedFuture(partitions.size());
+    if (changes.isEmpty() || limit.isEmpty()) {
+      return CompletableFuture.completedFuture(changes);
     }
+    List<Integer> counts = changes.stream().map(partitions).toList();
     return controller
         .<MutationsAdmitted>ask(
             timeoutMs,
             replyTo ->
-                new AdmitMutations(
-                    limit.get(), partitions, context.apiVersion() < knownSince, replyTo))
+                new AdmitMutations(limit.get(), counts, context.apiVersion() < knownSince, replyTo))
         .thenApply(
             reply -> {
               reply.outcome().requireOk();
               context.quota().pause(reply.pauseMs());
-              return reply.count();
+              changes.subList(reply.count(), changes.size()).forEach(refuse);
+              return changes.subList(0, reply.count());
             });
   }
 
   /** Counts partitions that are created in any case; completes even if that fails. */
   CompletionStage<?> countCreated(RequestContext context, int partitions) {
-    return admit(context, List.of(partitions), Integer.MAX_VALUE, COUNT_TIMEOUT_MS)
-        .exceptionally(failure -> 0);
+    return admit(
+            context,
+            List.of(partitions),
+            all -> all,
+            Integer.MAX_VALUE,
+            COUNT_TIMEOUT_MS,
+            none -> {})
+        .exceptionally(failure -> null);
   }
 }

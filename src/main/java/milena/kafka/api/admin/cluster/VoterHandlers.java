@@ -1,0 +1,61 @@
+package milena.kafka.api.admin.cluster;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import milena.broker.controller.ClusterCommands.ChangeVoter;
+import milena.broker.controller.ClusterCommands.VoterChanged;
+import milena.common.Outcome;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.RequestContext;
+import milena.metadata.ImageSource;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.AddRaftVoterResponseData;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
+import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * AddRaftVoter and RemoveRaftVoter (KIP-853): change the voters of the metadata log. A node has one
+ * voter, whichever disk it is on, so the directory ids of the requests say nothing more.
+ */
+record VoterHandlers(ControllerClient controller, ImageSource images) {
+  private static final int PATIENCE_MS = 30_000;
+
+  /**
+   * Lets a running controller vote. Its address is in the metadata, so its listeners are ignored.
+   */
+  CompletionStage<AddRaftVoterResponseData> add(
+      RequestContext context, AddRaftVoterRequestData request) {
+    return change(request.clusterId(), request.voterId(), true, request.timeoutMs())
+        .thenApply(
+            outcome ->
+                new AddRaftVoterResponseData()
+                    .setErrorCode(outcome.errorCode())
+                    .setErrorMessage(outcome.message()));
+  }
+
+  /** A controller that is gone for good votes no longer. */
+  CompletionStage<RemoveRaftVoterResponseData> remove(
+      RequestContext context, RemoveRaftVoterRequestData request) {
+    return change(request.clusterId(), request.voterId(), false, PATIENCE_MS)
+        .thenApply(
+            outcome ->
+                new RemoveRaftVoterResponseData()
+                    .setErrorCode(outcome.errorCode())
+                    .setErrorMessage(outcome.message()));
+  }
+
+  /**
+   * @param clusterId the client's; null if it doesn't know
+   */
+  private CompletionStage<Outcome> change(
+      String clusterId, int nodeId, boolean votes, int timeoutMs) {
+    boolean isOther =
+        clusterId != null && !images.current().clusterId().filter(clusterId::equals).isPresent();
+    return isOther
+        ? CompletableFuture.completedFuture(Outcome.of(Errors.INCONSISTENT_CLUSTER_ID))
+        : controller
+            .<VoterChanged>ask(timeoutMs, replyTo -> new ChangeVoter(nodeId, votes, replyTo))
+            .thenApply(VoterChanged::outcome);
+  }
+}
