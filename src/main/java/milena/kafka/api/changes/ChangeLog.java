@@ -17,29 +17,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs who changed what: a line for each change, on the node that was asked, before the client
  * hears of it. Refused and merely validated requests leave none.
+ *
+ * @param reader must take the handler's responses
+ * @param isOnlyForTools for an API that consumers, producers or brokers use, too; only the client
+ *     id tells them from tools
  */
-public final class ChangeLog<Q extends ApiMessage, R> implements HandlerInFront<Q> {
+public record ChangeLog<Q extends ApiMessage, R>(
+    ApiHandler<Q> handler, Changes.Reader<Q, R> reader, boolean isOnlyForTools)
+    implements HandlerInFront<Q> {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
-
-  private final ApiHandler<Q> handler;
-  private final Changes.Reader<Q, R> reader;
-  private final boolean isOnlyForTools;
-
-  /**
-   * @param reader must take the handler's responses
-   * @param isOnlyForTools for an API that consumers, producers or brokers use, too; only the client
-   *     id tells them from tools
-   */
-  public ChangeLog(ApiHandler<Q> handler, Changes.Reader<Q, R> reader, boolean isOnlyForTools) {
-    this.handler = handler;
-    this.reader = reader;
-    this.isOnlyForTools = isOnlyForTools;
-  }
-
-  @Override
-  public ApiHandler<Q> handler() {
-    return handler;
-  }
 
   @Override
   public CompletionStage<? extends ApiMessage> handle(RequestContext context, Q request) {

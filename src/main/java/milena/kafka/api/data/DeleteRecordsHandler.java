@@ -28,19 +28,12 @@ import org.apache.kafka.common.protocol.Errors;
  * DeleteRecords: raises the log start offset of partitions, and answers when all in-sync replicas
  * have.
  */
-public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequestData> {
+public record DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler)
+    implements ApiHandler<DeleteRecordsRequestData> {
   private static final long NO_LOW_WATERMARK = -1;
 
   /** Added to the replica's timeout, so that its own answer comes first. */
   private static final Duration GRACE = Duration.ofSeconds(1);
-
-  private final LocalPartitions partitions;
-  private final Scheduler scheduler;
-
-  public DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler) {
-    this.partitions = partitions;
-    this.scheduler = scheduler;
-  }
 
   @Override
   public CompletionStage<DeleteRecordsResponseData> handle(

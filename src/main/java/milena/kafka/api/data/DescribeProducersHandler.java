@@ -18,12 +18,8 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.TopicRespon
 import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeProducers: the active producers that any replica knows (KIP-664). */
-public final class DescribeProducersHandler implements ApiHandler<DescribeProducersRequestData> {
-  private final LocalPartitions partitions;
-
-  public DescribeProducersHandler(LocalPartitions partitions) {
-    this.partitions = partitions;
-  }
+public record DescribeProducersHandler(LocalPartitions partitions)
+    implements ApiHandler<DescribeProducersRequestData> {
 
   @Override
   public CompletionStage<DescribeProducersResponseData> handle(

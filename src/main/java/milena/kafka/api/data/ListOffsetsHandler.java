@@ -29,18 +29,11 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  * ListOffsets: finds the first and last offsets of partitions, and offsets by timestamp. Only a
  * timestamp needs the disk, which another thread reads. Milena's own tools also ask how a consumer
  * does ({@link ReaderQuestion}).
+ *
+ * @param blocking runs blocking reads
  */
-public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestData> {
-  private final LocalPartitions partitions;
-  private final Executor blocking;
-
-  /**
-   * @param blocking runs blocking reads
-   */
-  public ListOffsetsHandler(LocalPartitions partitions, Executor blocking) {
-    this.partitions = partitions;
-    this.blocking = blocking;
-  }
+public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
+    implements ApiHandler<ListOffsetsRequestData> {
 
   @Override
   public CompletionStage<ListOffsetsResponseData> handle(

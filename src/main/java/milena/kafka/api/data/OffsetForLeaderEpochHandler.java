@@ -19,13 +19,8 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetFo
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetForLeaderEpoch: finds the end of an epoch, so that clients detect truncation. */
-public final class OffsetForLeaderEpochHandler
+public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
     implements ApiHandler<OffsetForLeaderEpochRequestData> {
-  private final LocalPartitions partitions;
-
-  public OffsetForLeaderEpochHandler(LocalPartitions partitions) {
-    this.partitions = partitions;
-  }
 
   @Override
   public CompletionStage<OffsetForLeaderEpochResponseData> handle(

@@ -34,15 +34,8 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInf
 import org.apache.kafka.common.protocol.Errors;
 
 /** StreamsGroupDescribe: the members of applications, their tasks and topologies. */
-public final class StreamsGroupDescribeHandler
+public record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols protocols)
     implements ApiHandler<StreamsGroupDescribeRequestData> {
-  private final GroupCoordinators groups;
-  private final GroupProtocols protocols;
-
-  public StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols protocols) {
-    this.groups = groups;
-    this.protocols = protocols;
-  }
 
   @Override
   public CompletionStage<StreamsGroupDescribeResponseData> handle(

@@ -33,21 +33,11 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
  * StreamsGroupHeartbeat: an instance of an application joins its group, gets its tasks, and shows
  * that it lives. Topics that the application needs for itself are created on the way.
  */
-public final class StreamsGroupHeartbeatHandler
+public record StreamsGroupHeartbeatHandler(
+    GroupCoordinators groups, GroupProtocols protocols, InternalTopicCreation topics)
     implements ApiHandler<StreamsGroupHeartbeatRequestData> {
   /** After a failure, the members' next heartbeat but one tries again. */
   private static final int PAUSED_INTERVALS = 2;
-
-  private final GroupCoordinators groups;
-  private final GroupProtocols protocols;
-  private final InternalTopicCreation topics;
-
-  public StreamsGroupHeartbeatHandler(
-      GroupCoordinators groups, GroupProtocols protocols, InternalTopicCreation topics) {
-    this.groups = groups;
-    this.protocols = protocols;
-    this.topics = topics;
-  }
 
   @Override
   public CompletionStage<StreamsGroupHeartbeatResponseData> handle(

@@ -19,24 +19,14 @@ import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 /**
  * AddOffsetsToTxn: adds the partition that stores a group's offsets to a transaction. Newer clients
  * leave that to the group's coordinator.
+ *
+ * @param newOffsetsPartitions the number of partitions that the offsets topic gets, which may not
+ *     exist yet
  */
-public final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnRequestData> {
+public record AddOffsetsToTxnHandler(
+    ImageSource images, TransactionAccess transactions, int newOffsetsPartitions)
+    implements ApiHandler<AddOffsetsToTxnRequestData> {
   private static final short WITH_FENCING = 2;
-
-  private final ImageSource images;
-  private final TransactionAccess transactions;
-  private final int newOffsetsPartitions;
-
-  /**
-   * @param newOffsetsPartitions the number of partitions that the offsets topic gets, which may not
-   *     exist yet
-   */
-  public AddOffsetsToTxnHandler(
-      ImageSource images, TransactionAccess transactions, int newOffsetsPartitions) {
-    this.images = images;
-    this.transactions = transactions;
-    this.newOffsetsPartitions = newOffsetsPartitions;
-  }
 
   @Override
   public CompletionStage<AddOffsetsToTxnResponseData> handle(

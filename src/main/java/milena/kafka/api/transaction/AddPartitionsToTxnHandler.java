@@ -29,17 +29,12 @@ import org.apache.kafka.common.protocol.Errors;
  * AddPartitionsToTxn: from clients one transaction, from version 4 on the transactions of a broker
  * that has their records.
  */
-public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitionsToTxnRequestData> {
+public record AddPartitionsToTxnHandler(TransactionPartitions partitions)
+    implements ApiHandler<AddPartitionsToTxnRequestData> {
   /** The first version that only brokers use. */
   public static final short FROM_BROKERS = 4;
 
   private static final short WITH_FENCING = 2;
-
-  private final TransactionPartitions partitions;
-
-  public AddPartitionsToTxnHandler(TransactionPartitions partitions) {
-    this.partitions = partitions;
-  }
 
   @Override
   public CompletionStage<AddPartitionsToTxnResponseData> handle(

@@ -16,13 +16,8 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicDat
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 
 /** DescribeTransactions: the states of transactional ids that this node coordinates. */
-public final class DescribeTransactionsHandler
+public record DescribeTransactionsHandler(TransactionAccess transactions)
     implements ApiHandler<DescribeTransactionsRequestData> {
-  private final TransactionAccess transactions;
-
-  public DescribeTransactionsHandler(TransactionAccess transactions) {
-    this.transactions = transactions;
-  }
 
   @Override
   public CompletionStage<DescribeTransactionsResponseData> handle(

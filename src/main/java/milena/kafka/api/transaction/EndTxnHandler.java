@@ -18,15 +18,10 @@ import org.apache.kafka.common.protocol.Errors;
  * EndTxn: commits or aborts a transaction. Answered when the outcome is stored; the partitions get
  * their markers afterwards.
  */
-public final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
+public record EndTxnHandler(TransactionAccess transactions)
+    implements ApiHandler<EndTxnRequestData> {
   private static final short WITH_FENCING = 2;
   private static final short WITH_NEXT_EPOCH = 5;
-
-  private final TransactionAccess transactions;
-
-  public EndTxnHandler(TransactionAccess transactions) {
-    this.transactions = transactions;
-  }
 
   @Override
   public CompletionStage<EndTxnResponseData> handle(

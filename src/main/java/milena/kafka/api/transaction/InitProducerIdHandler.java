@@ -15,20 +15,12 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * InitProducerId: an identity for a producer. One with a transactional id gets it from the id's
  * coordinator, which fences the producer before it.
+ *
+ * @param maxTimeoutMs the longest time-out of a transaction
  */
-public final class InitProducerIdHandler implements ApiHandler<InitProducerIdRequestData> {
+public record InitProducerIdHandler(TransactionAccess transactions, int maxTimeoutMs)
+    implements ApiHandler<InitProducerIdRequestData> {
   private static final short WITH_FENCING = 4;
-
-  private final TransactionAccess transactions;
-  private final int maxTimeoutMs;
-
-  /**
-   * @param maxTimeoutMs the longest time-out of a transaction
-   */
-  public InitProducerIdHandler(TransactionAccess transactions, int maxTimeoutMs) {
-    this.transactions = transactions;
-    this.maxTimeoutMs = maxTimeoutMs;
-  }
 
   @Override
   public CompletionStage<InitProducerIdResponseData> handle(

@@ -20,16 +20,10 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ListTransactions: the transactional ids that this node coordinates. */
-public final class ListTransactionsHandler implements ApiHandler<ListTransactionsRequestData> {
-  private final Coordinators<TransactionRequest, TransactionResponse, TransactionView> coordinators;
-  private final LongSupplier clockMs;
-
-  public ListTransactionsHandler(
-      Coordinators<TransactionRequest, TransactionResponse, TransactionView> coordinators,
-      LongSupplier clockMs) {
-    this.coordinators = coordinators;
-    this.clockMs = clockMs;
-  }
+public record ListTransactionsHandler(
+    Coordinators<TransactionRequest, TransactionResponse, TransactionView> coordinators,
+    LongSupplier clockMs)
+    implements ApiHandler<ListTransactionsRequestData> {
 
   @Override
   public CompletionStage<ListTransactionsResponseData> handle(

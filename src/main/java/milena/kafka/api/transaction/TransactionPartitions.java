@@ -24,14 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Adds partitions to the transactions that this node coordinates. Answers with an error for each
  * partition.
  */
-public final class TransactionPartitions {
-  private final ImageSource images;
-  private final TransactionAccess transactions;
-
-  public TransactionPartitions(ImageSource images, TransactionAccess transactions) {
-    this.images = images;
-    this.transactions = transactions;
-  }
+public record TransactionPartitions(ImageSource images, TransactionAccess transactions) {
 
   /** Adds all partitions or none. Waits while the last transaction is being completed. */
   CompletionStage<Map<TopicPartition, Errors>> add(String id, AddPartitions request) {

@@ -22,17 +22,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 
 /** ShareAcknowledge: takes acknowledgements without a fetch, and may end the session. */
-final class ShareAcknowledgeHandler implements ShareApi<ShareAcknowledgeRequestData> {
-  private final GroupProtocols protocols;
-  private final ShareAcknowledgements acknowledgements;
-  private final ShareSessions sessions;
-
-  ShareAcknowledgeHandler(
-      GroupProtocols protocols, ShareAcknowledgements acknowledgements, ShareSessions sessions) {
-    this.protocols = protocols;
-    this.acknowledgements = acknowledgements;
-    this.sessions = sessions;
-  }
+record ShareAcknowledgeHandler(
+    GroupProtocols protocols, ShareAcknowledgements acknowledgements, ShareSessions sessions)
+    implements ShareApi<ShareAcknowledgeRequestData> {
 
   @Override
   public String groupId(ShareAcknowledgeRequestData request) {

@@ -24,20 +24,9 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterS
 import org.apache.kafka.common.protocol.Errors;
 
 /** AlterShareGroupOffsets: sets the start offsets of a share group without members. */
-public final class AlterShareGroupOffsetsHandler
+public record AlterShareGroupOffsetsHandler(
+    GroupAccess groups, GroupProtocols protocols, GroupStates states, ImageSource images)
     implements ApiHandler<AlterShareGroupOffsetsRequestData> {
-  private final GroupAccess groups;
-  private final GroupProtocols protocols;
-  private final GroupStates states;
-  private final ImageSource images;
-
-  public AlterShareGroupOffsetsHandler(
-      GroupAccess groups, GroupProtocols protocols, GroupStates states, ImageSource images) {
-    this.groups = groups;
-    this.protocols = protocols;
-    this.states = states;
-    this.images = images;
-  }
 
   @Override
   public CompletionStage<AlterShareGroupOffsetsResponseData> handle(

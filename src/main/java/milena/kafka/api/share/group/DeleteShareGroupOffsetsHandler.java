@@ -23,20 +23,9 @@ import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.Delet
 import org.apache.kafka.common.protocol.Errors;
 
 /** DeleteShareGroupOffsets: has a share group without members forget topics. */
-public final class DeleteShareGroupOffsetsHandler
+public record DeleteShareGroupOffsetsHandler(
+    GroupAccess groups, GroupProtocols protocols, GroupStates states, ImageSource images)
     implements ApiHandler<DeleteShareGroupOffsetsRequestData> {
-  private final GroupAccess groups;
-  private final GroupProtocols protocols;
-  private final GroupStates states;
-  private final ImageSource images;
-
-  public DeleteShareGroupOffsetsHandler(
-      GroupAccess groups, GroupProtocols protocols, GroupStates states, ImageSource images) {
-    this.groups = groups;
-    this.protocols = protocols;
-    this.states = states;
-    this.images = images;
-  }
 
   @Override
   public CompletionStage<DeleteShareGroupOffsetsResponseData> handle(

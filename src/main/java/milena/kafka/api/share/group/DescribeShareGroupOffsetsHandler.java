@@ -36,28 +36,14 @@ import org.apache.kafka.common.protocol.Errors;
  * DescribeShareGroupOffsets: the start offsets of share groups, and how many records they have yet
  * to read.
  */
-public final class DescribeShareGroupOffsetsHandler
+public record DescribeShareGroupOffsetsHandler(
+    GroupAccess groups,
+    GroupProtocols protocols,
+    GroupStates states,
+    ImageSource images,
+    ClusterOffsets offsets)
     implements ApiHandler<DescribeShareGroupOffsetsRequestData> {
   private static final long UNKNOWN = -1;
-
-  private final GroupAccess groups;
-  private final GroupProtocols protocols;
-  private final GroupStates states;
-  private final ImageSource images;
-  private final ClusterOffsets offsets;
-
-  public DescribeShareGroupOffsetsHandler(
-      GroupAccess groups,
-      GroupProtocols protocols,
-      GroupStates states,
-      ImageSource images,
-      ClusterOffsets offsets) {
-    this.groups = groups;
-    this.protocols = protocols;
-    this.states = states;
-    this.images = images;
-    this.offsets = offsets;
-  }
 
   @Override
   public CompletionStage<DescribeShareGroupOffsetsResponseData> handle(

@@ -36,14 +36,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Has the share coordinator create and delete states for share groups, and tells the groups what
  * was done.
  */
-public final class GroupStates {
-  private final GroupCoordinators groups;
-  private final ShareStates states;
-
-  public GroupStates(GroupCoordinators groups, ShareStates states) {
-    this.groups = groups;
-    this.states = states;
-  }
+public record GroupStates(GroupCoordinators groups, ShareStates states) {
 
   /**
    * Creates states.

@@ -31,19 +31,10 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicParti
 import org.apache.kafka.common.protocol.Errors;
 
 /** ShareGroupDescribe: the members of share groups. */
-public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDescribeRequestData> {
+public record ShareGroupDescribeHandler(
+    GroupAccess groups, GroupProtocols protocols, ImageSource images)
+    implements ApiHandler<ShareGroupDescribeRequestData> {
   private static final String ASSIGNOR = "simple";
-
-  private final GroupAccess groups;
-  private final GroupProtocols protocols;
-  private final ImageSource images;
-
-  public ShareGroupDescribeHandler(
-      GroupAccess groups, GroupProtocols protocols, ImageSource images) {
-    this.groups = groups;
-    this.protocols = protocols;
-    this.images = images;
-  }
 
   @Override
   public CompletionStage<ShareGroupDescribeResponseData> handle(

@@ -28,20 +28,10 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPart
  * ShareGroupHeartbeat: a member joins, shows that it lives, or leaves. After the answer, the states
  * are created that the group still lacks.
  */
-public final class ShareGroupHeartbeatHandler
+public record ShareGroupHeartbeatHandler(
+    GroupAccess groups, GroupProtocols protocols, GroupStates states)
     implements ApiHandler<ShareGroupHeartbeatRequestData> {
   private static final int MAX_MEMBER_ID = 36;
-
-  private final GroupAccess groups;
-  private final GroupProtocols protocols;
-  private final GroupStates states;
-
-  public ShareGroupHeartbeatHandler(
-      GroupAccess groups, GroupProtocols protocols, GroupStates states) {
-    this.groups = groups;
-    this.protocols = protocols;
-    this.states = states;
-  }
 
   @Override
   public CompletionStage<ShareGroupHeartbeatResponseData> handle(
