@@ -65,13 +65,12 @@ public record PartitionImage(
     }
   }
 
-  /** A partition without a reassignment. */
+  /** A partition without a reassignment, whose leader is also its last known one. */
   public PartitionImage(
       List<Integer> replicas,
       List<Uuid> directories,
       List<Integer> isr,
       List<Integer> elr,
-      int lastKnownLeader,
       int leader,
       int leaderEpoch,
       int partitionEpoch) {
@@ -80,23 +79,11 @@ public record PartitionImage(
         directories,
         isr,
         elr,
-        lastKnownLeader,
+        leader,
         leader,
         leaderEpoch,
         partitionEpoch,
         Reassignment.NONE);
-  }
-
-  /** A partition without eligible replicas or last known leader. */
-  public PartitionImage(
-      List<Integer> replicas,
-      List<Uuid> directories,
-      List<Integer> isr,
-      List<Integer> elr,
-      int leader,
-      int leaderEpoch,
-      int partitionEpoch) {
-    this(replicas, directories, isr, elr, leader, leader, leaderEpoch, partitionEpoch);
   }
 
   public boolean hasLeader() {

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import milena.broker.controller.BrokerIdentity;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.RegistrationState;
 import milena.broker.partition.DirectoryAssignments;
@@ -33,8 +32,10 @@ import milena.broker.partition.UpkeepSettings;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
 import milena.group.GroupConfig;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.PreviousStop;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Starts a broker's actors: replicas, coordinators and registration. They are children of the
@@ -203,6 +204,7 @@ final class BrokerActors {
             BrokerLifecycle.create(
                 new BrokerIdentity(
                     broker.nodeId(),
+                    Uuid.randomUuid(),
                     directories.clusterId(),
                     endpoints.advertised(),
                     broker.rack(),

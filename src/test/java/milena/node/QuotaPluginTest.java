@@ -14,6 +14,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.NewTopic;
+import milena.metadata.decision.Policies;
 import milena.metadata.decision.TopicDecisions;
 import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import milena.testing.CombinedNode;
@@ -51,7 +52,7 @@ public class QuotaPluginTest extends JUnitSuite {
     ClusterImage image = ClusterImage.EMPTY.apply(new BrokerRegistered(broker));
     NewTopic topic = new NewTopic("t", 2, (short) 1, List.of(), Map.of());
     for (MetadataEvent event :
-        new TopicDecisions(new TopicDefaults(1, (short) 1), ConfigRules.ANY)
+        new TopicDecisions(new TopicDefaults(1, (short) 1), ConfigRules.ANY, Policies.NONE)
             .create(image, List.of(topic), new Random(1))
             .events()) {
       image = image.apply(event);

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import milena.common.Outcome;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.InSyncChange;
@@ -18,7 +19,6 @@ import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.BrokerDecisions;
-import milena.metadata.decision.BrokerDecisions.Candidate;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.BrokerDecisions.Registration;
 import milena.metadata.decision.BrokerSessions;
@@ -116,8 +116,8 @@ final class SimulatedController {
   }
 
   void register(int id, Uuid incarnation, PreviousStop stop, Consumer<Registration> reply) {
-    Candidate candidate =
-        new Candidate(
+    BrokerIdentity candidate =
+        new BrokerIdentity(
             id,
             incarnation,
             Optional.empty(),

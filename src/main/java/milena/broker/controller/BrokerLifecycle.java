@@ -18,6 +18,7 @@ import milena.broker.controller.Controller.RegisterBroker;
 import milena.broker.controller.Controller.Registered;
 import milena.common.Outcome;
 import milena.common.Seconds;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.Uuid;
@@ -80,7 +81,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private final ActorRef<Controller.Command> controller;
   private final ImageSource images;
   private final RegistrationState state;
-  private final Uuid incarnation = Uuid.randomUuid();
+
   private final ActorRef<Registered> registerReplies;
   private final ActorRef<HeartbeatReply> heartbeatReplies;
   private final List<Uuid> failedDirectories = new ArrayList<>();
@@ -145,7 +146,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       controller.tell(
           new RegisterBroker(
               identity.id(),
-              incarnation,
+              identity.incarnation(),
               identity.clusterId(),
               identity.listeners(),
               identity.rack(),

@@ -11,6 +11,7 @@ import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.AlteredConfig;
 import milena.metadata.AssignedReplica;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
@@ -21,7 +22,6 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
-import milena.metadata.decision.BrokerDecisions.Candidate;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.BrokerDecisions.Standing;
 import milena.metadata.decision.ElectionDecisions.Elected;
@@ -92,8 +92,8 @@ public final class Controller {
 
     @Override
     public Proposal<Registered> decide(ClusterImage image, Deciders deciders) {
-      Candidate candidate =
-          new Candidate(
+      BrokerIdentity candidate =
+          new BrokerIdentity(
               brokerId, incarnation, clusterId, listeners, rack, directories, previousStop);
       return deciders
           .liveness

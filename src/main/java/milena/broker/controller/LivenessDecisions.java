@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import milena.common.Outcome;
 import milena.common.Seconds;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
@@ -68,8 +69,7 @@ final class LivenessDecisions {
     this.prober = prober;
   }
 
-  Proposal<BrokerDecisions.Registration> register(
-      ClusterImage image, BrokerDecisions.Candidate candidate) {
+  Proposal<BrokerDecisions.Registration> register(ClusterImage image, BrokerIdentity candidate) {
     BrokerImage earlier = image.brokers().get(candidate.id());
     boolean alive = earlier != null && sessions.alive(earlier, clockMs.getAsLong());
     return brokers.register(image, candidate, alive);

@@ -5,16 +5,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import milena.common.Outcome;
 import milena.common.config.Cordon;
 import milena.metadata.BrokerEvent.BrokerDirectoriesChanged;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
 import milena.metadata.BrokerEvent.BrokerUnregistered;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
-import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.metadata.PartitionImage;
@@ -43,20 +43,6 @@ public final class BrokerDecisions {
     this.sweep = new PartitionSweep(rules);
   }
 
-  /** A broker's registration request. */
-  public record Candidate(
-      int id,
-      Uuid incarnation,
-      Optional<String> clusterId,
-      Map<String, BrokerImage.Endpoint> listeners,
-      Optional<String> rack,
-      List<Uuid> directories,
-      PreviousStop previousStop) {
-    public Candidate {
-      directories = List.copyOf(directories);
-    }
-  }
-
   public record Registration(Outcome outcome, long epoch) {}
 
   /**
@@ -66,7 +52,7 @@ public final class BrokerDecisions {
    * @param earlierIsAlive whether the registered incarnation has sent a heartbeat lately
    */
   public Proposal<Registration> register(
-      ClusterImage image, Candidate candidate, boolean earlierIsAlive) {
+      ClusterImage image, BrokerIdentity candidate, boolean earlierIsAlive) {
     BrokerImage earlier = image.brokers().get(candidate.id());
     if (earlier != null && earlier.incarnation().equals(candidate.incarnation())) {
       return registerAgain(image, earlier, candidate);
@@ -82,11 +68,7 @@ public final class BrokerDecisions {
     // Even an unregistered broker may have replicas that are still eligible.
     Set<Uuid> present = new HashSet<>(candidate.directories());
     boolean lossy = candidate.previousStop() == PreviousStop.LOSSY;
-    delta.addAll(
-        sweep.forget(
-            delta.image(),
-            candidate.id(),
-            partition -> lossy || isLost(partition.directoryOf(candidate.id()), present)));
+    forget(delta, candidate.id(), directory -> lossy || isLost(directory, present));
     long epoch = delta.nextSequence();
     delta.add(
         new BrokerRegistered(
@@ -104,7 +86,7 @@ public final class BrokerDecisions {
 
   /** The same incarnation keeps its state, but its listeners may have changed. */
   private static Proposal<Registration> registerAgain(
-      ClusterImage image, BrokerImage broker, Candidate candidate) {
+      ClusterImage image, BrokerImage broker, BrokerIdentity candidate) {
     MetadataDelta delta = new MetadataDelta(image);
     if (!broker.listeners().equals(candidate.listeners())) {
       delta.add(new BrokerRegistered(broker.withListeners(candidate.listeners())));
@@ -113,7 +95,7 @@ public final class BrokerDecisions {
   }
 
   private static Outcome objection(
-      ClusterImage image, Candidate candidate, BrokerImage earlier, boolean earlierIsAlive) {
+      ClusterImage image, BrokerIdentity candidate, BrokerImage earlier, boolean earlierIsAlive) {
     if (candidate.clusterId().isPresent() && !candidate.clusterId().equals(image.clusterId())) {
       return Outcome.of(
           Errors.INCONSISTENT_CLUSTER_ID,
@@ -140,7 +122,7 @@ public final class BrokerDecisions {
     return Outcome.SUCCESS;
   }
 
-  private static boolean shareADirectory(BrokerImage broker, Candidate candidate) {
+  private static boolean shareADirectory(BrokerImage broker, BrokerIdentity candidate) {
     return broker.directories().stream().anyMatch(candidate.directories()::contains);
   }
 
@@ -186,7 +168,7 @@ public final class BrokerDecisions {
       fence(delta, delta.image().brokers().get(beat.id()));
     } else if (!shallBeFenced && broker.fenced()) {
       delta.add(new BrokerStateChanged(beat.id(), beat.epoch(), false, false));
-      delta.addAll(sweep.returned(delta.image(), beat.id()));
+      delta.addAll(sweep.onBroker(delta.image(), beat.id(), Election::elect));
     }
     return delta.propose(new Standing(Outcome.SUCCESS, caughtUp, shallBeFenced, false));
   }
@@ -197,7 +179,7 @@ public final class BrokerDecisions {
       return true;
     }
     if (!broker.stopping()) {
-      delta.addAll(sweep.leave(delta.image(), broker.id()));
+      leave(delta, broker.id());
       delta.add(new BrokerStateChanged(broker.id(), broker.epoch(), false, true));
     }
     boolean othersKnow = appliedByOthers >= delta.image().lastSequence();
@@ -211,11 +193,7 @@ public final class BrokerDecisions {
     List<Uuid> online =
         broker.directories().stream().filter(directory -> !offline.contains(directory)).toList();
     if (online.size() < broker.directories().size()) {
-      delta.addAll(
-          sweep.forget(
-              delta.image(),
-              broker.id(),
-              partition -> isLost(partition.directoryOf(broker.id()), online)));
+      forget(delta, broker.id(), directory -> isLost(directory, online));
       delta.add(new BrokerDirectoriesChanged(broker.id(), broker.epoch(), online));
     }
   }
@@ -254,20 +232,32 @@ public final class BrokerDecisions {
               Errors.BROKER_ID_NOT_REGISTERED, "Broker ID " + id + " is not currently registered"));
     }
     MetadataDelta delta = new MetadataDelta(image);
-    delta.addAll(sweep.leave(image, id));
+    leave(delta, id);
     delta.add(new BrokerUnregistered(id, broker.epoch()));
     ReadableMetadata.forget(delta, id);
     ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, "" + id);
     Map<String, String> settings = new HashMap<>(delta.image().config(resource));
     // A later broker with this id is to get partitions.
-    if (settings.remove(Cordon.SETTING) != null) {
-      delta.add(new ClusterEvent.ConfigsReplaced(resource, settings));
-    }
+    settings.remove(Cordon.SETTING);
+    delta.replaceConfig(resource, settings);
     return delta.propose(Outcome.SUCCESS);
   }
 
   private void fence(MetadataDelta delta, BrokerImage broker) {
-    delta.addAll(sweep.leave(delta.image(), broker.id()));
+    leave(delta, broker.id());
     delta.add(new BrokerStateChanged(broker.id(), broker.epoch(), true, false));
+  }
+
+  private void leave(MetadataDelta delta, int broker) {
+    delta.addAll(sweep.onBroker(delta.image(), broker, PartitionSweep.leaving(broker)));
+  }
+
+  /** The broker may have lost its replicas in these directories. */
+  private void forget(MetadataDelta delta, int broker, Predicate<Uuid> directories) {
+    Predicate<PartitionImage> lost =
+        partition ->
+            partition.replicas().contains(broker)
+                && directories.test(partition.directoryOf(broker));
+    delta.addAll(sweep.where(delta.image(), lost, PartitionSweep.forgetting(broker)));
   }
 }

@@ -7,7 +7,6 @@ import java.util.Map;
 import milena.common.Outcome;
 import milena.common.config.ConfigRules;
 import milena.metadata.AlteredConfig;
-import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigVerdict;
@@ -17,10 +16,6 @@ public final class ConfigDecisions {
   private final ConfigRules rules;
   private final PartitionSweep partitions;
   private final Policies policies;
-
-  public ConfigDecisions(ConfigRules rules, ElectionRules elections) {
-    this(rules, elections, Policies.NONE);
-  }
 
   public ConfigDecisions(ConfigRules rules, ElectionRules elections, Policies policies) {
     this.rules = rules;
@@ -39,8 +34,7 @@ public final class ConfigDecisions {
       if (outcome.ok()) {
         outcome = policies.onAlteration(change.resource(), altered(change, verdict));
       }
-      if (outcome.ok() && !verdict.settings().equals(before.config(change.resource()))) {
-        delta.add(new ClusterEvent.ConfigsReplaced(change.resource(), verdict.settings()));
+      if (outcome.ok() && delta.replaceConfig(change.resource(), verdict.settings())) {
         delta.addAll(partitions.settingsChanged(before, delta.image()));
       }
       answers.add(new AlteredConfig(change.resource(), outcome));

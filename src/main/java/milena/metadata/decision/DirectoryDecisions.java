@@ -1,6 +1,5 @@
 package milena.metadata.decision;
 
-import java.util.ArrayList;
 import java.util.List;
 import milena.common.Outcome;
 import milena.metadata.AssignedReplica;
@@ -31,57 +30,46 @@ public final class DirectoryDecisions {
    */
   public Proposal<List<Outcome>> assign(
       ClusterImage image, int brokerId, long brokerEpoch, List<AssignedReplica> replicas) {
-    BrokerImage broker = image.brokers().get(brokerId);
-    if (broker == null || broker.epoch() != brokerEpoch) {
+    if (!image.hasBroker(brokerId, brokerEpoch)) {
       Outcome stale = Outcome.of(Errors.STALE_BROKER_EPOCH);
       return Proposal.reply(replicas.stream().map(replica -> stale).toList());
     }
     MetadataDelta delta = new MetadataDelta(image);
-    List<Outcome> outcomes = new ArrayList<>(replicas.size());
-    for (AssignedReplica replica : replicas) {
-      Outcome objection = objection(delta.image(), brokerId, replica);
-      outcomes.add(objection);
-      if (objection.ok()) {
-        assign(delta, broker, replica);
-      }
-    }
-    return delta.propose(List.copyOf(outcomes));
+    BrokerImage broker = image.brokers().get(brokerId);
+    return delta.proposeEach(replicas, replica -> assign(delta, broker, replica));
   }
 
-  private static Outcome objection(ClusterImage image, int brokerId, AssignedReplica replica) {
-    if (image.topic(replica.id().topicId()) == null) {
+  private Outcome assign(MetadataDelta delta, BrokerImage broker, AssignedReplica replica) {
+    if (delta.image().topic(replica.id().topicId()) == null) {
       return Outcome.of(Errors.UNKNOWN_TOPIC_ID);
     }
-    PartitionImage partition = image.partition(replica.id());
+    PartitionImage partition = delta.image().partition(replica.id());
     if (partition == null) {
       return Outcome.of(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
-    return partition.replicas().contains(brokerId)
-        ? Outcome.SUCCESS
-        : Outcome.of(Errors.NOT_LEADER_OR_FOLLOWER);
-  }
-
-  private void assign(MetadataDelta delta, BrokerImage broker, AssignedReplica replica) {
-    PartitionImage partition = delta.image().partition(replica.id());
+    if (!partition.replicas().contains(broker.id())) {
+      return Outcome.of(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
     Uuid before = partition.directoryOf(broker.id());
     boolean hadFailed = PartitionImage.NOWHERE.equals(before);
     boolean isEmpty = !hadFailed && !ElectionRules.isOnline(broker, before);
-    if (!replica.directory().equals(partition.directoryOf(broker.id()))) {
+    if (!replica.directory().equals(before)) {
       delta.add(
           new TopicEvent.PartitionChanged(
               replica.id(), partition.withDirectory(broker.id(), replica.directory())));
     }
     if (PartitionImage.NOWHERE.equals(replica.directory())) {
-      delta.addAll(sweep.leave(delta.image(), broker.id(), replica.id()));
+      delta.addAll(sweep.one(delta.image(), replica.id(), PartitionSweep.leaving(broker.id())));
     } else if (!ElectionRules.isOnline(broker, replica.directory())) {
-      delta.addAll(sweep.forget(delta.image(), broker.id(), replica.id()));
+      delta.addAll(sweep.one(delta.image(), replica.id(), PartitionSweep.forgetting(broker.id())));
     } else if (hadFailed || isEmpty && partition.replicas().size() == 1) {
-      delta.addAll(sweep.returned(delta.image(), replica.id()));
+      delta.addAll(sweep.one(delta.image(), replica.id(), Election::elect));
     } else if (isEmpty && partition.lastKnownLeader() == broker.id() && !partition.hasLeader()) {
       // The new replica is empty; as leader it would truncate the others.
       delta.add(
           new TopicEvent.PartitionChanged(
               replica.id(), delta.image().partition(replica.id()).withoutLastLeader()));
     }
+    return Outcome.SUCCESS;
   }
 }

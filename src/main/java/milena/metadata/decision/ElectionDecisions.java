@@ -114,16 +114,8 @@ public final class ElectionDecisions {
    */
   public Proposal<Outcome> electMissing(ClusterImage image) {
     MetadataDelta delta = new MetadataDelta(image);
-    for (TopicImage topic : image.topics().values()) {
-      for (int i = 0; i < topic.partitions().size(); i++) {
-        PartitionImage partition = topic.partition(i);
-        if (!partition.hasLeader()) {
-          TopicIdPartition id = new TopicIdPartition(topic.id(), i);
-          Election.elect(partition, rules.terms(image, topic.name(), partition))
-              .ifPresent(changed -> delta.add(new TopicEvent.PartitionChanged(id, changed)));
-        }
-      }
-    }
+    delta.addAll(
+        new PartitionSweep(rules).where(image, each -> !each.hasLeader(), Election::elect));
     return delta.propose(Outcome.SUCCESS);
   }
 

@@ -86,9 +86,7 @@ public final class FeatureLevels {
   public static Proposal<Outcome> changeTransactionVersion(ClusterImage image, short level) {
     MetadataDelta delta = new MetadataDelta(image);
     if (level != transactionVersion(image)) {
-      delta.add(
-          new ClusterEvent.ConfigsReplaced(
-              STORED, Map.of(TRANSACTION_VERSION, Short.toString(level))));
+      delta.replaceConfig(STORED, Map.of(TRANSACTION_VERSION, Short.toString(level)));
     }
     return delta.propose(Outcome.SUCCESS);
   }
@@ -114,9 +112,7 @@ public final class FeatureLevels {
     Map<String, String> stored = new HashMap<>(image.config(STORED_PROTOCOLS));
     levels.forEach((feature, level) -> stored.put(feature, level.toString()));
     MetadataDelta delta = new MetadataDelta(image);
-    if (!stored.equals(image.config(STORED_PROTOCOLS))) {
-      delta.add(new ClusterEvent.ConfigsReplaced(STORED_PROTOCOLS, stored));
-    }
+    delta.replaceConfig(STORED_PROTOCOLS, stored);
     return delta.propose(Outcome.SUCCESS);
   }
 

@@ -1,17 +1,13 @@
 package milena.metadata.decision;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import milena.common.Outcome;
-import milena.common.TopicIdPartition;
-import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.InSyncChange;
 import milena.metadata.InSyncChange.Member;
 import milena.metadata.PartitionImage;
-import milena.metadata.TopicEvent;
-import milena.metadata.decision.ElectionRules.Terms;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -19,41 +15,39 @@ import org.apache.kafka.common.protocol.Errors;
  * replicas that may have lost data or are about to stop (KIP-497, KIP-841, KIP-903).
  */
 public final class InSyncDecisions {
-  private final ElectionRules rules;
+  private final PartitionSweep sweep;
 
   public InSyncDecisions(ElectionRules rules) {
-    this.rules = rules;
+    this.sweep = new PartitionSweep(rules);
   }
 
   /** Decides each change separately, in order. */
   public Proposal<List<Outcome>> alter(
       ClusterImage image, int leader, long leaderBrokerEpoch, List<InSyncChange> changes) {
-    BrokerImage broker = image.brokers().get(leader);
-    if (broker == null || broker.epoch() != leaderBrokerEpoch) {
+    if (!image.hasBroker(leader, leaderBrokerEpoch)) {
       Outcome stale = Outcome.of(Errors.STALE_BROKER_EPOCH);
       return Proposal.reply(changes.stream().map(change -> stale).toList());
     }
     MetadataDelta delta = new MetadataDelta(image);
-    List<Outcome> outcomes = new ArrayList<>();
-    for (InSyncChange change : changes) {
-      Outcome objection = objection(delta.image(), leader, change);
-      outcomes.add(objection);
-      if (objection.ok()) {
-        delta.add(changed(delta.image(), change));
-      }
-    }
-    return delta.propose(List.copyOf(outcomes));
+    return delta.proposeEach(changes, change -> alter(delta, leader, change));
   }
 
-  private TopicEvent changed(ClusterImage image, InSyncChange change) {
-    TopicIdPartition id = change.id();
-    PartitionImage partition = image.partition(id);
+  private Outcome alter(MetadataDelta delta, int leader, InSyncChange change) {
+    ClusterImage image = delta.image();
     List<Integer> isr = change.inSync().stream().map(Member::brokerId).toList();
-    Terms terms = rules.terms(image, image.topic(id.topicId()).name(), partition);
-    return new TopicEvent.PartitionChanged(id, Election.withInSync(partition, isr, terms));
+    Outcome objection = objection(image, leader, change, isr);
+    if (objection.ok()) {
+      delta.addAll(
+          sweep.one(
+              image,
+              change.id(),
+              (old, terms) -> Optional.of(Election.withInSync(old, isr, terms))));
+    }
+    return objection;
   }
 
-  private static Outcome objection(ClusterImage image, int leader, InSyncChange change) {
+  private static Outcome objection(
+      ClusterImage image, int leader, InSyncChange change, List<Integer> isr) {
     if (image.topic(change.id().topicId()) == null) {
       return Outcome.of(Errors.UNKNOWN_TOPIC_ID);
     }
@@ -71,7 +65,6 @@ public final class InSyncDecisions {
     if (change.partitionEpoch() < partition.partitionEpoch()) {
       return Outcome.of(Errors.INVALID_UPDATE_VERSION);
     }
-    List<Integer> isr = change.inSync().stream().map(Member::brokerId).toList();
     if (partition.leader() != leader
         || !isr.contains(leader)
         || !partition.replicas().containsAll(isr)

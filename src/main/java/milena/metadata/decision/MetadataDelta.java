@@ -2,8 +2,13 @@ package milena.metadata.decision;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import milena.common.Outcome;
+import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The events of a decision so far, and the image after them. Later items of a request see the
@@ -35,11 +40,33 @@ final class MetadataDelta {
     added.forEach(this::add);
   }
 
+  /** Gives a resource these settings, unless it has them; returns whether they have changed. */
+  boolean replaceConfig(ConfigResource resource, Map<String, String> settings) {
+    boolean isNew = !image.config(resource).equals(settings);
+    if (isNew) {
+      add(new ClusterEvent.ConfigsReplaced(resource, settings));
+    }
+    return isNew;
+  }
+
   int size() {
     return events.size();
   }
 
   <R> Proposal<R> propose(R reply) {
     return new Proposal<>(events, reply);
+  }
+
+  /** Decides each item of a request by itself, in order. A {@link Refusal} ends only its item. */
+  <T> Proposal<List<Outcome>> proposeEach(List<T> items, Function<T, Outcome> decision) {
+    List<Outcome> outcomes = new ArrayList<>(items.size());
+    for (T item : items) {
+      try {
+        outcomes.add(decision.apply(item));
+      } catch (Refusal refusal) {
+        outcomes.add(refusal.outcome());
+      }
+    }
+    return propose(List.copyOf(outcomes));
   }
 }

@@ -1,6 +1,7 @@
 package milena.metadata.decision;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -19,52 +20,37 @@ final class PartitionSweep {
     this.rules = rules;
   }
 
+  /** One of {@link Election}'s functions. */
+  interface Change {
+    Optional<PartitionImage> of(PartitionImage partition, Terms terms);
+  }
+
   /** Removes the broker from leadership and ISR. */
-  List<TopicEvent> leave(ClusterImage image, int broker) {
-    return sweep(
-        image,
-        broker,
-        partition -> true,
-        (partition, terms) -> Election.withoutBroker(partition, broker, terms));
+  static Change leaving(int broker) {
+    return (partition, terms) -> Election.withoutBroker(partition, broker, terms);
   }
 
-  /** The broker may have lost its data of these partitions. */
-  List<TopicEvent> forget(ClusterImage image, int broker, Predicate<PartitionImage> which) {
-    return sweep(
-        image,
-        broker,
-        which,
-        (partition, terms) -> Election.withoutReplica(partition, broker, terms));
+  /** The broker may have lost its data. */
+  static Change forgetting(int broker) {
+    return (partition, terms) -> Election.withoutReplica(partition, broker, terms);
   }
 
-  /** Removes the broker from leadership and ISR of one partition. */
-  List<TopicEvent> leave(ClusterImage image, int broker, TopicIdPartition id) {
-    return one(image, id, (partition, terms) -> Election.withoutBroker(partition, broker, terms));
-  }
-
-  /** The broker may have lost its data of one partition. */
-  List<TopicEvent> forget(ClusterImage image, int broker, TopicIdPartition id) {
-    return one(image, id, (partition, terms) -> Election.withoutReplica(partition, broker, terms));
-  }
-
-  /** A replica of the partition has returned. */
-  List<TopicEvent> returned(ClusterImage image, TopicIdPartition id) {
-    return one(image, id, Election::elect);
-  }
-
-  private List<TopicEvent> one(ClusterImage image, TopicIdPartition id, Change change) {
+  /** Changes one partition, which must exist. */
+  List<TopicEvent> one(ClusterImage image, TopicIdPartition id, Change change) {
     PartitionImage partition = image.partition(id);
-    String topic = image.topic(id.topicId()).name();
     return change
-        .of(partition, rules.terms(image, topic, partition))
-        .<TopicEvent>map(changed -> new TopicEvent.PartitionChanged(id, changed))
-        .stream()
-        .toList();
+        .of(partition, rules.terms(image, image.topic(id.topicId()).name(), partition))
+        .map(changed -> List.<TopicEvent>of(new TopicEvent.PartitionChanged(id, changed)))
+        .orElse(List.of());
   }
 
-  /** The broker has returned. */
-  List<TopicEvent> returned(ClusterImage image, int broker) {
-    return sweep(image, broker, partition -> true, Election::elect);
+  /** Changes the partitions that have a replica on this broker. */
+  List<TopicEvent> onBroker(ClusterImage image, int broker, Change change) {
+    return where(image, partition -> partition.replicas().contains(broker), change);
+  }
+
+  List<TopicEvent> where(ClusterImage image, Predicate<PartitionImage> which, Change change) {
+    return sweep(image, image.topics().values(), which, change);
   }
 
   /**
@@ -73,51 +59,35 @@ final class PartitionSweep {
    * leader may get one.
    */
   List<TopicEvent> settingsChanged(ClusterImage before, ClusterImage now) {
-    List<TopicEvent> events = new ArrayList<>();
-    for (TopicImage topic : now.topics().values()) {
-      String name = topic.name();
-      boolean same =
-          rules.minInSync(now, name) == rules.minInSync(before, name)
-              && rules.unclean(now, name) == rules.unclean(before, name);
-      if (!same) {
-        sweep(now, topic, partition -> true, Election::elect, events);
-      }
-    }
-    return events;
+    List<TopicImage> changed =
+        now.topics().values().stream()
+            .filter(topic -> !areSame(before, now, topic.name()))
+            .toList();
+    return sweep(now, changed, partition -> true, Election::elect);
   }
 
-  private interface Change {
-    Optional<PartitionImage> of(PartitionImage partition, Terms terms);
+  private boolean areSame(ClusterImage before, ClusterImage now, String topic) {
+    return rules.minInSync(now, topic) == rules.minInSync(before, topic)
+        && rules.unclean(now, topic) == rules.unclean(before, topic);
   }
 
   private List<TopicEvent> sweep(
-      ClusterImage image, int broker, Predicate<PartitionImage> which, Change change) {
-    List<TopicEvent> events = new ArrayList<>();
-    for (TopicImage topic : image.topics().values()) {
-      sweep(
-          image,
-          topic,
-          partition -> partition.replicas().contains(broker) && which.test(partition),
-          change,
-          events);
-    }
-    return events;
-  }
-
-  private void sweep(
       ClusterImage image,
-      TopicImage topic,
+      Collection<TopicImage> topics,
       Predicate<PartitionImage> which,
-      Change change,
-      List<TopicEvent> events) {
-    int index = 0;
-    for (PartitionImage partition : topic.partitions()) {
-      TopicIdPartition id = new TopicIdPartition(topic.id(), index++);
-      if (which.test(partition)) {
-        change
-            .of(partition, rules.terms(image, topic.name(), partition))
-            .ifPresent(changed -> events.add(new TopicEvent.PartitionChanged(id, changed)));
+      Change change) {
+    List<TopicEvent> events = new ArrayList<>();
+    for (TopicImage topic : topics) {
+      int index = 0;
+      for (PartitionImage partition : topic.partitions()) {
+        TopicIdPartition id = new TopicIdPartition(topic.id(), index++);
+        if (which.test(partition)) {
+          change
+              .of(partition, rules.terms(image, topic.name(), partition))
+              .ifPresent(changed -> events.add(new TopicEvent.PartitionChanged(id, changed)));
+        }
       }
     }
+    return events;
   }
 }

@@ -2,7 +2,6 @@ package milena.metadata.decision;
 
 import java.util.List;
 import milena.common.Outcome;
-import milena.metadata.BrokerImage;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import org.apache.kafka.common.protocol.Errors;
@@ -18,8 +17,7 @@ public final class ProducerIds {
   public record Block(Outcome outcome, long first, int count) {}
 
   public static Proposal<Block> allocate(ClusterImage image, int broker, long brokerEpoch) {
-    BrokerImage asking = image.brokers().get(broker);
-    if (asking == null || asking.epoch() != brokerEpoch) {
+    if (!image.hasBroker(broker, brokerEpoch)) {
       return Proposal.reply(new Block(Outcome.of(Errors.STALE_BROKER_EPOCH), -1, 0));
     }
     long first = image.nextProducerId();

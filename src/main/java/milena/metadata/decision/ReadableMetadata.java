@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.common.Outcome;
-import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
@@ -49,21 +48,17 @@ public final class ReadableMetadata {
 
   /** A run of a node has announced what it reads. */
   static void announced(MetadataDelta delta, MemberNode node, int version) {
-    ConfigResource stored = resource(node.id());
+
     Map<String, String> settings =
         version <= OLDEST
             ? Map.of()
             : Map.of(VERSION, Integer.toString(version), RUN, Long.toString(node.uid()));
-    if (!delta.image().config(stored).equals(settings)) {
-      delta.add(new ClusterEvent.ConfigsReplaced(stored, settings));
-    }
+    delta.replaceConfig(resource(node.id()), settings);
   }
 
   /** The node has left the cluster for good. */
   static void forget(MetadataDelta delta, int nodeId) {
-    if (!delta.image().config(resource(nodeId)).isEmpty()) {
-      delta.add(new ClusterEvent.ConfigsReplaced(resource(nodeId), Map.of()));
-    }
+    delta.replaceConfig(resource(nodeId), Map.of());
   }
 
   /** Refuses events that a node can't read. */

@@ -1,6 +1,5 @@
 package milena.metadata.decision;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -40,19 +39,10 @@ public final class Reassignments {
       RandomGenerator random) {
     MetadataDelta delta = new MetadataDelta(image);
     ReplicaPlacement placement = new ReplicaPlacement(image, random.nextInt());
-    List<Outcome> outcomes = new ArrayList<>(wanted.size());
-    for (NewReplicas each : wanted) {
-      try {
-        alter(delta, placement, each, mayChangeFactor);
-        outcomes.add(Outcome.SUCCESS);
-      } catch (Refusal refusal) {
-        outcomes.add(refusal.outcome());
-      }
-    }
-    return delta.propose(List.copyOf(outcomes));
+    return delta.proposeEach(wanted, each -> alter(delta, placement, each, mayChangeFactor));
   }
 
-  private void alter(
+  private Outcome alter(
       MetadataDelta delta,
       ReplicaPlacement placement,
       NewReplicas wanted,
@@ -70,16 +60,14 @@ public final class Reassignments {
           Errors.UNKNOWN_TOPIC_OR_PARTITION,
           "Unable to find partition " + wanted.topic() + ":" + wanted.partition() + ".");
     }
-    if (delta.size() >= TopicDecisions.MAX_PARTITIONS_PER_REQUEST) {
-      throw new Refusal(
-          Errors.POLICY_VIOLATION, "Excessively large number of partitions per request.");
-    }
+    TopicDecisions.requireRoom(delta.size() + 1);
     Optional<PartitionImage> changed =
         wanted.brokers().isPresent()
             ? moved(image, placement, wanted, partition, mayChangeFactor)
             : cancelled(image, wanted, partition);
     TopicIdPartition id = new TopicIdPartition(topic.id(), wanted.partition());
     changed.ifPresent(now -> delta.add(new TopicEvent.PartitionChanged(id, now)));
+    return Outcome.SUCCESS;
   }
 
   private Optional<PartitionImage> moved(

@@ -10,6 +10,8 @@ import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent;
+import milena.metadata.SecurityEvent.ScramKeysRemoved;
+import milena.metadata.SecurityEvent.ScramKeysSet;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.protocol.Errors;
@@ -83,26 +85,19 @@ public final class SecurityDecisions {
   /** One answer for each user, in order. A user gets all changes or none. */
   public static Proposal<List<Outcome>> alterUsers(ClusterImage image, List<UserChange> changes) {
     MetadataDelta delta = new MetadataDelta(image);
-    List<Outcome> outcomes = new ArrayList<>();
-    for (UserChange change : changes) {
-      if (image.security().scramKeys(change.user()).keySet().containsAll(change.removed())) {
-        change
-            .removed()
-            .forEach(each -> delta.add(new SecurityEvent.ScramKeysRemoved(change.user(), each)));
-        change
-            .keys()
-            .forEach(
-                (mechanism, keys) ->
-                    delta.add(new SecurityEvent.ScramKeysSet(change.user(), mechanism, keys)));
-        outcomes.add(Outcome.SUCCESS);
-      } else {
-        outcomes.add(
-            Outcome.of(
+    return delta.proposeEach(
+        changes,
+        change -> {
+          String user = change.user();
+          if (!image.security().scramKeys(user).keySet().containsAll(change.removed())) {
+            return Outcome.of(
                 Errors.RESOURCE_NOT_FOUND,
-                "The user %s has no keys for this mechanism.".formatted(change.user())));
-      }
-    }
-    return delta.propose(outcomes);
+                "The user %s has no keys for this mechanism.".formatted(user));
+          }
+          change.removed().forEach(each -> delta.add(new ScramKeysRemoved(user, each)));
+          change.keys().forEach((each, keys) -> delta.add(new ScramKeysSet(user, each, keys)));
+          return Outcome.SUCCESS;
+        });
   }
 
   /** Changes the limits of entities. */

@@ -37,10 +37,6 @@ public final class TopicDecisions {
   /** Defaults for values that the client leaves open. */
   public record TopicDefaults(int partitions, short replicationFactor) {}
 
-  public TopicDecisions(TopicDefaults defaults, ConfigRules rules) {
-    this(defaults, rules, Policies.NONE);
-  }
-
   public TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies policies) {
     this.defaults = defaults;
     this.rules = rules;
@@ -191,16 +187,15 @@ public final class TopicDecisions {
 
   public Proposal<List<Outcome>> delete(ClusterImage image, List<Uuid> ids) {
     MetadataDelta delta = new MetadataDelta(image);
-    List<Outcome> answers = new ArrayList<>(ids.size());
-    for (Uuid id : ids) {
-      if (delta.image().topic(id) == null) {
-        answers.add(Outcome.of(Errors.UNKNOWN_TOPIC_ID));
-      } else {
-        delta.add(new TopicEvent.TopicDeleted(id));
-        answers.add(Outcome.SUCCESS);
-      }
-    }
-    return delta.propose(List.copyOf(answers));
+    return delta.proposeEach(
+        ids,
+        id -> {
+          if (delta.image().topic(id) == null) {
+            return Outcome.of(Errors.UNKNOWN_TOPIC_ID);
+          }
+          delta.add(new TopicEvent.TopicDeleted(id));
+          return Outcome.SUCCESS;
+        });
   }
 
   public Proposal<List<Outcome>> grow(
@@ -265,7 +260,7 @@ public final class TopicDecisions {
     return partitions;
   }
 
-  private static void requireRoom(int partitions) {
+  static void requireRoom(int partitions) {
     if (partitions > MAX_PARTITIONS_PER_REQUEST) {
       throw new Refusal(
           Errors.POLICY_VIOLATION, "Excessively large number of partitions per request.");

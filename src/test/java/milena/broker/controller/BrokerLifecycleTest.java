@@ -26,6 +26,7 @@ import milena.broker.controller.Controller.RegisterBroker;
 import milena.broker.controller.Controller.Registered;
 import milena.broker.raft.InMemoryMetadataLog;
 import milena.common.Outcome;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
 import milena.metadata.PreviousStop;
@@ -65,6 +66,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
                 BrokerLifecycle.create(
                     new BrokerIdentity(
                         1,
+                        Uuid.randomUuid(),
                         Optional.empty(),
                         Map.of(),
                         Optional.empty(),

@@ -23,6 +23,7 @@ import milena.broker.raft.RaftSettings;
 import milena.broker.raft.RatisMetadataLog;
 import milena.common.config.ConfigRules;
 import milena.common.config.ThrottleConfig.Windows;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
@@ -94,6 +95,7 @@ public class ControlPlaneTest extends JUnitSuite {
               BrokerLifecycle.create(
                   new BrokerIdentity(
                       1,
+                      Uuid.randomUuid(),
                       Optional.empty(),
                       Map.of("PLAINTEXT", new Endpoint("localhost", 9092, "PLAINTEXT")),
                       Optional.empty(),

@@ -35,6 +35,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
+import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.PreviousStop;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent.ScramKeysSet;
@@ -309,7 +310,8 @@ public class ControllerBehaviorTest extends JUnitSuite {
             1,
             PartitionImage.NO_LEADER,
             0,
-            0);
+            0,
+            Reassignment.NONE);
     log.lead(2);
     assertEquals(2L, (long) started.receiveMessage());
     log.append(

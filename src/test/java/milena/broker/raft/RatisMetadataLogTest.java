@@ -27,6 +27,7 @@ import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
+import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.TopicEvent.TopicCreated;
 import org.apache.kafka.common.Uuid;
 import org.junit.After;
@@ -94,7 +95,16 @@ public class RatisMetadataLogTest extends JUnitSuite {
   @Test
   public void aClusterIsFoundedWithMoreThanOneCommitHolds() throws Exception {
     PartitionImage partition =
-        new PartitionImage(List.of(7), List.of(new Uuid(1, 2)), List.of(7), List.of(), 7, -1, 3, 4);
+        new PartitionImage(
+            List.of(7),
+            List.of(new Uuid(1, 2)),
+            List.of(7),
+            List.of(),
+            7,
+            -1,
+            3,
+            4,
+            Reassignment.NONE);
     List<MetadataEvent> events = new ArrayList<>(List.of(new ClusterNamed("one")));
     for (int i = 0; i < 30; i++) {
       events.add(new TopicCreated(new Uuid(3, i), "t" + i, Collections.nCopies(6000, partition)));

@@ -7,13 +7,13 @@ import static org.junit.Assert.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.Images;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
-import milena.metadata.decision.BrokerDecisions.Candidate;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.BrokerDecisions.Registration;
 import milena.metadata.decision.BrokerDecisions.Standing;
@@ -28,8 +28,9 @@ public class BrokerDecisionsTest extends JUnitSuite {
   private final ClusterImage two =
       Images.withTopic(Images.brokers(2), "t", Images.partition(1, 2), Images.partition(1));
 
-  private static Candidate candidate(int id, int incarnation, Uuid directory, PreviousStop stop) {
-    return new Candidate(
+  private static BrokerIdentity candidate(
+      int id, int incarnation, Uuid directory, PreviousStop stop) {
+    return new BrokerIdentity(
         id,
         new Uuid(77, incarnation),
         Optional.of("cluster"),
@@ -44,7 +45,7 @@ public class BrokerDecisionsTest extends JUnitSuite {
     return new Heartbeat(id, epoch, image.lastSequence(), false, false, List.of());
   }
 
-  private ClusterImage registered(ClusterImage image, Candidate candidate) {
+  private ClusterImage registered(ClusterImage image, BrokerIdentity candidate) {
     Proposal<Registration> decision = decisions.register(image, candidate, false);
     assertTrue(decision.reply().outcome().ok());
     return Images.after(image, decision);
@@ -68,7 +69,7 @@ public class BrokerDecisionsTest extends JUnitSuite {
 
   @Test
   public void aRetriedRegistrationGetsTheSameEpoch() {
-    Candidate candidate = candidate(3, 1, Images.directory(3), PreviousStop.CLEAN);
+    BrokerIdentity candidate = candidate(3, 1, Images.directory(3), PreviousStop.CLEAN);
     ClusterImage image = registered(two, candidate);
     Proposal<Registration> again = decisions.register(image, candidate, true);
     assertTrue(again.events().isEmpty());
@@ -77,13 +78,13 @@ public class BrokerDecisionsTest extends JUnitSuite {
 
   @Test
   public void aBrokerInTheClusterMayChangeItsListeners() {
-    Candidate candidate = candidate(3, 1, Images.directory(3), PreviousStop.CLEAN);
+    BrokerIdentity candidate = candidate(3, 1, Images.directory(3), PreviousStop.CLEAN);
     ClusterImage image = letIn(registered(two, candidate), 3);
     Map<String, Endpoint> more = Map.of("EXTRA", new Endpoint("host", 9094, "PLAINTEXT"));
     ClusterImage changed =
         registered(
             image,
-            new Candidate(
+            new BrokerIdentity(
                 3,
                 candidate.incarnation(),
                 candidate.clusterId(),
@@ -106,8 +107,8 @@ public class BrokerDecisionsTest extends JUnitSuite {
 
   private void assertRefused(
       Errors error, Uuid directory, int id, String cluster, boolean earlierIsAlive) {
-    Candidate candidate =
-        new Candidate(
+    BrokerIdentity candidate =
+        new BrokerIdentity(
             id,
             new Uuid(77, 1),
             Optional.of(cluster),
@@ -122,7 +123,7 @@ public class BrokerDecisionsTest extends JUnitSuite {
 
   @Test
   public void aBrokerWithTheSameDirectoryReplacesALiveIncarnation() {
-    Candidate candidate = candidate(1, 1, Images.directory(1), PreviousStop.PROCESS_CRASH);
+    BrokerIdentity candidate = candidate(1, 1, Images.directory(1), PreviousStop.PROCESS_CRASH);
     assertTrue(decisions.register(two, candidate, true).reply().outcome().ok());
   }
 
@@ -302,8 +303,8 @@ public class BrokerDecisionsTest extends JUnitSuite {
     ClusterImage image = Images.withTopic(Images.brokers(2), "t", Images.partition(1));
     image = Images.after(image, decisions.unregister(image, 1));
     assertEquals(List.of(1), image.topic("t").partition(0).elr());
-    BrokerDecisions.Candidate wiped =
-        new BrokerDecisions.Candidate(
+    BrokerIdentity wiped =
+        new BrokerIdentity(
             1,
             new Uuid(8, 8),
             Optional.empty(),

@@ -10,6 +10,7 @@ import milena.metadata.BrokerEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.Images;
 import milena.metadata.PartitionImage;
+import milena.metadata.PartitionImage.Reassignment;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
@@ -86,7 +87,8 @@ public class DirectoryDecisionsTest extends JUnitSuite {
               1,
               PartitionImage.NO_LEADER,
               4,
-              7);
+              7,
+              Reassignment.NONE);
       ClusterImage image = Images.withTopic(Images.brokers(2), "t", lost);
       image = image.apply(new BrokerEvent.BrokerDirectoriesChanged(1, 101, List.of(SECOND)));
       PartitionImage now = Images.after(image, assign(image, 101, SECOND)).partition(PARTITION);

@@ -16,6 +16,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.Images;
 import milena.metadata.PartitionImage;
+import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
 import org.apache.kafka.common.ElectionType;
@@ -34,13 +35,22 @@ public class ElectionDecisionsTest extends JUnitSuite {
 
   private final ElectionDecisions elections = new ElectionDecisions(RULES);
   private final BrokerDecisions brokers = new BrokerDecisions(RULES);
-  private final ConfigDecisions configs = new ConfigDecisions(ConfigRules.ANY, RULES);
+  private final ConfigDecisions configs =
+      new ConfigDecisions(ConfigRules.ANY, RULES, Policies.NONE);
 
   private static PartitionImage partition(
       List<Integer> isr, List<Integer> elr, int last, int leader) {
     List<Integer> replicas = List.of(1, 2, 3);
     return new PartitionImage(
-        replicas, replicas.stream().map(Images::directory).toList(), isr, elr, last, leader, 4, 7);
+        replicas,
+        replicas.stream().map(Images::directory).toList(),
+        isr,
+        elr,
+        last,
+        leader,
+        4,
+        7,
+        Reassignment.NONE);
   }
 
   private static ClusterImage image(PartitionImage... partitions) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import milena.metadata.Images;
 import milena.metadata.PartitionImage;
+import milena.metadata.PartitionImage.Reassignment;
 import milena.testing.SeedRule;
 import org.junit.Assert;
 import org.junit.Rule;
@@ -39,7 +40,8 @@ public class ElectionTest extends JUnitSuite {
         last,
         leader,
         epoch,
-        version);
+        version,
+        Reassignment.NONE);
   }
 
   private static void assertBecomes(PartitionImage expected, Optional<PartitionImage> actual) {

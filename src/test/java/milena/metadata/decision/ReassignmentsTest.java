@@ -250,7 +250,9 @@ public class ReassignmentsTest extends JUnitSuite {
     move(1, 2, 3, 4);
     TopicDecisions topics =
         new TopicDecisions(
-            new TopicDecisions.TopicDefaults(1, (short) 1), milena.common.config.ConfigRules.ANY);
+            new TopicDecisions.TopicDefaults(1, (short) 1),
+            milena.common.config.ConfigRules.ANY,
+            Policies.NONE);
     image =
         Images.after(
             image,

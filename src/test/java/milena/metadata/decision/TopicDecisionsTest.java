@@ -55,7 +55,7 @@ public class TopicDecisionsTest extends JUnitSuite {
       };
 
   private final TopicDecisions topics =
-      new TopicDecisions(new TopicDefaults(4, (short) 2), NOTHING_BAD);
+      new TopicDecisions(new TopicDefaults(4, (short) 2), NOTHING_BAD, Policies.NONE);
   private final ClusterImage three =
       Images.withTopic(Images.brokers(3), "old.name", Images.partition(1, 2));
 

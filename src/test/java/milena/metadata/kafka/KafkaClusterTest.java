@@ -14,6 +14,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
+import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.decision.FeatureLevels;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.Uuid;
@@ -44,9 +45,25 @@ public class KafkaClusterTest extends JUnitSuite {
     assertEquals(
         List.of(
             new PartitionImage(
-                List.of(1, 2), List.of(DISK_1, DISK_2), List.of(2), List.of(1), 2, -1, 1, 1),
+                List.of(1, 2),
+                List.of(DISK_1, DISK_2),
+                List.of(2),
+                List.of(1),
+                2,
+                -1,
+                1,
+                1,
+                Reassignment.NONE),
             new PartitionImage(
-                List.of(2, 1), List.of(DISK_2, DISK_1), List.of(), List.of(1), 2, -1, 5, 9)),
+                List.of(2, 1),
+                List.of(DISK_2, DISK_1),
+                List.of(),
+                List.of(1),
+                2,
+                -1,
+                5,
+                9,
+                Reassignment.NONE)),
         image.topic(new Uuid(1, 1)).partitions());
     assertEquals(
         Map.of("retention.ms", "5"),

@@ -55,6 +55,7 @@ import milena.metadata.decision.ConfigDecisions;
 import milena.metadata.decision.ElectionDecisions;
 import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.Policies;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.Reassignments;
 import milena.metadata.decision.TopicDecisions;
@@ -220,7 +221,8 @@ final class AdminFixture {
   private Behavior<Controller.Command> controller() {
     SettingsRules rules = new SettingsRules(config);
     defaults = new TopicDefaults(config.topics().partitions(), config.topics().replicationFactor());
-    ConfigDecisions configs = new ConfigDecisions(rules, new ElectionRules(1, false));
+    ConfigDecisions configs =
+        new ConfigDecisions(rules, new ElectionRules(1, false), Policies.NONE);
     ElectionRules rulesOfElection = new ElectionRules(1, false);
     Reassignments reassignments = new Reassignments(rulesOfElection);
     ElectionDecisions elections = new ElectionDecisions(rulesOfElection);
@@ -231,7 +233,7 @@ final class AdminFixture {
         .onMessage(
             Controller.CreateTopics.class,
             ask -> {
-              TopicDecisions topics = new TopicDecisions(defaults, rules);
+              TopicDecisions topics = new TopicDecisions(defaults, rules, Policies.NONE);
               var made = topics.create(images.current(), ask.topics(), random);
               ask.replyTo().tell(new Controller.TopicsCreated(commit(made, ask.validateOnly())));
               return Behaviors.same();
@@ -241,7 +243,8 @@ final class AdminFixture {
             ask -> {
               List<Outcome> gone =
                   commit(
-                      new TopicDecisions(defaults, rules).delete(images.current(), ask.topicIds()),
+                      new TopicDecisions(defaults, rules, Policies.NONE)
+                          .delete(images.current(), ask.topicIds()),
                       false);
               ask.replyTo().tell(new Controller.TopicsDeleted(gone));
               return Behaviors.same();
@@ -250,7 +253,8 @@ final class AdminFixture {
             Controller.CreatePartitions.class,
             ask -> {
               var grown =
-                  new TopicDecisions(defaults, rules).grow(images.current(), ask.topics(), random);
+                  new TopicDecisions(defaults, rules, Policies.NONE)
+                      .grow(images.current(), ask.topics(), random);
               ask.replyTo()
                   .tell(new Controller.PartitionsCreated(commit(grown, ask.validateOnly())));
               return Behaviors.same();

@@ -16,6 +16,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
+import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.SecurityEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.FeatureLevels;
@@ -90,7 +91,8 @@ public final class LocalTopics implements AutoCloseable {
             -1,
             BROKER,
             3,
-            0);
+            0,
+            Reassignment.NONE);
     TreePVector<PartitionImage> all = TreePVector.empty();
     for (int i = 0; i < partitions; i++) {
       all = all.plus(partition);

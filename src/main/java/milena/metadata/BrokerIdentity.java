@@ -1,21 +1,22 @@
-package milena.broker.controller;
+package milena.metadata;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.metadata.BrokerImage.Endpoint;
-import milena.metadata.PreviousStop;
 import org.apache.kafka.common.Uuid;
 
 /**
  * What a broker registers with.
  *
+ * @param incarnation new with each start
  * @param clusterId the cluster that its log directories name, if any
  * @param listeners advertised endpoints by listener name
  * @param directories ids of its online log directories
  */
 public record BrokerIdentity(
     int id,
+    Uuid incarnation,
     Optional<String> clusterId,
     Map<String, Endpoint> listeners,
     Optional<String> rack,
@@ -27,7 +28,9 @@ public record BrokerIdentity(
     directories = List.copyOf(directories);
   }
 
-  BrokerIdentity withListeners(Map<String, Endpoint> advertised) {
-    return new BrokerIdentity(id, clusterId, advertised, rack, directories, previousStop);
+  /** The same incarnation with other advertised endpoints. */
+  public BrokerIdentity withListeners(Map<String, Endpoint> advertised) {
+    return new BrokerIdentity(
+        id, incarnation, clusterId, advertised, rack, directories, previousStop);
   }
 }
