@@ -9,11 +9,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import milena.broker.membership.FounderChoice;
+import milena.broker.raft.ActorTransport;
 import milena.broker.raft.FollowedMetadataLog;
 import milena.broker.raft.ImportedLog;
 import milena.broker.raft.JoiningMetadataLog;
 import milena.broker.raft.MetadataLog;
-import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RaftRpc;
 import milena.broker.raft.RaftSettings;
 import milena.broker.raft.RatisMetadataLog;
@@ -61,7 +61,7 @@ final class MetadataLogFactory {
     CompletableFuture<RaftRpc.Transport> transport =
         system.thenApply(
             actorSystem ->
-                RaftEndpoint.transport(
+                new ActorTransport(
                     actorSystem,
                     peer -> peers.raft(actorSystem, peer),
                     clusterId,

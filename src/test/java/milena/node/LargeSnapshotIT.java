@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import milena.broker.raft.ActorTransport;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RaftRpc;
 import milena.broker.raft.RatisMetadataLog;
@@ -52,7 +53,7 @@ public class LargeSnapshotIT extends JUnitSuite {
               List.of(),
               Optional.empty());
       systems.put(id, system);
-      return RaftEndpoint.transport(
+      return new ActorTransport(
           system,
           peer -> endpoint(system, Integer.parseInt(peer)),
           Optional::empty,

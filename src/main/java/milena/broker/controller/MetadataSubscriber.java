@@ -61,19 +61,7 @@ public final class MetadataSubscriber extends AbstractBehavior<MetadataSubscribe
     super(context);
     this.log = log;
     ActorRef<Command> self = context.getSelf();
-    log.observe(
-        new MetadataLog.Observer() {
-          @Override
-          public void onImage(ClusterImage image) {
-            self.tell(Applied.INSTANCE);
-          }
-
-          @Override
-          public void onLeaderReady(long term) {}
-
-          @Override
-          public void onLeadershipLost() {}
-        });
+    log.observe(image -> self.tell(Applied.INSTANCE));
   }
 
   @Override

@@ -125,8 +125,8 @@ public final class CommittedDowning extends DowningProvider {
         if (member.hasRole(CLIENT)) {
           unreachable.add(member.uniqueAddress());
           long since =
-              unreachableSinceNanos.computeIfAbsent(member.uniqueAddress(), m -> nowNanos());
-          if (nowNanos() - since > CLIENT_TIMEOUT_NANOS) {
+              unreachableSinceNanos.computeIfAbsent(member.uniqueAddress(), m -> System.nanoTime());
+          if (System.nanoTime() - since > CLIENT_TIMEOUT_NANOS) {
             cluster.down(member.address());
           }
         }
@@ -135,10 +135,6 @@ public final class CommittedDowning extends DowningProvider {
       if (!unreachable.isEmpty()) {
         getTimers().startSingleTimer(Check.CLIENTS, Check.CLIENTS, CLIENT_CHECK_INTERVAL);
       }
-    }
-
-    private static long nowNanos() {
-      return System.nanoTime();
     }
 
     private void downRemoved(MembershipImage membership) {
@@ -167,11 +163,5 @@ public final class CommittedDowning extends DowningProvider {
         downer.tell(Downer.Check.ALL, ActorRef.noSender());
       }
     }
-
-    @Override
-    public void onLeaderReady(long term) {}
-
-    @Override
-    public void onLeadershipLost() {}
   }
 }

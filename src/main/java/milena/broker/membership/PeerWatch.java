@@ -1,5 +1,6 @@
 package milena.broker.membership;
 
+import akka.actor.AbstractActor;
 import akka.actor.AbstractActorWithTimers;
 import akka.actor.ActorRef;
 import akka.actor.Props;
@@ -8,6 +9,7 @@ import akka.io.TcpMessage;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import milena.broker.controller.Controller;
@@ -24,7 +26,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * to the controller, repeatedly: the controller itself may have died. The controller decides what
  * follows.
  */
-public final class PeerWatch extends AbstractActorWithTimers {
+public final class PeerWatch extends AbstractActor {
   private static final Duration RECONNECT_DELAY = Duration.ofMillis(200);
 
   private final int nodeId;
@@ -76,7 +78,7 @@ public final class PeerWatch extends AbstractActorWithTimers {
   }
 
   private void follow(ClusterImage image) {
-    Map<Peer, BrokerImage> wanted = new HashMap<>();
+    Set<Peer> wanted = new HashSet<>();
     for (BrokerImage broker : image.brokers().values()) {
       MemberNode run = image.membership().nodes().get(broker.id());
       Endpoint endpoint = broker.listeners().get(listener);
@@ -85,47 +87,31 @@ public final class PeerWatch extends AbstractActorWithTimers {
         boolean isOpen = endpoint.securityProtocol().equals(SecurityProtocol.PLAINTEXT.name);
         String host = isOpen ? endpoint.host() : run.host();
         int port = isOpen ? endpoint.port() : run.port();
-        wanted.put(new Peer(broker.id(), run.uid(), host, port), broker);
+        wanted.add(new Peer(broker.id(), run.uid(), host, port));
       }
     }
-    connections
-        .entrySet()
-        .removeIf(
-            connection -> {
-              boolean unwanted = !wanted.containsKey(connection.getKey());
-              if (unwanted) {
-                getContext().stop(connection.getValue());
-              }
-              return unwanted;
-            });
-    for (Peer peer : wanted.keySet()) {
-      connections.computeIfAbsent(
-          peer,
-          missing ->
-              getContext()
-                  .actorOf(
-                      Props.create(
-                          PeerConnection.class,
-                          () -> new PeerConnection(peer, controller, refusing))));
+    for (Peer peer : Set.copyOf(connections.keySet())) {
+      if (!wanted.contains(peer)) {
+        getContext().stop(connections.remove(peer));
+      }
     }
+    wanted.forEach(peer -> connections.computeIfAbsent(peer, this::watch));
   }
 
-  private static final class PeerConnection extends AbstractActorWithTimers {
+  private ActorRef watch(Peer peer) {
+    return getContext().actorOf(Props.create(PeerConnection.class, () -> new PeerConnection(peer)));
+  }
+
+  /** The connection to one broker. It shares only thread-safe fields with its parent. */
+  private final class PeerConnection extends AbstractActorWithTimers {
     private final Peer peer;
-    private final akka.actor.typed.ActorRef<Controller.Command> controller;
-    private final Set<Integer> refusing;
 
     private enum Due {
       CONNECT
     }
 
-    PeerConnection(
-        Peer peer,
-        akka.actor.typed.ActorRef<Controller.Command> controller,
-        Set<Integer> refusing) {
+    PeerConnection(Peer peer) {
       this.peer = peer;
-      this.controller = controller;
-      this.refusing = refusing;
       connect();
     }
 

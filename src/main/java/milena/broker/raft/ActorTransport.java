@@ -16,7 +16,7 @@ import milena.broker.raft.RaftEndpoint.Answer;
 import milena.broker.raft.RaftEndpoint.Call;
 
 /** Sends Raft requests to the {@link RaftEndpoint} of other voters. */
-final class ActorTransport implements RaftRpc.Transport {
+public final class ActorTransport implements RaftRpc.Transport {
   /** How late a vote may arrive and still count in a later round. */
   private static final Duration LATE_VOTE = Duration.ofSeconds(5);
 
@@ -26,8 +26,13 @@ final class ActorTransport implements RaftRpc.Transport {
   private final Duration timeout;
   private final VoteRequests votes;
 
-  /** As {@link RaftEndpoint#transport}. */
-  ActorTransport(
+  /**
+   * @param find finds a voter's endpoint
+   * @param clusterId the cluster that this node's directories belong to, if any
+   * @param timeout shorter than the election timeout, so that a silent voter doesn't unseat the
+   *     leader
+   */
+  public ActorTransport(
       ActorSystem<?> system,
       Function<String, Optional<ActorRef<Call>>> find,
       Supplier<Optional<String>> clusterId,

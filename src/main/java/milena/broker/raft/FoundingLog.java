@@ -59,8 +59,5 @@ public final class FoundingLog {
     public void onLeaderReady(long now) {
       term.complete(now);
     }
-
-    @Override
-    public void onLeadershipLost() {}
   }
 }

@@ -2,9 +2,12 @@ package milena.broker.raft;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.EventCodec;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
@@ -29,12 +32,16 @@ record LogEntry(long term, long firstSequence, List<MetadataEvent> events) {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  static LogEntry decode(ByteString data) {
-    ByteBuffer bytes = data.asReadOnlyByteBuffer();
+  /** The entry that Ratis has logged, if it is valid after this image. */
+  static Optional<LogEntry> after(ClusterImage image, LogEntryProto logged) {
+    ByteBuffer bytes = logged.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
     byte format = bytes.get();
     if (format != FORMAT) {
       throw new LaterReleaseException("entry format " + format);
     }
-    return new LogEntry(bytes.getLong(), bytes.getLong(), EventCodec.decode(bytes));
+    LogEntry entry = new LogEntry(bytes.getLong(), bytes.getLong(), EventCodec.decode(bytes));
+    boolean isValid =
+        entry.term == logged.getTerm() && entry.firstSequence == image.lastSequence() + 1;
+    return isValid ? Optional.of(entry) : Optional.empty();
   }
 }

@@ -159,12 +159,6 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
           public void onEvents(List<MetadataEvent> events, ClusterImage now) {
             self.tell(new Applied(events, now));
           }
-
-          @Override
-          public void onLeaderReady(long term) {}
-
-          @Override
-          public void onLeadershipLost() {}
         });
   }
 

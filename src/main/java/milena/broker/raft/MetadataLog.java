@@ -97,10 +97,10 @@ public interface MetadataLog extends AutoCloseable {
     }
 
     /** This node leads in this term and has all events committed before. */
-    void onLeaderReady(long term);
+    default void onLeaderReady(long term) {}
 
     /** This node has lost leadership. */
-    void onLeadershipLost();
+    default void onLeadershipLost() {}
 
     /** Another leader is known; it may not be ready yet. */
     default void onLeader(int nodeId) {}

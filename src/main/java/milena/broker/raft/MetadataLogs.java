@@ -37,11 +37,9 @@ public final class MetadataLogs extends AbstractExtensionId<MetadataLogs.Holder>
   }
 
   static MetadataLog of(ActorSystem system) {
-    MetadataLog log = ID.get(system).log.get();
-    if (log == null) {
-      throw new IllegalStateException("This actor system was given no metadata log");
-    }
-    return log;
+    return find(system)
+        .orElseThrow(
+            () -> new IllegalStateException("This actor system was given no metadata log"));
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.ImageCodec;
+import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -187,17 +189,15 @@ final class MetadataStateMachine extends BaseStateMachine {
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto raftEntry = transaction.getLogEntry();
     try {
-      LogEntry entry = LogEntry.decode(raftEntry.getStateMachineLogEntry().getLogData());
-      boolean counts =
-          entry.term() == raftEntry.getTerm() && entry.firstSequence() == image.lastSequence() + 1;
-      if (counts) {
+      Optional<LogEntry> entry = LogEntry.after(image, raftEntry);
+      if (entry.isPresent()) {
         forceNames();
-        ClusterImage next = image.applyAll(entry.events());
-        publish(entry.events(), next);
-        applied.add(next.lastSequence(), raftEntry.getIndex());
+        publish(entry.get().events());
+        applied.add(image.lastSequence(), raftEntry.getIndex());
       }
       updateLastAppliedTermIndex(raftEntry.getTerm(), raftEntry.getIndex());
-      return CompletableFuture.completedFuture(Message.valueOf(counts ? APPLIED : REFUSED));
+      return CompletableFuture.completedFuture(
+          Message.valueOf(entry.isPresent() ? APPLIED : REFUSED));
     } catch (IOException e) {
       onFailure.accept(e);
       throw new UncheckedIOException(e);
@@ -217,7 +217,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
   }
 
-  private void publish(List<MetadataEvent> events, ClusterImage next) {
+  private void publish(List<MetadataEvent> events) {
+    ClusterImage next = image.applyAll(events);
     synchronized (observers) {
       image = next;
       observers.forEach(observer -> observer.onEvents(events, next));
@@ -256,7 +257,7 @@ final class MetadataStateMachine extends BaseStateMachine {
       loseLeadership();
     }
     synchronized (observers) {
-      leader = Integer.parseInt(newLeader.toString());
+      leader = RatisMetadataLog.idOf(newLeader);
       observers.forEach(observer -> observer.onLeader(leader));
     }
   }
@@ -283,10 +284,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     nextSnapshotIndex = at.getIndex() + SNAPSHOT_RETRY_ENTRIES;
     Path file = storage.getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
     try {
-      SnapshotFile snapshot = SnapshotFile.write(file, ImageCodec.encode(image));
+      MD5Hash digest = SnapshotFile.write(file, ImageCodec.encode(image));
       storage.updateLatestSnapshot(
-          new SingleFileSnapshotInfo(
-              new FileInfo(file, snapshot.digest()), at.getTerm(), at.getIndex()));
+          new SingleFileSnapshotInfo(new FileInfo(file, digest), at.getTerm(), at.getIndex()));
       nextSnapshotIndex = 0;
       return at.getIndex();
     } catch (IOException e) {

@@ -2,16 +2,16 @@ package milena.broker.raft;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.common.CborSerializable;
 import org.slf4j.Logger;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * LogWriteQueue}): a leader repeats an append that takes too long, and two concurrent appends break
  * Ratis's log until it is reopened.
  */
-public final class RaftEndpoint {
+public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(RaftEndpoint.class);
 
   /** The dispatcher for blocking requests. */
@@ -36,8 +36,6 @@ public final class RaftEndpoint {
 
   private static final Answer SUPERSEDED =
       new Answer(null, "A later request of the same voter came while this one waited");
-
-  private RaftEndpoint() {}
 
   public sealed interface Message {}
 
@@ -64,6 +62,17 @@ public final class RaftEndpoint {
     byte[] serve(RaftRpc.Kind kind, byte[] request) throws IOException;
   }
 
+  private final ActorRef<Message> self;
+  private final Executor threads;
+  private final Voter voter;
+  private final QuorumTraffic traffic;
+  private final Supplier<Optional<String>> clusterId;
+  private final Runnable check;
+  private final LogWriteQueue<Address, Call> queue = new LogWriteQueue<>();
+
+  /** The last refused sender, so that each is logged once. */
+  private String lastRefused;
+
   /**
    * @param clusterId the cluster that this node's directories belong to, if any
    */
@@ -80,123 +89,96 @@ public final class RaftEndpoint {
                 Behaviors.withTimers(
                     timers -> {
                       timers.startTimerWithFixedDelay(Event.CHECK, CHECK_INTERVAL);
-                      return new RequestServer(context, voter, clusterId, check).behavior();
+                      return new RaftEndpoint(context, voter, clusterId, check);
                     }))
         .narrow();
   }
 
-  private static final class RequestServer {
-    private final ActorRef<Message> self;
-    private final Executor threads;
-    private final Voter voter;
-    private final QuorumTraffic traffic;
-    private final Supplier<Optional<String>> clusterId;
-    private final Runnable check;
-    private final LogWriteQueue<Address, Call> queue = new LogWriteQueue<>();
+  private RaftEndpoint(
+      ActorContext<Message> context,
+      Voter voter,
+      Supplier<Optional<String>> clusterId,
+      Runnable check) {
+    super(context);
+    this.self = context.getSelf();
+    this.threads =
+        context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(BLOCKING));
+    this.voter = voter;
+    this.traffic = QuorumTraffic.of(context.getSystem());
+    this.clusterId = clusterId;
+    this.check = check;
+  }
 
-    /** The last refused sender, so that each is logged once. */
-    private String lastRefused;
+  @Override
+  public Receive<Message> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Call.class, this::onCall)
+        .onMessageEquals(Event.WRITE_DONE, this::onWriteDone)
+        .onMessageEquals(Event.CHECK, this::onCheck)
+        .build();
+  }
 
-    RequestServer(
-        ActorContext<Message> context,
-        Voter voter,
-        Supplier<Optional<String>> clusterId,
-        Runnable check) {
-      this.self = context.getSelf();
-      this.threads =
-          context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(BLOCKING));
-      this.voter = voter;
-      this.traffic = QuorumTraffic.of(context.getSystem());
-      this.clusterId = clusterId;
-      this.check = check;
+  private Behavior<Message> onCall(Call call) {
+    Optional<String> own = clusterId.get();
+    if (call.clusterId() != null && own.isPresent() && !own.get().equals(call.clusterId())) {
+      refuseOtherCluster(call, own.get());
+      return this;
     }
-
-    Behavior<Message> behavior() {
-      return Behaviors.receive(Message.class)
-          .onMessage(Call.class, this::onCall)
-          .onMessageEquals(Event.WRITE_DONE, this::onWriteDone)
-          .onMessageEquals(Event.CHECK, this::onCheck)
-          .build();
+    if (!call.kind().writesLog()) {
+      threads.execute(() -> call.replyTo().tell(answer(call)));
+      return this;
     }
+    queue
+        .offer(call.replyTo().path().address(), call)
+        .ifPresent(superseded -> superseded.replyTo().tell(SUPERSEDED));
+    return serveNext();
+  }
 
-    private Behavior<Message> onCall(Call call) {
-      Optional<String> own = clusterId.get();
-      if (call.clusterId() != null && own.isPresent() && !own.get().equals(call.clusterId())) {
-        refuseOtherCluster(call, own.get());
-        return Behaviors.same();
-      }
-      if (!call.kind().writesLog()) {
-        threads.execute(() -> call.replyTo().tell(answer(call)));
-        return Behaviors.same();
-      }
-      queue
-          .offer(call.replyTo().path().address(), call)
-          .ifPresent(superseded -> superseded.replyTo().tell(SUPERSEDED));
-      return serveNext();
-    }
-
-    /** Refuses voters of another cluster, whose log would replace this one. */
-    private void refuseOtherCluster(Call call, String own) {
-      call.replyTo().tell(new Answer(null, "it belongs to the cluster " + own));
-      String address = call.replyTo().path().address().hostPort();
-      if (!address.equals(lastRefused)) {
-        lastRefused = address;
-        LOG.warn(
-            "Refused {}, a controller of the cluster {}: this node belongs to the cluster {}."
-                + " Correct controller.quorum.voters there.",
-            address,
-            call.clusterId(),
-            own);
-      }
-    }
-
-    private Behavior<Message> onWriteDone() {
-      queue.release();
-      return serveNext();
-    }
-
-    private Behavior<Message> onCheck() {
-      threads.execute(check);
-      return Behaviors.same();
-    }
-
-    private Behavior<Message> serveNext() {
-      queue.take().ifPresent(call -> threads.execute(() -> serveAndRelease(call)));
-      return Behaviors.same();
-    }
-
-    private void serveAndRelease(Call call) {
-      try {
-        call.replyTo().tell(answer(call));
-      } finally {
-        self.tell(Event.WRITE_DONE);
-      }
-    }
-
-    private Answer answer(Call call) {
-      try {
-        byte[] reply = voter.serve(call.kind(), call.request());
-        traffic.served(call.request().length, reply.length);
-        return new Answer(reply, null);
-      } catch (IOException | RuntimeException e) {
-        return new Answer(null, e.toString());
-      }
+  /** Refuses voters of another cluster, whose log would replace this one. */
+  private void refuseOtherCluster(Call call, String own) {
+    call.replyTo().tell(new Answer(null, "it belongs to the cluster " + own));
+    String address = call.replyTo().path().address().hostPort();
+    if (!address.equals(lastRefused)) {
+      lastRefused = address;
+      LOG.warn(
+          "Refused {}, a controller of the cluster {}: this node belongs to the cluster {}."
+              + " Correct controller.quorum.voters there.",
+          address,
+          call.clusterId(),
+          own);
     }
   }
 
-  /**
-   * Creates the transport to the other voters' endpoints.
-   *
-   * @param find finds a voter's endpoint
-   * @param clusterId the cluster that this node's directories belong to, if any
-   * @param timeout shorter than the election timeout, so that a silent voter doesn't unseat the
-   *     leader
-   */
-  public static RaftRpc.Transport transport(
-      ActorSystem<?> system,
-      Function<String, Optional<ActorRef<Call>>> find,
-      Supplier<Optional<String>> clusterId,
-      Duration timeout) {
-    return new ActorTransport(system, find, clusterId, timeout);
+  private Behavior<Message> onWriteDone() {
+    queue.release();
+    return serveNext();
+  }
+
+  private Behavior<Message> onCheck() {
+    threads.execute(check);
+    return this;
+  }
+
+  private Behavior<Message> serveNext() {
+    queue.take().ifPresent(call -> threads.execute(() -> serveAndRelease(call)));
+    return this;
+  }
+
+  private void serveAndRelease(Call call) {
+    try {
+      call.replyTo().tell(answer(call));
+    } finally {
+      self.tell(Event.WRITE_DONE);
+    }
+  }
+
+  private Answer answer(Call call) {
+    try {
+      byte[] reply = voter.serve(call.kind(), call.request());
+      traffic.served(call.request().length, reply.length);
+      return new Answer(reply, null);
+    } catch (IOException | RuntimeException e) {
+      return new Answer(null, e.toString());
+    }
   }
 }

@@ -38,4 +38,11 @@ public record RaftSettings(
   Path raftDirectory() {
     return metadataDirectory.resolve(DIRECTORY);
   }
+
+  /** Ratis's directory of the only group. */
+  static Path groupDirectory(Path metadataDirectory) {
+    return metadataDirectory
+        .resolve(DIRECTORY)
+        .resolve(RatisMetadataLog.GROUP.getUuid().toString());
+  }
 }

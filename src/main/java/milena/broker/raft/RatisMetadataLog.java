@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -12,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import milena.common.Outcome;
 import milena.log.PrivateDirectory;
 import milena.metadata.ClusterImage;
@@ -30,6 +28,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,24 +52,6 @@ public final class RatisMetadataLog implements MetadataLog {
   private final AtomicLong calls = new AtomicLong();
   private volatile boolean closing;
 
-  private RatisMetadataLog(
-      RaftServer server,
-      MetadataStateMachine machine,
-      LogWorkerWaker waker,
-      VoterGate gate,
-      VoteCopy votes,
-      StalledElection stalled,
-      QuorumChanges voters) {
-    this.server = server;
-    this.machine = machine;
-    this.waker = waker;
-    this.gate = gate;
-    this.votes = votes;
-    this.stalled = stalled;
-    this.voters = voters;
-    this.elections = new EarlyElections(server);
-  }
-
   /**
    * Opens the log and starts to vote, unless the directory was empty and other voters may have a
    * log ({@link #isShut}). Observers learn about leadership.
@@ -82,15 +63,21 @@ public final class RatisMetadataLog implements MetadataLog {
   public static RatisMetadataLog start(
       RaftSettings settings, RaftRpc.Transport transport, Consumer<Throwable> onFailure)
       throws IOException {
+    return new RatisMetadataLog(settings, transport, onFailure);
+  }
+
+  private RatisMetadataLog(
+      RaftSettings settings, RaftRpc.Transport transport, Consumer<Throwable> onFailure)
+      throws IOException {
     Path directory = settings.raftDirectory();
     PrivateDirectory.create(directory);
     DiskReserve reserve = DiskReserve.prepare(directory);
-    Path group = directory.resolve(GROUP.getUuid().toString());
-    VoteCopy votes = VoteCopy.open(directory, group);
-    if (votes.isNew()) {
-      delete(group);
+    Path group = RaftSettings.groupDirectory(settings.metadataDirectory());
+    votes = VoteCopy.open(directory, group);
+    if (votes.isNew() && Files.isDirectory(group)) {
+      FileUtils.deleteFully(group); // the remains of a first start that crashed
     }
-    VoterGate gate =
+    gate =
         VoterGate.of(
             directory,
             votes.isNew(),
@@ -98,7 +85,7 @@ public final class RatisMetadataLog implements MetadataLog {
             settings.requestTimeout().dividedBy(2));
     TornTail.cut(group.resolve("current"));
     ReceivedSnapshot.restore(group);
-    MetadataStateMachine machine =
+    machine =
         new MetadataStateMachine(
             group,
             failure -> {
@@ -108,20 +95,21 @@ public final class RatisMetadataLog implements MetadataLog {
     RaftRpc.Transport guarded =
         gate.guard(
             (peer, kind, request) -> {
-              machine.forceNames();
-              votes.keep(machine.persistedVote());
+              forceState();
               return transport.call(peer, kind, request);
             });
     ThreadGroup threads = new ThreadGroup("metadata-log-" + settings.nodeId());
-    RaftServer server = VoterServer.start(settings, machine, guarded, threads);
-    return new RatisMetadataLog(
-        server,
-        machine,
-        new LogWorkerWaker(threads, machine.closed()),
-        gate,
-        votes,
-        new StalledElection(server, reserve),
-        new QuorumChanges(server, settings.voters(), () -> machine.image().membership()));
+    server = VoterServer.start(settings, machine, guarded, threads);
+    waker = new LogWorkerWaker(threads, machine.closed());
+    stalled = new StalledElection(server, reserve);
+    voters = new QuorumChanges(server, settings.voters(), () -> machine.image().membership());
+    elections = new EarlyElections(server);
+  }
+
+  /** Called before another voter hears from this one. */
+  private void forceState() throws IOException {
+    machine.forceNames();
+    votes.keep(machine.persistedVote());
   }
 
   /** Whether a voter has ever run on this metadata directory. */
@@ -131,17 +119,6 @@ public final class RatisMetadataLog implements MetadataLog {
 
   static RaftPeerId peerId(int nodeId) {
     return RaftPeerId.valueOf(Integer.toString(nodeId));
-  }
-
-  /** Deletes the remains of a first start that crashed. */
-  private static void delete(Path group) throws IOException {
-    if (Files.isDirectory(group)) {
-      try (Stream<Path> all = Files.walk(group)) {
-        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
-    }
   }
 
   @Override
@@ -195,8 +172,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
     gate.requireMayAnswer(kind);
     byte[] answer = RaftRpc.serve(server, kind, request);
-    machine.forceNames();
-    votes.keep(machine.persistedVote());
+    forceState();
     return answer;
   }
 

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import milena.log.DurableFiles;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
@@ -14,33 +12,28 @@ import org.apache.ratis.util.MD5FileUtil;
  * A snapshot and its digest file, which Ratis requires. The log before a snapshot is deleted, so
  * both files are synced. The digest is written first: no crash leaves a snapshot without one.
  */
-record SnapshotFile(MD5Hash digest) {
+final class SnapshotFile {
+  private SnapshotFile() {}
 
   /**
+   * Writes both files, and returns the digest.
+   *
    * @throws IOException when it can't be written; both files are then deleted
    */
-  static SnapshotFile write(Path file, byte[] bytes) throws IOException {
-    MD5Hash digest = digest(bytes);
+  static MD5Hash write(Path file, byte[] bytes) throws IOException {
+    MD5Hash digest = MD5Hash.newInstance(MD5FileUtil.newMD5().digest(bytes));
     Path digestFile = MD5FileUtil.getDigestFileForFile(file.toFile()).toPath();
     String line = digest + " *" + file.getFileName() + "\n";
     try {
       DurableFiles.replace(digestFile, line.getBytes(StandardCharsets.UTF_8), true);
       DurableFiles.replace(file, bytes, true);
-      return new SnapshotFile(digest);
+      return digest;
     } catch (IOException e) {
       Files.deleteIfExists(file);
       Files.deleteIfExists(file.resolveSibling(file.getFileName() + ".tmp"));
       Files.deleteIfExists(digestFile);
       Files.deleteIfExists(digestFile.resolveSibling(digestFile.getFileName() + ".tmp"));
       throw e;
-    }
-  }
-
-  private static MD5Hash digest(byte[] bytes) {
-    try {
-      return MD5Hash.newInstance(MessageDigest.getInstance("MD5").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // every Java has it
     }
   }
 }

@@ -34,10 +34,7 @@ public final class StoredMetadata {
    * @throws IOException when there are none, or they can't be read
    */
   public static ClusterImage read(Path metadataDirectory) throws IOException {
-    Path group =
-        metadataDirectory
-            .resolve(RaftSettings.DIRECTORY)
-            .resolve(RatisMetadataLog.GROUP.getUuid().toString());
+    Path group = RaftSettings.groupDirectory(metadataDirectory);
     StoredMetadata metadata = new StoredMetadata();
     metadata.readSnapshot(group.resolve("sm"));
     metadata.readLog(group.resolve("current"));
@@ -74,14 +71,9 @@ public final class StoredMetadata {
     }
   }
 
-  /** As {@link MetadataStateMachine} does. */
-  private void apply(LogEntryProto raftEntry) {
-    if (raftEntry.hasStateMachineLogEntry()) {
-      LogEntry entry = LogEntry.decode(raftEntry.getStateMachineLogEntry().getLogData());
-      if (entry.term() == raftEntry.getTerm()
-          && entry.firstSequence() == image.lastSequence() + 1) {
-        image = image.applyAll(entry.events());
-      }
+  private void apply(LogEntryProto logged) {
+    if (logged.hasStateMachineLogEntry()) {
+      LogEntry.after(image, logged).ifPresent(entry -> image = image.applyAll(entry.events()));
     }
   }
 

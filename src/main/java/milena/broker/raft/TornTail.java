@@ -8,6 +8,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 import milena.log.DurableFiles;
 import org.slf4j.Logger;
@@ -77,13 +78,8 @@ final class TornTail {
 
   /** The end of the last good entry if something other than zeros follows it, else -1. */
   private int soundTo() {
-    if (bytes.length < HEADER.length) {
+    if (!Arrays.equals(HEADER, Arrays.copyOf(bytes, HEADER.length))) {
       return -1;
-    }
-    for (int i = 0; i < HEADER.length; i++) {
-      if (bytes[i] != HEADER[i]) {
-        return -1;
-      }
     }
     int position = HEADER.length;
     while (position < bytes.length) {

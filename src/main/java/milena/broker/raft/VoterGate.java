@@ -2,13 +2,12 @@ package milena.broker.raft;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import milena.log.DurableFiles;
 
 /**
  * Keeps a voter that lost its directory from voting. It may have acknowledged entries that it no
@@ -47,7 +46,7 @@ final class VoterGate {
   /**
    * Called before a voter opens its directory.
    *
-   * @param the existing directory of the log
+   * @param directory the existing directory of the log
    * @param isNew whether it has no log yet
    * @param voters the number of voters, 0 if unknown. With two, the other one has all committed
    *     entries, and can't lead without this vote, which is therefore safe.
@@ -58,9 +57,7 @@ final class VoterGate {
     boolean shut = (voters == 0 || voters > 2) && (isNew || Files.exists(mark));
     if (shut && !Files.exists(mark)) {
       Files.createFile(mark);
-      try (FileChannel parent = FileChannel.open(directory, StandardOpenOption.READ)) {
-        parent.force(true);
-      }
+      DurableFiles.forceDirectory(directory);
     }
     return new VoterGate(mark, held, shut ? Stage.SHUT : Stage.VOTING);
   }

@@ -67,9 +67,7 @@ final class VoterServer {
   /** Whether Ratis has stored more than one voter. The settings may not name those added later. */
   private static boolean hasAddedVoters(RaftSettings settings) {
     Path stored =
-        settings
-            .raftDirectory()
-            .resolve(RatisMetadataLog.GROUP.getUuid() + "/current/raft-meta.conf");
+        RaftSettings.groupDirectory(settings.metadataDirectory()).resolve("current/raft-meta.conf");
     try {
       return Files.exists(stored)
           && LogEntryProto.parseFrom(Files.readAllBytes(stored))

@@ -124,7 +124,7 @@ public class RaftEndpointTest extends JUnitSuite {
   }
 
   private RaftRpc.Transport transport(String clusterId) {
-    return RaftEndpoint.transport(
+    return new ActorTransport(
         kit.system(),
         peer -> Optional.of(endpoint),
         () -> Optional.ofNullable(clusterId),

@@ -232,7 +232,7 @@ public final class TestVoters extends ExternalResource {
 
     @Override
     public RaftRpc.Transport from(int id, Duration requestTimeout) {
-      return RaftEndpoint.transport(
+      return new ActorTransport(
           kit.system(),
           peer -> Optional.ofNullable(endpoints.get(peer)),
           Optional::empty,
