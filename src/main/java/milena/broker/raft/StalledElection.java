@@ -1,6 +1,7 @@
 package milena.broker.raft;
 
 import java.io.IOException;
+import milena.broker.raft.disk.DiskReserve;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.DivisionInfo;

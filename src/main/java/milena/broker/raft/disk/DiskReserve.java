@@ -1,4 +1,4 @@
-package milena.broker.raft;
+package milena.broker.raft.disk;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Reserves disk space beside the metadata log. A voter must write its term and vote to start, so a
  * full disk would stop it; then the reserve is freed.
  */
-final class DiskReserve {
+public final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
   private static final int RESERVE_BYTES = 4 << 20;
   private static final int NEEDED_BYTES = 1 << 20;
@@ -27,7 +27,7 @@ final class DiskReserve {
    *
    * @throws IOException when the disk is full even then
    */
-  static DiskReserve prepare(Path directory) throws IOException {
+  public static DiskReserve prepare(Path directory) throws IOException {
     DiskReserve reserve = new DiskReserve(directory.resolve("reserve"));
     long usable = usable(directory);
     if (usable < NEEDED_BYTES) {
@@ -42,7 +42,7 @@ final class DiskReserve {
   }
 
   /** Frees the reserve. */
-  void release() {
+  public void release() {
     try {
       if (Files.deleteIfExists(file)) {
         LOG.warn("The disk is full or failing: freed the space that {} reserved", file);

@@ -1,4 +1,4 @@
-package milena.broker.raft;
+package milena.broker.raft.disk;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +11,7 @@ import milena.log.DurableFiles;
  * A copy of the last snapshot that a leader has sent. Ratis doesn't force such a snapshot, and yet
  * deletes the older ones and the log for it. The next start puts the copy in its place.
  */
-final class ReceivedSnapshot {
+public final class ReceivedSnapshot {
   private static final String PREFIX = "received.";
   private static final String SNAPSHOT = "snapshot\\.\\d+_\\d+";
 
@@ -22,7 +22,7 @@ final class ReceivedSnapshot {
    *
    * @param group Ratis's directory
    */
-  static void keep(Path group) throws IOException {
+  public static void keep(Path group) throws IOException {
     List<Path> older = find(group, 1, PREFIX + SNAPSHOT);
     for (Path file : find(group.resolve("tmp"), 2, SNAPSHOT)) {
       // Only a complete one has a digest.
@@ -38,7 +38,7 @@ final class ReceivedSnapshot {
   }
 
   /** Moves the copy among the snapshots. Call it before Ratis reads them. */
-  static void restore(Path group) throws IOException {
+  public static void restore(Path group) throws IOException {
     for (Path copy : find(group, 1, PREFIX + SNAPSHOT)) {
       String name = copy.getFileName().toString().substring(PREFIX.length());
       Path snapshots = Files.createDirectories(group.resolve("sm"));

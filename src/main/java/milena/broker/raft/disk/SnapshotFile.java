@@ -1,4 +1,4 @@
-package milena.broker.raft;
+package milena.broker.raft.disk;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +12,7 @@ import org.apache.ratis.util.MD5FileUtil;
  * A snapshot and its digest file, which Ratis requires. The log before a snapshot is deleted, so
  * both files are synced. The digest is written first: no crash leaves a snapshot without one.
  */
-final class SnapshotFile {
+public final class SnapshotFile {
   private SnapshotFile() {}
 
   /**
@@ -20,7 +20,7 @@ final class SnapshotFile {
    *
    * @throws IOException when it can't be written; both files are then deleted
    */
-  static MD5Hash write(Path file, byte[] bytes) throws IOException {
+  public static MD5Hash write(Path file, byte[] bytes) throws IOException {
     MD5Hash digest = MD5Hash.newInstance(MD5FileUtil.newMD5().digest(bytes));
     Path digestFile = MD5FileUtil.getDigestFileForFile(file.toFile()).toPath();
     String line = digest + " *" + file.getFileName() + "\n";

@@ -1,4 +1,4 @@
-package milena.broker.raft;
+package milena.broker.raft.disk;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +14,7 @@ import milena.log.DurableFiles;
  * Forces the names of Ratis's files to disk. Ratis forces only their bytes, so a loss of power
  * could take a whole new segment, with entries that were acknowledged. Thread-safe.
  */
-final class RatisNames {
+public final class RatisNames {
   /** Changes within this time may leave a directory with the same time of modification. */
   private static final long TICK_MS = 2_000;
 
@@ -27,7 +27,7 @@ final class RatisNames {
   /**
    * @param group Ratis's directory
    */
-  RatisNames(Path group) {
+  public RatisNames(Path group) {
     this.directories = List.of(group.resolve("current"), group, group.getParent());
   }
 
@@ -35,7 +35,7 @@ final class RatisNames {
    * Forces the directories that have changed. Call it before anybody hears of a write. Where
    * nothing has changed lately it opens no file, so it works while clients hold all descriptors.
    */
-  synchronized void force() throws IOException {
+  public synchronized void force() throws IOException {
     for (Path directory : directories) {
       long nowMs = System.currentTimeMillis();
       FileTime modified = Files.getLastModifiedTime(directory);

@@ -1,4 +1,4 @@
-package milena.broker.raft;
+package milena.broker.raft.disk;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * leave that file empty, and then Ratis doesn't start. So a voter sends nothing until the copy is
  * as new as {@code raft-meta}, and the next start repairs {@code raft-meta} before Ratis reads it.
  */
-final class VoteCopy {
+public final class VoteCopy {
   private static final Logger LOG = LoggerFactory.getLogger(VoteCopy.class);
 
   /** The pattern includes the end of line: without it the number may be incomplete. */
@@ -50,7 +50,7 @@ final class VoteCopy {
    * @param group Ratis's directory in it, which may not exist yet
    * @throws IOException when a voter with a log has neither
    */
-  static VoteCopy open(Path directory, Path group) throws IOException {
+  public static VoteCopy open(Path directory, Path group) throws IOException {
     Path file = directory.resolve("vote");
     Path meta = group.resolve("current").resolve("raft-meta");
     Optional<RaftStorageMetadata> copy = read(file);
@@ -91,12 +91,12 @@ final class VoteCopy {
   }
 
   /** Whether there is no metadata log yet. */
-  boolean isNew() {
+  public boolean isNew() {
     return isNew;
   }
 
   /** Writes the copy if the vote is newer. */
-  void keep(RaftStorageMetadata vote) throws IOException {
+  public void keep(RaftStorageMetadata vote) throws IOException {
     if (!vote.equals(kept)) {
       replace(vote);
     }

@@ -1,4 +1,4 @@
-package milena.broker.raft;
+package milena.broker.raft.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *   "RaftLog1" | length (varint) | entry | CRC-32C of both (4 bytes) | length ...
  * </pre>
  */
-final class TornTail {
+public final class TornTail {
   private static final Logger LOG = LoggerFactory.getLogger(TornTail.class);
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
@@ -43,7 +43,7 @@ final class TornTail {
    *
    * @throws IOException when a segment is damaged before its end
    */
-  static void cut(Path directory) throws IOException {
+  public static void cut(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return;
     }

@@ -1,4 +1,4 @@
-package milena.broker.raft;
+package milena.broker.raft.disk;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
