@@ -6,7 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import milena.common.config.GroupsConfig;
 import milena.group.classic.ClassicGroup;
+import milena.group.consumer.ConsumerGroup;
 import milena.group.consumer.Upgrade;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupEvent;
@@ -29,6 +31,8 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
 import milena.group.offsets.CommittedOffsets;
+import milena.group.sharemembers.ShareGroup;
+import milena.group.streams.StreamsGroup;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -50,7 +54,7 @@ public final class Group<A> {
       new Described(Errors.GROUP_ID_NOT_FOUND, "Dead", "", "", List.of());
 
   private final String groupId;
-  private final GroupConfig config;
+  private final GroupsConfig config;
   private GroupMembers<A> members;
   private final CommittedOffsets offsets;
 
@@ -71,15 +75,25 @@ public final class Group<A> {
   private long lastTurnMs;
   private long expiryCheckMs = Long.MAX_VALUE;
 
-  public Group(String groupId, GroupConfig config) {
+  public Group(String groupId, GroupsConfig config) {
     this(groupId, config, new CommittedOffsets(config.offsets()));
   }
 
-  private Group(String groupId, GroupConfig config, CommittedOffsets offsets) {
+  private Group(String groupId, GroupsConfig config, CommittedOffsets offsets) {
     this.groupId = groupId;
     this.config = config;
-    this.members = config.newMembers(GroupType.CLASSIC);
+    this.members = newMembers(GroupType.CLASSIC);
     this.offsets = offsets;
+  }
+
+  /** The members of a new group of this kind. */
+  private GroupMembers<A> newMembers(GroupType type) {
+    return switch (type) {
+      case CLASSIC -> new ClassicGroup<>(config.classic());
+      case CONSUMER -> new ConsumerGroup<>(config.consumer());
+      case SHARE -> new ShareGroup<>(config.share());
+      case STREAMS -> new StreamsGroup<>(config.streamsMaxSize());
+    };
   }
 
   /** Whether the group has stored state, members or expected members. */
@@ -200,7 +214,7 @@ public final class Group<A> {
 
   /** Lets an empty group become one of another kind, with its offsets. */
   private void change(GroupRequest join, A from, GroupTurn<A> turn) {
-    GroupMembers<A> joined = config.newMembers(join.joins());
+    GroupMembers<A> joined = newMembers(join.joins());
     joined.decide(join, from, turn);
     if (!turn.events().isEmpty() || !joined.isVacant()) {
       turn.events().addAll(0, members.removal());
@@ -215,7 +229,7 @@ public final class Group<A> {
       turn.reply(from, new Refused(Errors.GROUP_ID_NOT_FOUND, "The group can't be upgraded."));
       return;
     }
-    GroupMembers<A> joined = config.newMembers(GroupType.CONSUMER);
+    GroupMembers<A> joined = newMembers(GroupType.CONSUMER);
     inherited.forEach(joined::apply);
     joined.recovered(turn);
     joined.decide(join, from, turn);
@@ -360,7 +374,7 @@ public final class Group<A> {
 
   private void become(GroupType type) {
     boolean isAwaited = successors != null && successors.type() == type;
-    members = isAwaited ? successors : config.newMembers(type);
+    members = isAwaited ? successors : newMembers(type);
     successors = null;
     isChanged = !isAwaited;
   }
@@ -378,7 +392,7 @@ public final class Group<A> {
    */
   public void restored(GroupTurn<A> turn) {
     successors = null;
-    members = config.newMembers(GroupType.CLASSIC);
+    members = newMembers(GroupType.CLASSIC);
     journal.values().forEach(this::applyToMembers);
     unwritten.forEach(this::applyToMembers);
     recovered(turn);

@@ -31,7 +31,6 @@ import milena.broker.partition.ReplicationThrottles;
 import milena.broker.partition.UpkeepSettings;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
-import milena.group.GroupConfig;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.PreviousStop;
@@ -65,7 +64,6 @@ final class BrokerActors {
   private final ReplicationThrottles throttles;
   private final ReplicaHost host;
   private final ActorRef<ShardingEnvelope<PartitionReplica.Command>> replicas;
-  private final GroupConfig groupConfig;
   private final RegistrationState registration = new RegistrationState();
   private NodeCore core;
   private CoordinatorActors coordinators;
@@ -100,7 +98,6 @@ final class BrokerActors {
             upkeep,
             this::onDirectoryFailed,
             replication);
-    this.groupConfig = GroupSettings.of(broker);
     this.replicas =
         ClusterSharding.get(context.getSystem())
             .init(
@@ -119,8 +116,7 @@ final class BrokerActors {
   void begin(NodeCore present, Endpoints shown) {
     core = present;
     coordinators =
-        new CoordinatorActors(
-            config.broker(), groupConfig, present.images(), present.settings(), registry);
+        new CoordinatorActors(config.broker(), present.images(), present.settings(), registry);
     coordinators.metrics().forEach(present.metrics()::add);
     present.metrics().add(host.counters());
     present
@@ -232,7 +228,6 @@ final class BrokerActors {
         registry,
         throttles.leaders(),
         coordinators,
-        groupConfig,
         loaded.directories(),
         core.controller(),
         registration,

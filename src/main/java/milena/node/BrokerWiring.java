@@ -147,7 +147,7 @@ final class BrokerWiring {
                 parts,
                 groups,
                 protocols,
-                node.groupConfig().classic(),
+                parts.config().groups().classic(),
                 findCoordinator,
                 groupStates::deleteAll),
             GroupWiring.ofOffsets(parts, groups, verifier),

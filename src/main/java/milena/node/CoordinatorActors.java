@@ -16,7 +16,6 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.share.state.ShareStateCoordinators;
 import milena.broker.transaction.TransactionCoordinators;
 import milena.common.config.BrokerConfig;
-import milena.group.GroupConfig;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metrics.Metrics;
@@ -39,7 +38,6 @@ final class CoordinatorActors {
 
   CoordinatorActors(
       BrokerConfig config,
-      GroupConfig groupConfig,
       ImageSource images,
       EffectiveSettings settings,
       PartitionRegistry replicas) {
@@ -48,7 +46,7 @@ final class CoordinatorActors {
     this.replicas = replicas;
     this.groups =
         new GroupCoordinators(
-            groupConfig, new GroupContext(GroupClock.SYSTEM, images, settings, counters));
+            config.groups(), new GroupContext(GroupClock.SYSTEM, images, settings, counters));
     this.transactions =
         new TransactionCoordinators(
             GroupClock.SYSTEM.wallMs(),

@@ -14,7 +14,6 @@ import milena.broker.partition.ReplicaReconciler;
 import milena.broker.partition.ReplicationThrottle;
 import milena.common.Problems;
 import milena.common.config.BrokerConfig;
-import milena.group.GroupConfig;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metrics.Metrics;
@@ -35,7 +34,6 @@ record NodeParts(
     PartitionRegistry registry,
     ReplicationThrottle throttle,
     CoordinatorActors coordinators,
-    GroupConfig groupConfig,
     List<ReplicaDirectory> directories,
     ActorRef<Controller.Command> controller,
     RegistrationState registration,

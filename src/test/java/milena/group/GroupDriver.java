@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import milena.group.classic.ClassicConfig;
-import milena.group.consumer.ConsumerConfig;
+import milena.common.config.GroupsConfig;
+import milena.common.config.GroupsConfig.ClassicConfig;
+import milena.common.config.GroupsConfig.OffsetsConfig;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.TransactionEnded;
 import milena.group.message.GroupRequest;
@@ -33,9 +34,6 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
-import milena.group.offsets.OffsetsConfig;
-import milena.group.sharemembers.ShareConfig;
-import milena.group.streams.StreamsConfig;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -47,7 +45,7 @@ final class GroupDriver {
   static final int SESSION_MS = 10_000;
   static final int REBALANCE_MS = 60_000;
 
-  private GroupConfig config;
+  private GroupsConfig config;
   private final List<GroupEvent> journal = new ArrayList<>();
   private final Map<Integer, GroupResponse> answers = new HashMap<>();
   private int nextTicket;
@@ -64,7 +62,7 @@ final class GroupDriver {
   long nowMs = 1_000_000;
   private long wallStepMs;
 
-  GroupDriver(GroupConfig config) {
+  GroupDriver(GroupsConfig config) {
     this.config = config;
     restart();
   }
@@ -74,12 +72,9 @@ final class GroupDriver {
     return new GroupDriver(configured(0, Integer.MAX_VALUE));
   }
 
-  static GroupConfig configured(int initialDelayMs, int maxSize) {
-    return new GroupConfig(
+  static GroupsConfig configured(int initialDelayMs, int maxSize) {
+    return GroupConfigs.of(
         new ClassicConfig(initialDelayMs, 1_000, 100_000, maxSize, 300_000),
-        ConsumerConfig.DEFAULTS,
-        ShareConfig.DEFAULTS,
-        StreamsConfig.DEFAULTS,
         new OffsetsConfig(16, 3_600_000, 60_000));
   }
 
@@ -107,7 +102,7 @@ final class GroupDriver {
   }
 
   /** Restarts the coordinator with other settings. */
-  void restart(GroupConfig changed) {
+  void restart(GroupsConfig changed) {
     config = changed;
     restart();
   }

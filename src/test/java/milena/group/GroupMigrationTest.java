@@ -5,8 +5,9 @@ import static org.junit.Assert.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import milena.group.consumer.ConsumerConfig;
-import milena.group.consumer.ConsumerConfig.MigrationPolicy;
+import milena.common.config.GroupsConfig;
+import milena.common.config.GroupsConfig.ConsumerConfig;
+import milena.common.config.GroupsConfig.MigrationPolicy;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupType;
@@ -83,16 +84,11 @@ public class GroupMigrationTest extends JUnitSuite {
 
   @Test
   public void settingsMayForbidUpgrades() {
-    GroupConfig defaults = GroupDriver.configured(0, 99);
+    GroupsConfig defaults = GroupDriver.configured(0, 99);
     ConsumerConfig disabled =
         new ConsumerConfig(List.of("uniform"), 99, 99, MigrationPolicy.DISABLED, 600_000);
-    driver.restart(
-        new GroupConfig(
-            defaults.classic(),
-            disabled,
-            defaults.share(),
-            defaults.streams(),
-            defaults.offsets()));
+    driver.restart(GroupConfigs.of(defaults.classic(), disabled, defaults.offsets()));
+
     startClassic(1, null);
     script.play("n joins t u -> GROUP_ID_NOT_FOUND");
     assertEquals(Errors.NONE, classic.get(0).heartbeat());

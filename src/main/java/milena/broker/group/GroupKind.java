@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.CoordinatorKind;
-import milena.group.GroupConfig;
+import milena.common.config.GroupsConfig;
 import milena.group.GroupRecords;
 import milena.group.GroupView;
 import milena.group.message.GroupEvent;
@@ -27,10 +27,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Consumer groups, stored in {@code __consumer_offsets} in Kafka's formats. */
 public final class GroupKind implements CoordinatorKind<GroupRequest, GroupResponse, GroupView> {
-  private final GroupConfig config;
+  private final GroupsConfig config;
   private final GroupContext context;
 
-  public GroupKind(GroupConfig config, GroupContext context) {
+  public GroupKind(GroupsConfig config, GroupContext context) {
     this.config = config;
     this.context = context;
   }

@@ -10,8 +10,8 @@ import milena.broker.coordinator.Decision.StoredRecord;
 import milena.broker.coordinator.Decision.Transaction;
 import milena.broker.coordinator.PendingReply;
 import milena.common.ProducerIdAndEpoch;
+import milena.common.config.GroupsConfig;
 import milena.group.Group;
-import milena.group.GroupConfig;
 import milena.group.GroupRecords;
 import milena.group.GroupView;
 import milena.group.message.GroupEvent;
@@ -40,7 +40,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
 
   private GroupView view;
 
-  StoredGroup(String groupId, GroupConfig config, GroupContext context) {
+  StoredGroup(String groupId, GroupsConfig config, GroupContext context) {
     this.groupId = groupId;
     this.context = context;
     this.group = new Group<>(groupId, config);

@@ -317,22 +317,14 @@ public record BrokerConfig(
     }
   }
 
-  /** Committed offsets and their topic. */
-  public record Offsets(
-      InternalTopic topic,
-      int maxMetadataBytes,
-      int commitTimeoutMs,
-      int loadBufferBytes,
-      long retentionMs,
-      long retentionCheckMs) {
+  /** The topic of committed offsets. */
+  public record Offsets(InternalTopic topic, int commitTimeoutMs, int loadBufferBytes) {
+
     static Offsets of(ConfigLayers layers) {
       return new Offsets(
           InternalTopic.of(layers, "offsets.topic.", OptionalInt.empty()),
-          layers.integer("offset.metadata.max.bytes"),
           layers.integer("offsets.commit.timeout.ms"),
-          layers.integer("offsets.load.buffer.size"),
-          layers.integer("offsets.retention.minutes") * 60_000L,
-          layers.wide("offsets.retention.check.interval.ms"));
+          layers.integer("offsets.load.buffer.size"));
     }
   }
 

@@ -4,60 +4,116 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Limits of groups.
+ * The settings of groups.
  *
  * @param protocols those that the broker serves, by name
- * @param minSessionMs of classic groups, as the next three
  * @param streamsMaxSize the maximum number of members of a streams group
  * @param defaults of the settings that each group can have for itself
  */
 public record GroupsConfig(
     List<String> protocols,
-    int minSessionMs,
-    int maxSessionMs,
-    int initialRebalanceDelayMs,
-    int maxSize,
-    ConsumerGroups consumer,
-    ShareGroups share,
+    ClassicConfig classic,
+    ConsumerConfig consumer,
+    ShareConfig share,
     int streamsMaxSize,
+    OffsetsConfig offsets,
     GroupDefaults defaults) {
   static GroupsConfig of(ConfigLayers layers) {
     return new GroupsConfig(
         layers.list("group.coordinator.rebalance.protocols"),
-        layers.integer("group.min.session.timeout.ms"),
-        layers.integer("group.max.session.timeout.ms"),
-        layers.integer("group.initial.rebalance.delay.ms"),
-        layers.integer("group.max.size"),
-        ConsumerGroups.of(layers),
-        ShareGroups.of(layers),
+        ClassicConfig.of(layers),
+        ConsumerConfig.of(layers),
+        ShareConfig.of(layers),
         layers.integer("group.streams.max.size"),
+        OffsetsConfig.of(layers),
         GroupDefaults.of(layers));
   }
 
   /**
-   * What all share groups have in common.
+   * Groups with the classic protocol.
+   *
+   * @param newMemberJoinTimeoutMs how long a new member's first join may wait; no setting says it
+   */
+  public record ClassicConfig(
+      int initialRebalanceDelayMs,
+      int minSessionTimeoutMs,
+      int maxSessionTimeoutMs,
+      int maxSize,
+      int newMemberJoinTimeoutMs) {
+    private static final int NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
+
+    static ClassicConfig of(ConfigLayers layers) {
+      return new ClassicConfig(
+          layers.integer("group.initial.rebalance.delay.ms"),
+          layers.integer("group.min.session.timeout.ms"),
+          layers.integer("group.max.session.timeout.ms"),
+          layers.integer("group.max.size"),
+          NEW_MEMBER_JOIN_TIMEOUT_MS);
+    }
+  }
+
+  /**
+   * Groups with the consumer protocol.
+   *
+   * @param assignors groups use the first unless their members name one
+   * @param maxClassicSize for groups that become classic ones
+   */
+  public record ConsumerConfig(
+      List<String> assignors,
+      int maxSize,
+      int maxClassicSize,
+      MigrationPolicy migration,
+      int patternRefreshMs) {
+    static ConsumerConfig of(ConfigLayers layers) {
+      return new ConsumerConfig(
+          List.copyOf(layers.list("group.consumer.assignors")),
+          layers.integer("group.consumer.max.size"),
+          layers.integer("group.max.size"),
+          MigrationPolicy.valueOf(
+              layers.text("group.consumer.migration.policy").toUpperCase(Locale.ROOT)),
+          layers.integer("group.consumer.regex.refresh.interval.ms"));
+    }
+  }
+
+  /** In which directions a group with members may change between the two protocols. */
+  public enum MigrationPolicy {
+    DISABLED,
+    UPGRADE,
+    DOWNGRADE,
+    BIDIRECTIONAL;
+
+    public boolean allowsUpgrade() {
+      return this == UPGRADE || this == BIDIRECTIONAL;
+    }
+
+    public boolean allowsDowngrade() {
+      return this == DOWNGRADE || this == BIDIRECTIONAL;
+    }
+  }
+
+  /**
+   * Share groups.
    *
    * @param initializeRetryMs after which a state is created again that may be missing
    * @param sessionsMax how many consumers a broker serves
    */
-  public record ShareGroups(int maxSize, int initializeRetryMs, int sessionsMax) {
-    static ShareGroups of(ConfigLayers layers) {
-      return new ShareGroups(
+  public record ShareConfig(int maxSize, int initializeRetryMs, int sessionsMax) {
+    static ShareConfig of(ConfigLayers layers) {
+      return new ShareConfig(
           layers.integer("group.share.max.size"),
           layers.integer("group.share.initialize.retry.interval.ms"),
           layers.integer("group.share.max.share.sessions"));
     }
   }
 
-  /** What all groups with the consumer protocol share. */
-  public record ConsumerGroups(
-      List<String> assignors, int maxSize, String migrationPolicy, int patternRefreshMs) {
-    static ConsumerGroups of(ConfigLayers layers) {
-      return new ConsumerGroups(
-          layers.list("group.consumer.assignors"),
-          layers.integer("group.consumer.max.size"),
-          layers.text("group.consumer.migration.policy").toUpperCase(Locale.ROOT),
-          layers.integer("group.consumer.regex.refresh.interval.ms"));
+  /** Limits of committed offsets. */
+  public record OffsetsConfig(
+      int metadataMaxLength, long retentionMs, long retentionCheckIntervalMs) {
+    static OffsetsConfig of(ConfigLayers layers) {
+      return new OffsetsConfig(
+          layers.integer("offset.metadata.max.bytes"),
+          layers.integer("offsets.retention.minutes") * 60_000L,
+          layers.wide("offsets.retention.check.interval.ms"));
     }
   }
 }

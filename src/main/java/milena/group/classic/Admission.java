@@ -2,6 +2,7 @@ package milena.group.classic;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupResponse.Joined;

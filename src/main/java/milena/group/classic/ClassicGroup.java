@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.GroupRemoved;

@@ -3,6 +3,7 @@ package milena.group.classic;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupResponse.Joined;

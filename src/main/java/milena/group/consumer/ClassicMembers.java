@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import milena.common.TopicIdPartition;
+import milena.common.config.GroupsConfig.ConsumerConfig;
+import milena.common.config.GroupsConfig.MigrationPolicy;
 import milena.group.consumer.ConsumerMember.ClassicMember;
 import milena.group.consumer.EmbeddedProtocol.Subscription;
 import milena.group.message.GroupRequest;
@@ -123,7 +125,7 @@ final class ClassicMembers {
   }
 
   private Errors check(Join join, boolean isNew) {
-    if (!config.migration().isEnabled()
+    if (config.migration() == MigrationPolicy.DISABLED
         || !EmbeddedProtocol.TYPE.equals(join.protocolType())
         || !canAgreeOn(join.protocols(), join.memberId())) {
       return Errors.INCONSISTENT_GROUP_PROTOCOL;

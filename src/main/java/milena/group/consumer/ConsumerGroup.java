@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import milena.common.TopicIdPartition;
+import milena.common.config.GroupsConfig.ConsumerConfig;
 import milena.group.consumer.ConsumerRequest.Heartbeat;
 import milena.group.consumer.ConsumerRequest.PatternsMatched;
 import milena.group.consumer.ConsumerResponse.Described;

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map.Entry;
 import java.util.Set;
+import milena.common.config.GroupsConfig.ConsumerConfig;
 import milena.group.consumer.ConsumerMember.ClassicMember;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupMetadata;

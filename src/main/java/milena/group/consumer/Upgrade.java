@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.common.TopicIdPartition;
+import milena.common.config.GroupsConfig.ConsumerConfig;
 import milena.group.consumer.ConsumerMember.ClassicMember;
 import milena.group.consumer.EmbeddedProtocol.Subscription;
 import milena.group.message.GroupEvent;

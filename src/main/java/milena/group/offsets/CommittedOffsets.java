@@ -11,6 +11,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import milena.common.config.GroupsConfig.OffsetsConfig;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.OffsetPending;

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import milena.common.TopicIdPartition;
+import milena.common.config.GroupsConfig.ShareConfig;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;

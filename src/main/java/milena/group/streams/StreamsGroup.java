@@ -44,12 +44,12 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   /** The member that has asked to end the application; null if none has. */
   private String endedBy;
 
-  public StreamsGroup(StreamsConfig config) {
-    this(config, new StreamsState());
+  public StreamsGroup(int maxSize) {
+    this(maxSize, new StreamsState());
   }
 
-  private StreamsGroup(StreamsConfig config, StreamsState state) {
-    super(state, config.maxSize());
+  private StreamsGroup(int maxSize, StreamsState state) {
+    super(state, maxSize);
     this.state = state;
     this.view = new TopologyView(state);
   }

@@ -27,7 +27,7 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.common.TopicIdPartition;
-import milena.group.GroupConfig;
+import milena.common.config.GroupsConfig;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupRequest.Join;
@@ -74,12 +74,12 @@ public final class CoordinatorWorld implements AutoCloseable {
 
   final List<Append> appends = new CopyOnWriteArrayList<>();
 
-  public CoordinatorWorld(GroupConfig config) {
+  public CoordinatorWorld(GroupsConfig config) {
     this(config, new PartitionRegistry());
   }
 
   /** Uses the given partitions. */
-  CoordinatorWorld(GroupConfig config, PartitionRegistry replicas) {
+  CoordinatorWorld(GroupsConfig config, PartitionRegistry replicas) {
     this.replicas = replicas;
     kit = ActorTestKit.create(systemConfig());
     groups =

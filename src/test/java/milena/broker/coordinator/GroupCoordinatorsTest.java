@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import milena.group.GroupConfig;
-import milena.group.classic.ClassicConfig;
-import milena.group.consumer.ConsumerConfig;
+import milena.common.config.GroupsConfig.ClassicConfig;
+import milena.common.config.GroupsConfig.OffsetsConfig;
+import milena.group.GroupConfigs;
 import milena.group.consumer.ConsumerRequest;
 import milena.group.consumer.ConsumerResponse;
 import milena.group.message.GroupRequest;
@@ -37,9 +37,6 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupType;
-import milena.group.offsets.OffsetsConfig;
-import milena.group.sharemembers.ShareConfig;
-import milena.group.streams.StreamsConfig;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
@@ -54,12 +51,9 @@ public class GroupCoordinatorsTest extends JUnitSuite {
 
   private final CoordinatorWorld world =
       new CoordinatorWorld(
-          new GroupConfig(
+          GroupConfigs.of(
               new ClassicConfig(0, 1_000, 100_000, 1_000, 300_000),
-              ConsumerConfig.DEFAULTS,
-              ShareConfig.DEFAULTS,
-              StreamsConfig.DEFAULTS,
-              OffsetsConfig.DEFAULTS));
+              GroupConfigs.DEFAULTS.offsets()));
 
   @After
   public void stop() {
@@ -71,13 +65,8 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   public void theOffsetsOfANewGroupExpire() {
     OffsetsConfig soon = new OffsetsConfig(100, 1_000, 10);
     try (CoordinatorWorld impatient =
-        new CoordinatorWorld(
-            new GroupConfig(
-                ClassicConfig.DEFAULTS,
-                ConsumerConfig.DEFAULTS,
-                ShareConfig.DEFAULTS,
-                StreamsConfig.DEFAULTS,
-                soon))) {
+        new CoordinatorWorld(GroupConfigs.of(GroupConfigs.DEFAULTS.classic(), soon))) {
+
       impatient.lead(1, 1);
       impatient.makeTopic("t");
       impatient.ask("g", commitOf("t", 1), OffsetsCommitted.class);

@@ -22,11 +22,10 @@ import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
 import milena.broker.partition.TestHosts;
 import milena.common.TopicIdPartition;
+import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
-import milena.group.GroupConfig;
-import milena.group.classic.ClassicConfig;
-import milena.group.consumer.ConsumerConfig;
+import milena.group.GroupConfigs;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.FetchOffsets;
@@ -36,9 +35,6 @@ import milena.group.message.GroupResponse.HeartbeatAnswered;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
-import milena.group.offsets.OffsetsConfig;
-import milena.group.sharemembers.ShareConfig;
-import milena.group.streams.StreamsConfig;
 import milena.log.LogDirectory;
 import milena.metadata.PartitionImage;
 import milena.testing.SeedRule;
@@ -153,12 +149,8 @@ public class JournalOnDiskTest extends JUnitSuite {
     Node(Path path, int epoch, int segmentBytes) throws IOException {
       world =
           new CoordinatorWorld(
-              new GroupConfig(
-                  new ClassicConfig(0, 1_000, 60_000, 10, 1_000),
-                  ConsumerConfig.DEFAULTS,
-                  ShareConfig.DEFAULTS,
-                  StreamsConfig.DEFAULTS,
-                  OffsetsConfig.DEFAULTS),
+              GroupConfigs.of(
+                  new ClassicConfig(0, 1_000, 60_000, 10, 1_000), GroupConfigs.DEFAULTS.offsets()),
               registry);
       files = LogDirectory.open(path);
       ReplicaDirectory directory = ReplicaDirectory.load(files, new Uuid(1, 1));

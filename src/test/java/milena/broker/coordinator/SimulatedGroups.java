@@ -16,11 +16,12 @@ import milena.broker.group.GroupCounters;
 import milena.broker.group.GroupKind;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.TopicIdPartition;
-import milena.group.GroupConfig;
+import milena.common.config.GroupsConfig;
+import milena.common.config.GroupsConfig.ClassicConfig;
+import milena.common.config.GroupsConfig.OffsetsConfig;
+import milena.group.GroupConfigs;
 import milena.group.GroupRecords;
 import milena.group.GroupView;
-import milena.group.classic.ClassicConfig;
-import milena.group.consumer.ConsumerConfig;
 import milena.group.consumer.ConsumerRequest;
 import milena.group.consumer.ConsumerResponse;
 import milena.group.message.CommittedOffset;
@@ -50,9 +51,6 @@ import milena.group.message.GroupType;
 import milena.group.modern.Assignment;
 import milena.group.modern.ModernEvent.AssignedStored;
 import milena.group.modern.ModernEvent.EpochStored;
-import milena.group.offsets.OffsetsConfig;
-import milena.group.sharemembers.ShareConfig;
-import milena.group.streams.StreamsConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
@@ -80,12 +78,9 @@ final class SimulatedGroups {
   private static final ImageSource IMAGES = imageWithTopic();
   private static final EffectiveSettings SETTINGS =
       new EffectiveSettings(CombinedNode.config(), IMAGES);
-  private static final GroupConfig CONFIG =
-      new GroupConfig(
+  private static final GroupsConfig CONFIG =
+      GroupConfigs.of(
           new ClassicConfig(0, 1_000, 100_000, 100, 300_000),
-          ConsumerConfig.DEFAULTS,
-          ShareConfig.DEFAULTS,
-          StreamsConfig.DEFAULTS,
           new OffsetsConfig(100, 3_600_000, 500));
 
   private final RuntimeWorld world;

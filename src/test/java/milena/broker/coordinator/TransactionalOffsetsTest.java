@@ -5,9 +5,8 @@ import static org.junit.Assert.assertEquals;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import milena.common.ProducerIdAndEpoch;
-import milena.group.GroupConfig;
-import milena.group.classic.ClassicConfig;
-import milena.group.consumer.ConsumerConfig;
+import milena.common.config.GroupsConfig.ClassicConfig;
+import milena.group.GroupConfigs;
 import milena.group.message.GroupRequest.CommitInTransaction;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
@@ -16,9 +15,6 @@ import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
-import milena.group.offsets.OffsetsConfig;
-import milena.group.sharemembers.ShareConfig;
-import milena.group.streams.StreamsConfig;
 import milena.record.ControlRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,12 +29,9 @@ public class TransactionalOffsetsTest extends JUnitSuite {
 
   private final CoordinatorWorld world =
       new CoordinatorWorld(
-          new GroupConfig(
+          GroupConfigs.of(
               new ClassicConfig(0, 1_000, 100_000, 1_000, 300_000),
-              ConsumerConfig.DEFAULTS,
-              ShareConfig.DEFAULTS,
-              StreamsConfig.DEFAULTS,
-              OffsetsConfig.DEFAULTS));
+              GroupConfigs.DEFAULTS.offsets()));
 
   @Before
   public void lead() {

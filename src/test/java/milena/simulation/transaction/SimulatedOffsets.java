@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import milena.common.ProducerIdAndEpoch;
 import milena.group.Group;
-import milena.group.GroupConfig;
+import milena.group.GroupConfigs;
 import milena.group.GroupRecords;
 import milena.group.KnownTopics;
 import milena.group.message.GroupEvent;
@@ -43,7 +43,7 @@ final class SimulatedOffsets extends SimulatedPartition {
 
   @Override
   void restarted() {
-    group = new Group<>(GROUP, GroupConfig.DEFAULTS);
+    group = new Group<>(GROUP, GroupConfigs.DEFAULTS);
   }
 
   void commit(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import milena.group.classic.ClassicConfig;
+import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.changes.GroupChanges;
 import milena.kafka.api.permission.GroupPermissions;

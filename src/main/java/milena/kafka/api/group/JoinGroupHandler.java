@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import milena.group.classic.ClassicConfig;
+import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupResponse.Joined;

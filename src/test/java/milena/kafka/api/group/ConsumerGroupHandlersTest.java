@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import milena.broker.coordinator.CoordinatorWorld;
-import milena.group.GroupConfig;
+import milena.group.GroupConfigs;
 import milena.group.consumer.ConsumerRequest;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.decision.FeatureLevels;
@@ -40,7 +40,7 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
 
   @BeforeClass
   public static void start() {
-    world = new CoordinatorWorld(GroupConfig.DEFAULTS);
+    world = new CoordinatorWorld(GroupConfigs.DEFAULTS);
     world.lead(1, 1);
     topicId = world.makeTopic("t");
     world.apply(FeatureLevels.withGroupProtocols());

@@ -13,14 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import milena.broker.coordinator.CoordinatorWorld;
 import milena.broker.group.GroupCoordinators;
-import milena.group.GroupConfig;
-import milena.group.classic.ClassicConfig;
-import milena.group.consumer.ConsumerConfig;
+import milena.common.config.GroupsConfig.ClassicConfig;
+import milena.group.GroupConfigs;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupResponse;
-import milena.group.offsets.OffsetsConfig;
-import milena.group.sharemembers.ShareConfig;
-import milena.group.streams.StreamsConfig;
 import milena.kafka.api.ImageBox;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
@@ -93,12 +89,9 @@ public class GroupHandlersTest extends JUnitSuite {
   public static void start() {
     world =
         new CoordinatorWorld(
-            new GroupConfig(
-                new ClassicConfig(0, 1_000, 60_000, 10, 1_000),
-                ConsumerConfig.DEFAULTS,
-                ShareConfig.DEFAULTS,
-                StreamsConfig.DEFAULTS,
-                OffsetsConfig.DEFAULTS));
+            GroupConfigs.of(
+                new ClassicConfig(0, 1_000, 60_000, 10, 1_000), GroupConfigs.DEFAULTS.offsets()));
+
     world.lead(2, 1);
     topicId = world.makeTopic("t");
     groups = new GroupAccess(world.groups());
@@ -224,7 +217,7 @@ public class GroupHandlersTest extends JUnitSuite {
 
   @Test
   public void aSyncDuringALoadIsToldToJoinAgain() {
-    try (CoordinatorWorld loading = new CoordinatorWorld(GroupConfig.DEFAULTS)) {
+    try (CoordinatorWorld loading = new CoordinatorWorld(GroupConfigs.DEFAULTS)) {
       loading.lead(1, 1);
       CoordinatorWorld.await(() -> loading.groups().list(0) != null);
       loading.follow(2);

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.coordinator.CoordinatorWorld;
 import milena.broker.partition.PartitionRegistry;
 import milena.common.ProducerIdAndEpoch;
-import milena.group.GroupConfig;
+import milena.group.GroupConfigs;
 import milena.kafka.api.transaction.TransactionVerifier;
 import milena.record.ControlRecord;
 import milena.record.VerificationGuard;
@@ -67,7 +67,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
 
   @BeforeClass
   public static void start() {
-    world = new CoordinatorWorld(GroupConfig.DEFAULTS);
+    world = new CoordinatorWorld(GroupConfigs.DEFAULTS);
     world.lead(1, 1);
     world.makeTopic("t");
     groups = new GroupAccess(world.groups());
