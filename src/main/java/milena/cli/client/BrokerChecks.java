@@ -21,14 +21,14 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * Checks that the brokers a command needs are up: Kafka's client would wait its whole time-out for
  * a missing one.
  */
-final class BrokerChecks {
+public final class BrokerChecks {
   private static final String OFFSETS_TOPIC = "__consumer_offsets";
   private static final String OFFSETS_REPLICAS = "offsets.topic.replication.factor";
 
   private BrokerChecks() {}
 
   /** Describes the cluster, with its fenced brokers where it reports them. */
-  static DescribeClusterResult describe(Admin admin) {
+  public static DescribeClusterResult describe(Admin admin) {
     DescribeClusterResult all =
         admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
     try {
@@ -40,17 +40,17 @@ final class BrokerChecks {
   }
 
   /** All brokers by ascending id, also those that are down. */
-  static Map<Integer, Node> byId(Admin admin) {
+  public static Map<Integer, Node> byId(Admin admin) {
     return byId(describe(admin));
   }
 
-  static Map<Integer, Node> byId(DescribeClusterResult cluster) {
+  public static Map<Integer, Node> byId(DescribeClusterResult cluster) {
     Map<Integer, Node> nodes = new TreeMap<>();
     await(cluster.nodes()).forEach(node -> nodes.put(node.id(), node));
     return nodes;
   }
 
-  static CommandFailure noBroker(int id, Collection<Integer> known) {
+  public static CommandFailure noBroker(int id, Collection<Integer> known) {
     return new CommandFailure(
         "There is no broker %d, only %s."
             .formatted(id, known.stream().map(String::valueOf).collect(Collectors.joining(", "))));
@@ -59,7 +59,7 @@ final class BrokerChecks {
   /**
    * @throws CommandFailure when there is no such broker, or it is down
    */
-  static void requireUp(Admin admin, int id) {
+  public static void requireUp(Admin admin, int id) {
     Map<Integer, Node> nodes = byId(admin);
     if (!nodes.containsKey(id)) {
       throw noBroker(id, nodes.keySet());
@@ -73,7 +73,7 @@ final class BrokerChecks {
   /**
    * @throws CommandFailure when consumer groups can't work because too few brokers are up
    */
-  static void requireGroups(Admin admin) {
+  public static void requireGroups(Admin admin) {
     Optional<String> obstacle = whyGroupsFail(admin);
     if (obstacle.isPresent()) {
       throw new CommandFailure("Consumer groups don't work yet: " + obstacle.get() + ".");
@@ -84,7 +84,7 @@ final class BrokerChecks {
    * Why the offsets topic is missing and can't be created; empty if it exists or the reason is
    * unknown.
    */
-  static Optional<String> whyGroupsFail(Admin admin) {
+  public static Optional<String> whyGroupsFail(Admin admin) {
     try {
       return hasOffsetsTopic(admin) ? Optional.empty() : tooFewFor(admin);
     } catch (AuthorizationException e) {

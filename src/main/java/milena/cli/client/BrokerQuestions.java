@@ -40,7 +40,7 @@ import org.apache.kafka.common.utils.Time;
  * Sends requests to brokers of the caller's choice, once each. Kafka's admin client picks brokers
  * itself, also dead ones, and can't carry Milena's tags.
  */
-final class BrokerQuestions implements AutoCloseable {
+public final class BrokerQuestions implements AutoCloseable {
   private static final int POLL_MS = 20;
 
   private final Metrics metrics = new Metrics();
@@ -50,7 +50,7 @@ final class BrokerQuestions implements AutoCloseable {
   /**
    * @param settings of a Kafka client
    */
-  BrokerQuestions(Properties settings) {
+  public BrokerQuestions(Properties settings) {
     config = new AdminClientConfig(settings);
     client =
         ClientUtils.createNetworkClient(
@@ -71,7 +71,7 @@ final class BrokerQuestions implements AutoCloseable {
   }
 
   /** The longest wait for an answer that the settings allow. */
-  int timeoutMs() {
+  public int timeoutMs() {
     return config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
   }
 
@@ -80,7 +80,7 @@ final class BrokerQuestions implements AutoCloseable {
    *
    * @throws KafkaException when none does in time
    */
-  Node first() {
+  public Node first() {
     List<Node> nodes = new ArrayList<>();
     for (InetSocketAddress address : ClientUtils.parseAndValidateAddresses(config)) {
       nodes.add(new Node(-1 - nodes.size(), address.getHostString(), address.getPort()));
@@ -105,7 +105,7 @@ final class BrokerQuestions implements AutoCloseable {
    * @param patienceMs the longest wait for the connection, and again for the answer
    * @throws KafkaException when the broker doesn't answer, refuses the login or lacks the API
    */
-  AbstractResponse ask(Node broker, AbstractRequest.Builder<?> question, int patienceMs) {
+  public AbstractResponse ask(Node broker, AbstractRequest.Builder<?> question, int patienceMs) {
     try {
       if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, patienceMs)) {
         throw new TimeoutException("The broker accepts no connection.");
@@ -124,7 +124,7 @@ final class BrokerQuestions implements AutoCloseable {
    * Asks partitions' leaders how consumers read them. Only Milena's brokers answer that, and those
    * that fail are left out.
    */
-  Map<TopicPartition, ReaderPace> paces(
+  public Map<TopicPartition, ReaderPace> paces(
       Map<TopicPartition, Node> leaders, Map<TopicPartition, ReaderQuestion> questions) {
     Map<TopicPartition, Integer> ids = new HashMap<>();
     Map<Integer, Node> nodes = new HashMap<>();

@@ -44,17 +44,17 @@ import picocli.CommandLine.Spec;
       "1:the command failed, or a check found a problem",
       "2:a mistake in the command"
     })
-abstract class ClientCommand implements Callable<Integer> {
+public abstract class ClientCommand implements Callable<Integer> {
   /**
    * Kafka's producer reports a partition that doesn't exist with this message, after its time-out.
    */
   private static final Pattern NO_PARTITION =
       Pattern.compile("Partition (\\d+) of topic (\\S+) with partition count (\\d+)");
 
-  @Mixin ClusterOptions cluster;
+  @Mixin protected ClusterOptions cluster;
 
   @Option(names = "--json", description = "Print JSON instead of tables and text.")
-  boolean json;
+  protected boolean json;
 
   @Spec private CommandSpec spec;
 
@@ -90,31 +90,31 @@ abstract class ClientCommand implements Callable<Integer> {
    *
    * @throws CommandFailure with a line of the command's own
    */
-  abstract void run() throws Exception;
+  protected abstract void run() throws Exception;
 
   /** Makes the exit code 1 if a check has found a problem, which the output shows. */
-  void exitWithProblemIf(boolean isFound) {
+  protected void exitWithProblemIf(boolean isFound) {
     hasFoundProblem = isFound;
   }
 
   /** The command's admin client, which is closed when the command ends. */
-  Admin admin() {
+  protected Admin admin() {
     if (admin == null) {
       admin = cluster.admin();
     }
     return admin;
   }
 
-  PrintWriter out() {
+  protected PrintWriter out() {
     return spec.commandLine().getOut();
   }
 
-  PrintWriter err() {
+  protected PrintWriter err() {
     return spec.commandLine().getErr();
   }
 
   /** Prints rows as a table, or as a JSON list with {@code --json}. */
-  void show(Rows rows) {
+  protected void show(Rows rows) {
     if (json) {
       showJson(rows);
     } else {
@@ -123,7 +123,7 @@ abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** The same, but people read a sentence instead of an empty table. */
-  void show(Rows rows, String ifEmpty) {
+  protected void show(Rows rows, String ifEmpty) {
     if (rows.isEmpty()) {
       tell(ifEmpty, rows);
     } else {
@@ -132,20 +132,20 @@ abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** Prints a line and a table, or {@code answer} as JSON with {@code --json}. */
-  void show(String heading, Rows rows, Object answer) {
+  protected void show(String heading, Rows rows, Object answer) {
     tell(heading, answer);
     if (!json) {
       rows.print(out());
     }
   }
 
-  void showJson(Object answer) {
+  protected void showJson(Object answer) {
     out().println(Json.pretty(answer));
     out().flush();
   }
 
   /** Prints a sentence, or {@code answer} as JSON with {@code --json}. */
-  void tell(String sentence, Object answer) {
+  protected void tell(String sentence, Object answer) {
     if (json) {
       showJson(answer);
     } else {
@@ -154,7 +154,7 @@ abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** Prints one line. Names in it may come from clients, so its control characters are escaped. */
-  void say(String line) {
+  protected void say(String line) {
     out().println(ClientText.escaped(line));
     out().flush();
   }
@@ -165,7 +165,7 @@ abstract class ClientCommand implements Callable<Integer> {
    * @param done begins the sentence, {@code field} is its name in JSON
    * @param fine errors that count as success
    */
-  void reportEach(
+  protected void reportEach(
       String done,
       String field,
       Map<String, ? extends KafkaFuture<?>> answers,

@@ -5,6 +5,6 @@ import picocli.CommandLine.Mixin;
 
 /** A command with subcommands that takes the connection options before the subcommand, too. */
 @Command(mixinStandardHelpOptions = true, sortOptions = false, usageHelpAutoWidth = true)
-abstract class ClusterCommandGroup extends CommandGroup {
+public abstract class ClusterCommandGroup extends CommandGroup {
   @Mixin ClusterOptions cluster;
 }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
  * The connection options of every cluster command. They may also stand before the subcommand:
  * {@code milena topics -b host:9092 list}.
  */
-final class ClusterOptions {
+public final class ClusterOptions {
   /** Kafka's clients overflow a 32-bit number of milliseconds above this. */
   private static final int TIMEOUT_S_MAX = 1_000_000;
 
@@ -58,7 +58,7 @@ final class ClusterOptions {
         : bootstrap;
   }
 
-  int timeoutSeconds() {
+  public int timeoutSeconds() {
     return timeoutSeconds(30);
   }
 
@@ -66,7 +66,7 @@ final class ClusterOptions {
    * @param otherwise the time-out if the command line has none
    * @throws UsageError when the time-out is out of range
    */
-  int timeoutSeconds(int otherwise) {
+  public int timeoutSeconds(int otherwise) {
     if (timeoutSeconds == null) {
       return otherwise;
     }
@@ -81,7 +81,7 @@ final class ClusterOptions {
    *
    * @throws CommandFailure when they, or the brokers' addresses, can't work
    */
-  Properties properties() {
+  public Properties properties() {
     Properties all = new Properties();
     if (file != null) {
       try (Reader reader =
@@ -127,18 +127,18 @@ final class ClusterOptions {
     }
   }
 
-  Admin admin() {
+  public Admin admin() {
     return Admin.create(properties());
   }
 
   /** A consumer of bytes that commits only when it is told to. */
-  static KafkaConsumer<byte[], byte[]> consumer(Properties config) {
+  public static KafkaConsumer<byte[], byte[]> consumer(Properties config) {
     config.put("enable.auto.commit", "false");
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
   /** A producer of bytes. Idempotence needs all replicas to acknowledge. */
-  static KafkaProducer<byte[], byte[]> producer(Properties config, String acks) {
+  public static KafkaProducer<byte[], byte[]> producer(Properties config, String acks) {
     config.put("acks", acks);
     if (!acks.equals("all") && !acks.equals("-1")) {
       config.put("enable.idempotence", "false");

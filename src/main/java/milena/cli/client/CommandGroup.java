@@ -9,14 +9,14 @@ import picocli.CommandLine.Spec;
  * A command that only has subcommands. The subcommands' common options may stand before the
  * subcommand, too.
  */
-abstract class CommandGroup implements Runnable {
+public abstract class CommandGroup implements Runnable {
   @Option(names = "--json", description = "Print JSON instead of tables and text.")
   private boolean json;
 
   @Spec private CommandSpec spec;
 
   /** Whether {@code --json} stood before the subcommand. */
-  static boolean isJson(CommandSpec verb) {
+  public static boolean isJson(CommandSpec verb) {
     return verb.parent().userObject() instanceof CommandGroup noun && noun.json;
   }
 

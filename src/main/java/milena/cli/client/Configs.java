@@ -15,26 +15,26 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Reads and changes the settings of a cluster's topics, brokers and groups. */
-final class Configs {
+public final class Configs {
 
   private Configs() {}
 
-  static ConfigResource topic(String name) {
+  public static ConfigResource topic(String name) {
     return new ConfigResource(ConfigResource.Type.TOPIC, name);
   }
 
-  static ConfigResource broker(int id) {
+  public static ConfigResource broker(int id) {
     return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
   }
 
   /** All settings in force. */
-  static Config of(Admin admin, ConfigResource resource) {
+  public static Config of(Admin admin, ConfigResource resource) {
     return Topics.known(
         resource.name(), admin.describeConfigs(List.of(resource)).values().get(resource));
   }
 
   /** Sets some settings, and resets others to their defaults. */
-  static void alter(
+  public static void alter(
       Admin admin, ConfigResource resource, Map<String, String> set, Collection<String> unset) {
     List<AlterConfigOp> changes = new ArrayList<>();
     set.forEach(
@@ -47,7 +47,7 @@ final class Configs {
   }
 
   /** The settings that were changed on each resource, by name. */
-  static Map<ConfigResource, Map<String, String>> overridden(
+  public static Map<ConfigResource, Map<String, String>> overridden(
       Admin admin, Collection<ConfigResource> resources) {
     Map<ConfigResource, Map<String, String>> all = new HashMap<>();
     if (!resources.isEmpty()) {
@@ -68,7 +68,7 @@ final class Configs {
    * Whether the setting was changed at run time; for a broker, changes for all brokers count as
    * well.
    */
-  static boolean isSet(ConfigResource resource, ConfigEntry entry) {
+  public static boolean isSet(ConfigResource resource, ConfigEntry entry) {
     return switch (entry.source()) {
       case DYNAMIC_TOPIC_CONFIG -> resource.type() == ConfigResource.Type.TOPIC;
       case DYNAMIC_GROUP_CONFIG -> resource.type() == ConfigResource.Type.GROUP;

@@ -16,7 +16,7 @@ import milena.common.ClientText;
  * Reads and writes JSON made of maps, lists and plain values. It also escapes the control
  * characters that JSON allows in strings, since terminals obey some.
  */
-final class Json {
+public final class Json {
   /** Numbers keep all their digits, and null fields stay. */
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
@@ -29,12 +29,12 @@ final class Json {
   private Json() {}
 
   /** An empty object, whose fields keep their order. */
-  static ObjectNode object() {
+  public static ObjectNode object() {
     return MAPPER.createObjectNode();
   }
 
   /** On several lines, for answers. */
-  static String pretty(Object value) {
+  public static String pretty(Object value) {
     try {
       return MAPPER
           .writerWithDefaultPrettyPrinter()
@@ -48,7 +48,7 @@ final class Json {
   }
 
   /** On one line, for records. */
-  static String line(Object value) {
+  public static String line(Object value) {
     try {
       return ClientText.escaped(MAPPER.writeValueAsString(value));
     } catch (JsonProcessingException e) {
@@ -59,7 +59,7 @@ final class Json {
   /**
    * @throws CommandFailure when it is no JSON
    */
-  static JsonNode read(byte[] text, String what) {
+  public static JsonNode read(byte[] text, String what) {
     try {
       JsonNode node = MAPPER.readTree(text);
       if (!node.isObject()) {

@@ -1,13 +1,13 @@
 package milena.cli.client;
 
 /** Parses and checks numbers of the command line. */
-final class Numbers {
+public final class Numbers {
   private Numbers() {}
 
   /**
    * @throws UsageError when it is none
    */
-  static int nonNegative(String text, String what) {
+  public static int nonNegative(String text, String what) {
     try {
       int number = Integer.parseInt(text.trim());
       if (number >= 0) {
@@ -22,7 +22,7 @@ final class Numbers {
   /**
    * @throws UsageError when it is 0 or less
    */
-  static void requirePositive(double number, String option) {
+  public static void requirePositive(double number, String option) {
     if (!(number > 0)) {
       throw new UsageError(option + " must be more than 0.");
     }

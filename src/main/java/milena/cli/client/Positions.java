@@ -15,10 +15,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Looks up the offsets of starting points in partitions. */
-final class Positions {
+public final class Positions {
   private Positions() {}
 
-  static Map<TopicPartition, OffsetReset.Range> ranges(
+  public static Map<TopicPartition, OffsetReset.Range> ranges(
       Admin admin, Collection<TopicPartition> partitions) {
     Map<TopicPartition, Long> starts = list(admin, partitions, OffsetSpec.earliest());
     Map<TopicPartition, Long> ends = ends(admin, partitions);
@@ -27,12 +27,12 @@ final class Positions {
     return ranges;
   }
 
-  static Map<TopicPartition, Long> ends(Admin admin, Collection<TopicPartition> partitions) {
+  public static Map<TopicPartition, Long> ends(Admin admin, Collection<TopicPartition> partitions) {
     return list(admin, partitions, OffsetSpec.latest());
   }
 
   /** The offset of the starting point in each partition, within its log. */
-  static Map<TopicPartition, Long> resolve(
+  public static Map<TopicPartition, Long> resolve(
       Admin admin, StartingPoint point, Map<TopicPartition, OffsetReset.Range> ranges) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     Map<TopicPartition, Long> atTime =
@@ -74,7 +74,7 @@ final class Positions {
    *
    * @throws CommandFailure when there is no such topic
    */
-  static List<TopicPartition> partitionsOf(Consumer<?, ?> consumer, String topic) {
+  public static List<TopicPartition> partitionsOf(Consumer<?, ?> consumer, String topic) {
     List<PartitionInfo> infos;
     try {
       infos = consumer.partitionsFor(topic);

@@ -7,7 +7,7 @@ import java.util.Locale;
  * Shows the progress of long work once a second on one line, if standard error is a terminal
  * ({@code bin/milena} finds out).
  */
-final class Progress {
+public final class Progress {
   private static final long EVERY_NS = 1_000_000_000;
 
   private final boolean shown = Boolean.getBoolean("milena.progress");
@@ -18,12 +18,12 @@ final class Progress {
   private long count;
   private boolean printed;
 
-  Progress(PrintWriter err) {
+  public Progress(PrintWriter err) {
     this.err = err;
   }
 
   /** Counts one more record. */
-  void step() {
+  public void step() {
     count++;
     // Read the clock only every 256 steps.
     if (shown && (count & 0xff) == 0) {
@@ -38,12 +38,12 @@ final class Progress {
     }
   }
 
-  long count() {
+  public long count() {
     return count;
   }
 
   /** Ends the progress line. */
-  void end() {
+  public void end() {
     if (printed) {
       err.print("\r\u001b[K");
       err.flush();

@@ -5,7 +5,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 
 /** Waits for the results of Kafka's admin client. */
-final class Results {
+public final class Results {
 
   private Results() {}
 
@@ -15,7 +15,7 @@ final class Results {
    * @throws KafkaException the cluster's error or the client's, so that callers can catch its type
    * @throws CompletionException around any other failure
    */
-  static <T> T await(KafkaFuture<T> result) {
+  public static <T> T await(KafkaFuture<T> result) {
     try {
       return result.toCompletionStage().toCompletableFuture().join();
     } catch (CompletionException e) {

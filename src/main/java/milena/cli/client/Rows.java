@@ -12,19 +12,19 @@ import java.util.stream.Collectors;
 import milena.common.ClientText;
 
 /** A table, printed with aligned columns or as a JSON list of objects. */
-final class Rows {
+public final class Rows {
   private final List<String> columns;
   private final List<Object[]> rows = new ArrayList<>();
 
   /** Takes the names of the JSON fields: {@code end_offset} is printed as END OFFSET. */
-  Rows(String... columns) {
+  public Rows(String... columns) {
     this.columns = List.of(columns);
   }
 
   /**
    * Adds a row with one cell for each column: a number, a string, a collection of these, or null.
    */
-  Rows add(Object... cells) {
+  public Rows add(Object... cells) {
     if (cells.length != columns.size()) {
       throw new IllegalArgumentException(cells.length + " cells for " + columns);
     }
@@ -32,12 +32,12 @@ final class Rows {
     return this;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return rows.isEmpty();
   }
 
   @JsonValue
-  List<Map<String, Object>> asMaps() {
+  public List<Map<String, Object>> asMaps() {
     List<Map<String, Object>> maps = new ArrayList<>();
     for (Object[] row : rows) {
       Map<String, Object> map = new LinkedHashMap<>();
@@ -49,7 +49,7 @@ final class Rows {
     return maps;
   }
 
-  void print(PrintWriter out) {
+  public void print(PrintWriter out) {
     List<String> heads =
         columns.stream().map(c -> c.replace('_', ' ').toUpperCase(Locale.ROOT)).toList();
     int[] widths = heads.stream().mapToInt(String::length).toArray();

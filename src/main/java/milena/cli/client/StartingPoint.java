@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The position in a partition where reading starts, as given on the command line. */
-sealed interface StartingPoint {
+public sealed interface StartingPoint {
   /** The first record there is. */
   record Beginning() implements StartingPoint {}
 

@@ -13,11 +13,11 @@ import java.nio.charset.StandardCharsets;
  *
  * @param charset that of the reader
  */
-record TextInput(BufferedReader reader, Charset charset) {
+public record TextInput(BufferedReader reader, Charset charset) {
   /**
    * @param otherwise the charset, unless the mark says UTF-16
    */
-  static TextInput of(InputStream bytes, Charset otherwise) throws IOException {
+  public static TextInput of(InputStream bytes, Charset otherwise) throws IOException {
     InputStream in = new BufferedInputStream(bytes, 1 << 16);
     in.mark(3);
     int first = in.read();

@@ -20,12 +20,12 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Asks a cluster about its topics. */
-final class Topics {
+public final class Topics {
 
   private Topics() {}
 
   /** Describes topics, sorted by name. */
-  static Collection<TopicDescription> describe(Admin admin, Collection<String> names) {
+  public static Collection<TopicDescription> describe(Admin admin, Collection<String> names) {
     if (names.isEmpty()) {
       return List.of();
     }
@@ -52,12 +52,13 @@ final class Topics {
   }
 
   /** The names of all topics that the user may see, also the internal ones. */
-  static Set<String> all(Admin admin) {
+  public static Set<String> all(Admin admin) {
     return await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
   }
 
   /** The partitions of these topics, in their order. */
-  static Map<TopicPartition, TopicPartitionInfo> partitions(Collection<TopicDescription> topics) {
+  public static Map<TopicPartition, TopicPartitionInfo> partitions(
+      Collection<TopicDescription> topics) {
     Map<TopicPartition, TopicPartitionInfo> partitions = new LinkedHashMap<>();
     for (TopicDescription topic : topics) {
       topic
@@ -69,18 +70,18 @@ final class Topics {
   }
 
   /** The leaders of these topics' partitions; those without one are missing. */
-  static Map<TopicPartition, Node> leaders(Admin admin, Collection<String> names) {
+  public static Map<TopicPartition, Node> leaders(Admin admin, Collection<String> names) {
     Map<TopicPartition, Node> leaders = new HashMap<>();
     partitions(describe(admin, names)).forEach((name, each) -> leaders.put(name, each.leader()));
     leaders.values().removeIf(leader -> leader == null || leader.isEmpty());
     return leaders;
   }
 
-  static List<Integer> ids(Collection<Node> brokers) {
+  public static List<Integer> ids(Collection<Node> brokers) {
     return brokers.stream().map(Node::id).toList();
   }
 
-  static int partitionCount(Admin admin, String topic) {
+  public static int partitionCount(Admin admin, String topic) {
     return partitions(describe(admin, List.of(topic))).size();
   }
 
@@ -88,7 +89,7 @@ final class Topics {
    * @param count of the topic's partitions
    * @throws CommandFailure when the topic has no such partition
    */
-  static TopicPartition partition(String topic, int index, int count) {
+  public static TopicPartition partition(String topic, int index, int count) {
     if (index < 0 || index >= count) {
       throw noPartition("" + index, topic, "" + count);
     }

@@ -1,14 +1,9 @@
 /**
- * Commands for any Kafka cluster: topics, records, groups, transactions, settings, health, moving
- * replicas, segment files and measurements.
+ * What the commands for any Kafka cluster share: options, output, errors, and questions to the
+ * cluster. The commands are in the packages below, by subject.
  *
  * <p>They use Kafka's own client. A {@link milena.cli.client.ClientCommand} collects a result and
- * prints it once, from {@link milena.cli.client.Rows} or a map, as a table or with {@code --json}
- * as JSON. The logic is in plain objects without a client: {@link milena.cli.client.StartingPoint}
- * (where to read from), {@link milena.cli.client.OffsetReset} (a group's new offsets), {@link
- * milena.cli.client.ReassignmentPlan} (which replica goes where), {@link
- * milena.cli.client.RecordFormat} (output of records) and {@link milena.cli.client.SegmentCheck}
- * (verifying segment files).
+ * prints it once, as a table of {@link milena.cli.client.Rows} or with {@code --json} as JSON.
  *
  * <p>Results go to standard output, progress and errors to standard error. Exit codes: 0 success, 1
  * failure or a problem found, 2 wrong command line.

@@ -1,0 +1,103 @@
+package milena.cli.client.admin;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import milena.cli.client.Json;
+import milena.cli.client.Rows;
+import milena.cli.client.Topics;
+import milena.common.ClientText;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartitionInfo;
+
+/**
+ * A table of a topic's partitions with a column for each broker. It shows how the leaders are
+ * spread and which replicas are out of sync:
+ *
+ * <pre>
+ * PARTITION  1  2  3
+ *         0  L  s  s
+ *         1  o  L  s  out of sync: 1
+ * </pre>
+ */
+record ReplicaTable(TopicDescription topic, Map<String, String> configs) {
+
+  void print(PrintWriter out) {
+    int replicas = topic.partitions().isEmpty() ? 0 : topic.partitions().get(0).replicas().size();
+    out.println(
+        topic.name()
+            + "  "
+            + topic.partitions().size()
+            + (topic.partitions().size() == 1 ? " partition" : " partitions")
+            + ", replication factor "
+            + replicas
+            + ", id "
+            + topic.topicId());
+    configs.forEach((name, value) -> out.println(ClientText.escaped("  " + name + " = " + value)));
+    TreeSet<Integer> brokers = new TreeSet<>();
+    topic.partitions().forEach(p -> p.replicas().forEach(r -> brokers.add(r.id())));
+    List<String> columns = new ArrayList<>(List.of("partition"));
+    brokers.forEach(b -> columns.add("" + b));
+    columns.add("remarks");
+    Rows rows = new Rows(columns.toArray(String[]::new));
+    for (TopicPartitionInfo partition : topic.partitions()) {
+      List<Object> cells = new ArrayList<>(List.of(partition.partition()));
+      brokers.forEach(b -> cells.add(letter(partition, b)));
+      cells.add(String.join("; ", remarks(partition)));
+      rows.add(cells.toArray());
+    }
+    rows.print(out);
+    out.println("L leader, s in sync, o out of sync");
+    out.println();
+    out.flush();
+  }
+
+  private static String letter(TopicPartitionInfo partition, int broker) {
+    if (partition.leader() != null && partition.leader().id() == broker) {
+      return "L";
+    }
+    if (Topics.ids(partition.isr()).contains(broker)) {
+      return "s";
+    }
+    return Topics.ids(partition.replicas()).contains(broker) ? "o" : " ";
+  }
+
+  private static List<String> remarks(TopicPartitionInfo partition) {
+    List<String> remarks = new ArrayList<>();
+    List<Integer> behind = new ArrayList<>(Topics.ids(partition.replicas()));
+    behind.removeAll(Topics.ids(partition.isr()));
+    if (partition.leader() == null || partition.leader().isEmpty()) {
+      remarks.add("NO LEADER");
+    } else if (partition.leader().id() != partition.replicas().get(0).id()) {
+      remarks.add("preferred leader is " + partition.replicas().get(0).id());
+    }
+    if (!behind.isEmpty()) {
+      remarks.add("out of sync: " + behind.toString().replaceAll("[\\[\\]]", ""));
+    }
+    return remarks;
+  }
+
+  ObjectNode asJson() {
+    ObjectNode all =
+        Json.object()
+            .put("topic", topic.name())
+            .put("id", topic.topicId().toString())
+            .put("internal", topic.isInternal())
+            .putPOJO("configs", configs);
+    ArrayNode partitions = all.putArray("partitions");
+    for (TopicPartitionInfo p : topic.partitions()) {
+      partitions
+          .addObject()
+          .put("partition", p.partition())
+          .put("leader", p.leader() == null || p.leader().isEmpty() ? null : p.leader().id())
+          .putPOJO("replicas", Topics.ids(p.replicas()))
+          .putPOJO("isr", Topics.ids(p.isr()))
+          .putPOJO("elr", p.elr() == null ? List.of() : Topics.ids(p.elr()));
+    }
+    return all;
+  }
+}

@@ -1,0 +1,192 @@
+package milena.cli.client.admin;
+
+import static milena.cli.client.Results.await;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import milena.cli.client.ClientCommand;
+import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.Configs;
+import milena.cli.client.Rows;
+import milena.cli.client.Topics;
+import milena.cli.client.UsageError;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicExistsException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Lists, creates, describes, alters and deletes topics. */
+@Command(
+    name = "topics",
+    description = "Lists, creates, describes, alters and deletes topics.",
+    synopsisSubcommandLabel = "(list | create | describe | alter | delete)",
+    footer = {
+      "",
+      "Examples:",
+      "  milena topics create orders --partitions 6 --config retention.ms=86400000",
+      "  milena topics describe orders",
+      "  milena topics list --json"
+    },
+    subcommands = {
+      TopicsCommand.ListThem.class,
+      TopicsCommand.Create.class,
+      TopicsCommand.Describe.class,
+      TopicsCommand.Alter.class,
+      TopicsCommand.Delete.class
+    })
+public final class TopicsCommand extends ClusterCommandGroup {
+
+  @Command(name = "list", description = "Lists the topics.")
+  static final class ListThem extends ClientCommand {
+    @Option(names = "--all", description = "Include internal topics.")
+    private boolean all;
+
+    @Override
+    protected void run() {
+      Admin admin = admin();
+      Collection<String> names =
+          await(admin.listTopics(new ListTopicsOptions().listInternal(all)).names());
+      Rows rows = new Rows("topic", "partitions", "replication_factor", "out_of_sync");
+      for (TopicDescription topic : Topics.describe(admin, names)) {
+        rows.add(
+            topic.name(),
+            topic.partitions().size(),
+            topic.partitions().isEmpty() ? 0 : topic.partitions().get(0).replicas().size(),
+            topic.partitions().stream().filter(p -> p.isr().size() < p.replicas().size()).count());
+      }
+      show(rows);
+    }
+  }
+
+  @Command(name = "create", description = "Creates topics.")
+  static final class Create extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Their names.")
+    private List<String> names;
+
+    @Option(
+        names = {"-p", "--partitions"},
+        paramLabel = "COUNT",
+        description = "Number of partitions (default: the cluster's num.partitions).")
+    private Integer partitions;
+
+    @Option(
+        names = {"-r", "--replication-factor"},
+        paramLabel = "COUNT",
+        description =
+            "Replicas of each partition (default: the cluster's default.replication.factor).")
+    private Short replicas;
+
+    @Option(
+        names = {"-c", "--config"},
+        paramLabel = "NAME=VALUE",
+        description = "A setting of the topic. Repeatable.")
+    private Map<String, String> configs = new LinkedHashMap<>();
+
+    @Option(names = "--if-not-exists", description = "Succeed if the topic exists already.")
+    private boolean unlessThere;
+
+    @Override
+    protected void run() {
+      Map<String, NewTopic> asked = new LinkedHashMap<>();
+      for (String name : names) {
+        asked.put(
+            name,
+            new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
+                .configs(configs));
+      }
+      reportEach(
+          "Created",
+          "created",
+          admin().createTopics(asked.values()).values(),
+          unlessThere ? Set.of(TopicExistsException.class) : Set.of());
+    }
+  }
+
+  @Command(name = "describe", description = "Shows topics with a table of their replicas.")
+  static final class Describe extends ClientCommand {
+    @Parameters(
+        paramLabel = "TOPIC",
+        arity = "0..*",
+        description = "Topics to show (default: all).")
+    private List<String> names = List.of();
+
+    @Override
+    protected void run() {
+      Admin admin = admin();
+      Collection<String> which = names.isEmpty() ? await(admin.listTopics().names()) : names;
+      Collection<TopicDescription> topics = Topics.describe(admin, which);
+      Map<ConfigResource, Map<String, String>> configs =
+          Configs.overridden(admin, which.stream().map(Configs::topic).toList());
+      List<ReplicaTable> pictures = new ArrayList<>();
+      for (TopicDescription topic : topics) {
+        pictures.add(new ReplicaTable(topic, configs.get(Configs.topic(topic.name()))));
+      }
+      if (json) {
+        showJson(pictures.stream().map(ReplicaTable::asJson).toList());
+      } else {
+        pictures.forEach(picture -> picture.print(out()));
+      }
+    }
+  }
+
+  @Command(name = "alter", description = "Adds partitions to a topic or changes its settings.")
+  static final class Alter extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC", description = "Its name.")
+    private String name;
+
+    @Option(
+        names = {"-p", "--partitions"},
+        paramLabel = "COUNT",
+        description = "The new number of partitions, which can only grow.")
+    private Integer partitions;
+
+    @Option(
+        names = {"-c", "--config"},
+        paramLabel = "NAME=VALUE",
+        description = "Set a setting. Repeatable.")
+    private Map<String, String> set = new LinkedHashMap<>();
+
+    @Option(
+        names = "--delete-config",
+        paramLabel = "NAME",
+        description = "Reset a setting to its default. Repeatable.")
+    private List<String> unset = List.of();
+
+    @Override
+    protected void run() {
+      if (partitions == null && set.isEmpty() && unset.isEmpty()) {
+        throw new UsageError("Nothing to alter: give --partitions, --config or --delete-config.");
+      }
+      Admin admin = admin();
+      if (partitions != null) {
+        await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());
+      }
+      if (!set.isEmpty() || !unset.isEmpty()) {
+        Configs.alter(admin, Configs.topic(name), set, unset);
+      }
+      tell("Altered " + name + ".", Map.of("altered", name));
+    }
+  }
+
+  @Command(name = "delete", description = "Deletes topics with all their records.")
+  static final class Delete extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Their names.")
+    private List<String> names;
+
+    @Override
+    protected void run() {
+      reportEach("Deleted", "deleted", admin().deleteTopics(names).topicNameValues(), Set.of());
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package milena.cli.client.backup;
+
+import static milena.cli.client.Results.await;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import milena.cli.client.Configs;
+import milena.cli.client.Topics;
+import milena.cli.client.backup.PartitionCopy.Extent;
+import milena.metadata.ClusterEvent.ClusterNamed;
+import milena.metadata.ClusterEvent.ConfigsReplaced;
+import milena.metadata.ClusterEvent.ProducerIdsAllocated;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataEvent;
+import milena.metadata.PartitionImage;
+import milena.metadata.SecurityEvent.AclCreated;
+import milena.metadata.SecurityEvent.QuotaReplaced;
+import milena.metadata.TopicEvent.TopicCreated;
+import milena.metadata.decision.FeatureLevels;
+import milena.node.StoredUsers;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+
+/**
+ * A cluster's metadata as its clients may see them, which is all but the keys of users and tokens.
+ *
+ * @param extents what there is of each partition at this moment
+ * @param compacted the topics of which old records may be deleted at any place
+ */
+record BackupMetadata(
+    ClusterImage image, Map<TopicPartition, Extent> extents, Set<String> compacted) {
+  /** The state of transactions and of share groups stays behind. */
+  private static final Set<String> LEFT_OUT =
+      Set.of(Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+
+  /**
+   * @param controller the settings of a controller whose files have the users; null for no users
+   */
+  static BackupMetadata read(Admin admin, Path controller, long nowMs) {
+    Set<String> names = Topics.all(admin);
+    names.removeAll(LEFT_OUT);
+    Collection<TopicDescription> topics =
+        await(admin.describeTopics(names).allTopicNames()).values();
+    Map<TopicPartition, Extent> extents = extents(admin, topics);
+    List<MetadataEvent> events = new ArrayList<>();
+    String clusterId = await(admin.describeCluster().clusterId());
+    events.add(new ClusterNamed(clusterId));
+    // More than the cluster can have given away: a new cluster must not give an id twice.
+    events.add(new ProducerIdsAllocated(nowMs));
+    events.add(FeatureLevels.withGroupProtocols());
+    events.addAll(groupProtocols(admin));
+    topics.forEach(topic -> events.add(created(topic, extents)));
+    Map<ConfigResource, Config> settings = settings(admin, names);
+    settings.forEach((resource, all) -> own(resource, all).ifPresent(events::add));
+    events.addAll(rules(admin));
+    if (controller != null) {
+      events.addAll(StoredUsers.read(controller, clusterId));
+    }
+    await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
+        .forEach((entity, limits) -> events.add(new QuotaReplaced(entity, limits)));
+    return new BackupMetadata(ClusterImage.EMPTY.applyAll(events), extents, compacted(settings));
+  }
+
+  private static Map<TopicPartition, Extent> extents(
+      Admin admin, Collection<TopicDescription> topics) {
+    Map<TopicPartition, OffsetSpec> first = new HashMap<>();
+    Map<TopicPartition, OffsetSpec> last = new HashMap<>();
+    for (TopicPartition name : Topics.partitions(topics).keySet()) {
+      first.put(name, OffsetSpec.earliest());
+      last.put(name, OffsetSpec.latest());
+    }
+    Map<TopicPartition, Extent> extents = new HashMap<>();
+    if (!first.isEmpty()) {
+      Map<TopicPartition, ListOffsetsResultInfo> starts = await(admin.listOffsets(first).all());
+      await(admin.listOffsets(last, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED)).all())
+          .forEach(
+              (name, end) ->
+                  extents.put(
+                      name,
+                      new Extent(
+                          Math.min(starts.get(name).offset(), end.offset()),
+                          end.offset(),
+                          end.leaderEpoch().orElse(0))));
+    }
+    return extents;
+  }
+
+  /** Which of the newer group protocols are on. */
+  private static List<MetadataEvent> groupProtocols(Admin admin) {
+    Map<String, Short> levels = new HashMap<>();
+    await(admin.describeFeatures().featureMetadata())
+        .finalizedFeatures()
+        .forEach((feature, range) -> levels.put(feature, range.maxVersionLevel()));
+    levels.keySet().retainAll(FeatureLevels.GROUP_PROTOCOLS.keySet());
+    return FeatureLevels.changeGroupProtocols(ClusterImage.EMPTY, levels).events();
+  }
+
+  /** Who has the replicas is decided when the backup is restored. */
+  private static TopicCreated created(TopicDescription topic, Map<TopicPartition, Extent> extents) {
+    List<PartitionImage> partitions = new ArrayList<>();
+    for (TopicPartitionInfo partition : topic.partitions()) {
+      List<Integer> replicas = Topics.ids(partition.replicas());
+      partitions.add(
+          new PartitionImage(
+              replicas,
+              Collections.nCopies(replicas.size(), Uuid.ZERO_UUID),
+              replicas,
+              List.of(),
+              PartitionImage.NO_LEADER,
+              extents.get(new TopicPartition(topic.name(), partition.partition())).epoch(),
+              0));
+    }
+    return new TopicCreated(topic.topicId(), topic.name(), partitions);
+  }
+
+  /** The settings of topics, and of all brokers. */
+  private static Map<ConfigResource, Config> settings(Admin admin, Set<String> topics) {
+    List<ConfigResource> resources = new ArrayList<>();
+    resources.add(new ConfigResource(ConfigResource.Type.BROKER, ""));
+    topics.forEach(name -> resources.add(Configs.topic(name)));
+    return await(admin.describeConfigs(resources).all());
+  }
+
+  /** What is set for the resource itself. */
+  private static Optional<ConfigsReplaced> own(ConfigResource resource, Config settings) {
+    ConfigSource source =
+        resource.type() == ConfigResource.Type.TOPIC
+            ? ConfigSource.DYNAMIC_TOPIC_CONFIG
+            : ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
+    Map<String, String> own = new HashMap<>();
+    for (ConfigEntry entry : settings.entries()) {
+      if (entry.source() == source && entry.value() != null) {
+        own.put(entry.name(), entry.value());
+      }
+    }
+    return own.isEmpty() ? Optional.empty() : Optional.of(new ConfigsReplaced(resource, own));
+  }
+
+  /** By their own setting or by the cluster's. */
+  private static Set<String> compacted(Map<ConfigResource, Config> settings) {
+    Set<String> compacted = new HashSet<>();
+    settings.forEach(
+        (resource, all) -> {
+          ConfigEntry policy = all.get(TopicConfig.CLEANUP_POLICY_CONFIG);
+          if (policy != null && policy.value().contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
+            compacted.add(resource.name());
+          }
+        });
+    return compacted;
+  }
+
+  private static List<AclCreated> rules(Admin admin) {
+    try {
+      return await(admin.describeAcls(AclBindingFilter.ANY).values()).stream()
+          .map(AclCreated::new)
+          .toList();
+    } catch (SecurityDisabledException e) {
+      return List.of();
+    }
+  }
+}

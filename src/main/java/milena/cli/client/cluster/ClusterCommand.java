@@ -1,0 +1,100 @@
+package milena.cli.client.cluster;
+
+import static milena.cli.client.Results.await;
+
+import java.util.Collection;
+import milena.cli.client.BrokerChecks;
+import milena.cli.client.ClientCommand;
+import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.Json;
+import milena.cli.client.Rows;
+import milena.cli.client.Topics;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterResult;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import picocli.CommandLine.Command;
+
+/** Shows the cluster's brokers, its metadata quorum and its health. */
+@Command(
+    name = "cluster",
+    description = "Shows the cluster's nodes, quorum and health.",
+    synopsisSubcommandLabel = "(nodes | quorum | health)",
+    subcommands = {ClusterCommand.Nodes.class, ClusterCommand.Quorum.class, HealthCommand.class})
+public final class ClusterCommand extends ClusterCommandGroup {
+
+  @Command(
+      name = "nodes",
+      description = "Lists the brokers, with the number of leaders and replicas on each.")
+  static final class Nodes extends ClientCommand {
+    @Override
+    protected void run() {
+      Admin admin = admin();
+      DescribeClusterResult cluster = BrokerChecks.describe(admin);
+      Collection<TopicPartitionInfo> all =
+          Topics.partitions(Topics.describe(admin, Topics.all(admin))).values();
+      Rows rows = new Rows("node", "address", "rack", "controller", "leaders", "replicas", "state");
+      int controller = controller(admin, cluster);
+      for (Node node : BrokerChecks.byId(cluster).values()) {
+        int id = node.id();
+        rows.add(
+            id,
+            node.host() + ":" + node.port(),
+            node.rack(),
+            controller == id ? "yes" : "",
+            all.stream().filter(p -> p.leader() != null && p.leader().id() == id).count(),
+            all.stream().filter(p -> Topics.ids(p.replicas()).contains(id)).count(),
+            node.isFenced() ? "fenced" : "up");
+      }
+      String name = await(cluster.clusterId());
+      show(
+          "cluster " + name + (controller < 0 ? ", no controller" : ", controller " + controller),
+          rows,
+          Json.object().put("cluster", name).put("controller", controller).putPOJO("nodes", rows));
+    }
+
+    /**
+     * Id of the quorum's leader, which need not be a broker; -1 if there is none. The controller
+     * that Metadata responses name is only a broker that forwards requests to it.
+     */
+    private static int controller(Admin admin, DescribeClusterResult cluster) {
+      try {
+        return await(admin.describeMetadataQuorum().quorumInfo()).leaderId();
+      } catch (UnsupportedVersionException e) {
+        Node old = await(cluster.controller()); // without KRaft's API the controller is a broker
+        return old == null ? -1 : old.id();
+      }
+    }
+  }
+
+  @Command(
+      name = "quorum",
+      description = "Lists the controllers with their metadata log offset and lag.")
+  static final class Quorum extends ClientCommand {
+    @Override
+    protected void run() {
+      QuorumInfo quorum = await(admin().describeMetadataQuorum().quorumInfo());
+      Rows rows = new Rows("node", "role", "log_end", "lag");
+      long end = quorum.voters().stream().mapToLong(ReplicaState::logEndOffset).max().orElse(0);
+      for (ReplicaState each : quorum.voters()) {
+        String role = each.replicaId() == quorum.leaderId() ? "leader" : "voter";
+        rows.add(each.replicaId(), role, each.logEndOffset(), end - each.logEndOffset());
+      }
+      for (ReplicaState each : quorum.observers()) {
+        rows.add(each.replicaId(), "observer", each.logEndOffset(), end - each.logEndOffset());
+      }
+      show(
+          "leader %s, epoch %s, high watermark %s"
+              .formatted(quorum.leaderId(), quorum.leaderEpoch(), quorum.highWatermark()),
+          rows,
+          Json.object()
+              .put("leader", quorum.leaderId())
+              .put("epoch", quorum.leaderEpoch())
+              .put("high_watermark", quorum.highWatermark())
+              .putPOJO("nodes", rows));
+    }
+  }
+}

@@ -1,0 +1,319 @@
+package milena.cli.client.cluster;
+
+import static milena.cli.client.cluster.Findings.ERROR;
+import static milena.cli.client.cluster.Findings.NOTICE;
+import static milena.cli.client.cluster.Findings.WARNING;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import milena.cli.client.BrokerQuestions;
+import milena.common.ClientText;
+import milena.common.Problem;
+import milena.common.Problem.Kind;
+import milena.kafka.api.admin.cluster.ProblemsQuestion;
+import milena.kafka.authentication.SecurityValues;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
+
+/**
+ * One check of a cluster, Milena's or not. It asks the first broker that answers for all that any
+ * broker knows, so that dead ones don't hold it up.
+ */
+final class HealthCheck {
+  /** For the answers that the check can do without. */
+  private static final int PATIENCE_MS = 8_000;
+
+  private final BrokerQuestions brokers;
+  private final Findings findings;
+  private final Node first;
+  private final int patienceMs;
+  private final Set<Integer> down = new HashSet<>();
+
+  /** The working replicas of each broker that has told them. */
+  private final Map<Integer, Set<TopicPartition>> held = new HashMap<>();
+
+  private List<Problem> problems = List.of();
+
+  /**
+   * @throws KafkaException when no broker answers
+   */
+  HealthCheck(BrokerQuestions brokers, Findings findings) {
+    this.brokers = brokers;
+    this.findings = findings;
+    this.first = brokers.first();
+    this.patienceMs = Math.min(PATIENCE_MS, brokers.timeoutMs());
+  }
+
+  /** Returns whether it is worth asking the brokers if consumer groups can work. */
+  boolean run() {
+    DescribeClusterResponseData cluster = cluster();
+    int operations = cluster.clusterAuthorizedOperations();
+    boolean mayDescribe = operations < 0 || (operations & 1 << AclOperation.DESCRIBE.code()) != 0;
+    if (mayDescribe) {
+      problems =
+          ProblemsQuestion.in(ask(new DescribeLogDirsRequest.Builder(ProblemsQuestion.request())));
+    }
+    nodes(cluster);
+    MetadataResponseData metadata = ask(MetadataRequest.Builder.allTopics());
+    Set<String> seen =
+        metadata.topics().stream().map(MetadataResponseTopic::name).collect(Collectors.toSet());
+    if (mayDescribe) {
+      quorum();
+      metadata.brokers().forEach(each -> disks(new Node(each.nodeId(), each.host(), each.port())));
+      hidden(seen);
+    } else {
+      findings.add(
+          NOTICE,
+          "not seen",
+          "You may not describe the cluster, so this check sees neither the problems that nodes report nor the controllers, and only the %s that you may see."
+              .formatted(topics(seen.size())));
+    }
+    partitions(metadata.topics());
+    return held.size() == metadata.brokers().size()
+        && !seen.contains(Topic.GROUP_METADATA_TOPIC_NAME);
+  }
+
+  private <R extends ApiMessage> R ask(AbstractRequest.Builder<?> question) {
+    return ask(first, question, brokers.timeoutMs());
+  }
+
+  @SuppressWarnings("unchecked") // The caller knows the answer to its own question.
+  private <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> question, int ms) {
+    return (R) brokers.ask(broker, question, ms).data();
+  }
+
+  /** Versions of Kafka before 4.0 don't tell of fenced brokers, and those before 2.8 of nothing. */
+  private DescribeClusterResponseData cluster() {
+    for (boolean withFenced : List.of(true, false)) {
+      try {
+        return ask(
+            new DescribeClusterRequest.Builder(
+                new DescribeClusterRequestData()
+                    .setIncludeClusterAuthorizedOperations(true)
+                    .setIncludeFencedBrokers(withFenced)));
+      } catch (UnsupportedVersionException e) {
+        // Ask for less.
+      }
+    }
+    return new DescribeClusterResponseData();
+  }
+
+  private void nodes(DescribeClusterResponseData cluster) {
+    Set<Integer> fenced = new TreeSet<>();
+    cluster.brokers().stream()
+        .filter(each -> each.isFenced())
+        .forEach(each -> fenced.add(each.brokerId()));
+    down.addAll(fenced);
+    for (Problem problem : problems) {
+      if (problem.kind() != Kind.NODE_DOWN || down.add(problem.node())) {
+        findings.add(problem);
+      }
+    }
+    fenced.forEach(id -> findings.add(ERROR, "broker fenced", Problem.down(id, true).text()));
+  }
+
+  private boolean isReported(Kind kind, int node) {
+    return problems.stream().anyMatch(each -> each.kind() == kind && each.node() == node);
+  }
+
+  private void quorum() {
+    if (!isReported(Kind.NO_MAJORITY, Problem.CLUSTER) && !hasController()) {
+      findings.add(
+          ERROR,
+          Kind.NO_MAJORITY.title(),
+          "No controller answers, so no leader can be replaced and nothing can be changed. A majority of the controllers must run.");
+    }
+  }
+
+  /** Asks on a connection of its own, which ends if the answer is late. */
+  private boolean hasController() {
+    Node same = new Node(Integer.MIN_VALUE, first.host(), first.port());
+    TopicPartition log = Topic.CLUSTER_METADATA_TOPIC_PARTITION;
+    try {
+      DescribeQuorumResponseData quorum =
+          ask(
+              same,
+              new DescribeQuorumRequest.Builder(DescribeQuorumRequest.singletonRequest(log)),
+              patienceMs);
+      return quorum.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()
+          || quorum.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .anyMatch(each -> each.errorCode() == 0 && each.leaderId() >= 0);
+    } catch (UnsupportedVersionException e) {
+      return true; // a cluster with ZooKeeper
+    } catch (TimeoutException e) {
+      return false;
+    }
+  }
+
+  private void disks(Node broker) {
+    if (down.contains(broker.id())) {
+      return;
+    }
+    DescribeLogDirsResponseData disks;
+    try {
+      disks =
+          ask(
+              broker,
+              new DescribeLogDirsRequest.Builder(new DescribeLogDirsRequestData().setTopics(null)),
+              patienceMs);
+    } catch (KafkaException e) {
+      findings.add(
+          WARNING,
+          "no answer",
+          ClientText.escaped(
+              "This command can't ask broker %d at %s:%d about its disks: %s"
+                  .formatted(broker.id(), broker.host(), broker.port(), SecurityValues.reason(e))));
+      return;
+    }
+    Set<TopicPartition> replicas = new HashSet<>();
+    for (var disk : disks.results()) {
+      if (disk.errorCode() != 0 && !isReported(Kind.DISK_FAILED, broker.id())) {
+        findings.add(
+            new Problem(
+                Kind.DISK_FAILED,
+                broker.id(),
+                "Log directory %s of broker %d is offline. See the broker's log."
+                    .formatted(disk.logDir(), broker.id())));
+      }
+      for (var topic : disk.topics()) {
+        topic
+            .partitions()
+            .forEach(each -> replicas.add(new TopicPartition(topic.name(), each.partitionIndex())));
+      }
+    }
+    held.put(broker.id(), replicas);
+  }
+
+  /** Topics on the disks that the metadata don't list are hidden, unless they are new or gone. */
+  private void hidden(Set<String> seen) {
+    List<String> others =
+        held.values().stream()
+            .flatMap(Set::stream)
+            .map(TopicPartition::topic)
+            .distinct()
+            .filter(name -> !seen.contains(name))
+            .toList();
+    if (others.isEmpty()) {
+      return;
+    }
+    MetadataResponseData answer = ask(new MetadataRequest.Builder(others, false));
+    long hidden =
+        answer.topics().stream()
+            .filter(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())
+            .count();
+    if (hidden > 0) {
+      findings.add(
+          NOTICE,
+          "not seen",
+          "This check covers only the %s that you may see; the cluster has %d more."
+              .formatted(topics(seen.size()), hidden));
+    }
+  }
+
+  private static String topics(int count) {
+    return count + (count == 1 ? " topic" : " topics");
+  }
+
+  private void partitions(Collection<MetadataResponseTopic> all) {
+    List<MetadataResponseTopic> ailing =
+        all.stream()
+            .filter(
+                topic ->
+                    topic.partitions().stream()
+                        .anyMatch(each -> each.leaderId() < 0 || !behind(each).isEmpty()))
+            .sorted(Comparator.comparing(MetadataResponseTopic::name))
+            .toList();
+    Map<String, Integer> least = leastInSync(ailing);
+    for (MetadataResponseTopic topic : ailing) {
+      topic.partitions().stream()
+          .sorted(Comparator.comparing(MetadataResponsePartition::partitionIndex))
+          .forEach(each -> partition(topic.name(), each, least.getOrDefault(topic.name(), 1)));
+    }
+  }
+
+  /** Without a controller, the metadata still count brokers that are down. */
+  private List<Integer> behind(MetadataResponsePartition partition) {
+    return partition.replicaNodes().stream()
+        .filter(id -> down.contains(id) || !partition.isrNodes().contains(id))
+        .sorted()
+        .toList();
+  }
+
+  /** Lacks the topics whose settings the user may not see. */
+  private Map<String, Integer> leastInSync(List<MetadataResponseTopic> topics) {
+    Map<String, Integer> least = new HashMap<>();
+    List<DescribeConfigsResource> resources = new ArrayList<>();
+    for (MetadataResponseTopic topic : topics) {
+      resources.add(
+          new DescribeConfigsResource()
+              .setResourceType(ConfigResource.Type.TOPIC.id())
+              .setResourceName(topic.name())
+              .setConfigurationKeys(List.of("min.insync.replicas")));
+    }
+    if (!resources.isEmpty()) {
+      DescribeConfigsResponseData settings =
+          ask(
+              new DescribeConfigsRequest.Builder(
+                  new DescribeConfigsRequestData().setResources(resources)));
+      for (var topic : settings.results()) {
+        topic
+            .configs()
+            .forEach(each -> least.put(topic.resourceName(), Integer.valueOf(each.value())));
+      }
+    }
+    return least;
+  }
+
+  private void partition(String topic, MetadataResponsePartition partition, int least) {
+    TopicPartition name = new TopicPartition(topic, partition.partitionIndex());
+    List<Integer> behind = behind(partition);
+    int replicas = partition.replicaNodes().size();
+    if (partition.leaderId() < 0 || down.contains(partition.leaderId())) {
+      findings.add(ERROR, "no leader", name, "");
+    } else if (replicas - behind.size() < Math.min(least, replicas)) {
+      findings.add(ERROR, "below min.insync.replicas", name, ": out of sync " + behind);
+    } else if (!behind.isEmpty()) {
+      findings.add(WARNING, "out of sync", name, ": " + behind);
+    }
+    for (int broker : behind) {
+      // A broker leaves failed replicas out of the description of its directories.
+      if (held.containsKey(broker) && !held.get(broker).contains(name)) {
+        findings.add(ERROR, "replica failed", name, ": see the log of broker " + broker);
+      }
+    }
+  }
+}

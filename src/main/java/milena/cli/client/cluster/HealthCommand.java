@@ -1,0 +1,38 @@
+package milena.cli.client.cluster;
+
+import java.util.Map;
+import milena.cli.client.BrokerChecks;
+import milena.cli.client.BrokerQuestions;
+import milena.cli.client.ClientCommand;
+import milena.cli.client.Rows;
+import picocli.CommandLine.Command;
+
+/** Says whether the cluster is well, and if not, why. */
+@Command(
+    name = "health",
+    description = {
+      "Checks the cluster and lists its problems. Exit code 1 if it has any.",
+      "Finds nodes that are down or refuse each other, controllers without a majority, full disks,"
+          + " partitions without a leader or with replicas out of sync, and too few brokers for"
+          + " consumer groups. Notices name clients that keep failing, and what you may not see;"
+          + " they don't change the exit code."
+    })
+final class HealthCommand extends ClientCommand {
+  @Override
+  protected void run() {
+    Findings findings = new Findings();
+    try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
+      if (new HealthCheck(brokers, findings).run()) {
+        BrokerChecks.whyGroupsFail(admin())
+            .ifPresent(why -> findings.add(Findings.ERROR, "no groups", why));
+      }
+    }
+    Rows rows = findings.rows(!json);
+    if (json) {
+      showJson(Map.of("healthy", findings.isHealthy(), "findings", rows));
+    } else {
+      show(rows, "All is well.");
+    }
+    exitWithProblemIf(!findings.isHealthy());
+  }
+}

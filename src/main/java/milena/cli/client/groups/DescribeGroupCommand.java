@@ -1,0 +1,129 @@
+package milena.cli.client.groups;
+
+import java.util.List;
+import java.util.Map;
+import milena.cli.client.BrokerChecks;
+import milena.cli.client.BrokerQuestions;
+import milena.cli.client.ClientCommand;
+import milena.cli.client.Json;
+import milena.cli.client.Rows;
+import milena.cli.client.Topics;
+import milena.kafka.api.data.ReaderQuestion;
+import milena.kafka.lag.GroupDescription;
+import milena.kafka.lag.GroupDescription.Member;
+import milena.kafka.lag.GroupLag;
+import milena.kafka.lag.GroupListing;
+import milena.kafka.lag.PartitionLag;
+import milena.kafka.lag.Standing;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Shows how far a group is, who reads, and what holds up those who are behind. */
+@Command(
+    name = "describe",
+    description = {
+      "Shows a group's committed offsets, lag and members.",
+      "If members are behind, Milena's brokers measure for some seconds what holds them up."
+    })
+final class DescribeGroupCommand extends ClientCommand {
+
+  /** Longer than the least time that leaders need, whatever a request takes. */
+  private static final long MEASURING_MS = Standing.MEASURED_MS_MIN + 500;
+
+  private static final Member NOBODY = new Member(null, null, null, null, List.of(), false);
+
+  @Parameters(paramLabel = "GROUP", description = "Its name.")
+  private String group;
+
+  @Override
+  protected void run() throws InterruptedException {
+    Admin admin = admin();
+    BrokerChecks.requireGroups(admin);
+    GroupDescription described = GroupLookup.find(admin, group);
+    show(described, measured(admin, described));
+  }
+
+  /** The first question makes the leaders measure, and the second gets the result. */
+  private GroupLag measured(Admin admin, GroupDescription described) throws InterruptedException {
+    GroupLag first = GroupLookup.lag(admin, described);
+    Map<TopicPartition, ReaderQuestion> questions = questions(first);
+    if (questions.isEmpty()) {
+      return first;
+    }
+    List<String> topics = questions.keySet().stream().map(TopicPartition::topic).toList();
+    Map<TopicPartition, Node> leaders = Topics.leaders(admin, topics);
+    leaders.keySet().retainAll(questions.keySet());
+    try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
+      if (brokers.paces(leaders, questions).isEmpty()) {
+        return first;
+      }
+      Thread.sleep(MEASURING_MS);
+      GroupLag second = GroupLookup.lag(admin, described);
+      return second.with(brokers.paces(leaders, questions(second)));
+    }
+  }
+
+  /** Only partitions with a reader are worth the wait. */
+  private static Map<TopicPartition, ReaderQuestion> questions(GroupLag lag) {
+    List<PartitionLag> read =
+        lag.partitions().stream().filter(each -> lag.reader(each) != null).toList();
+    return new GroupLag(lag.group(), read).questions();
+  }
+
+  private void show(GroupDescription described, GroupLag lag) {
+    GroupListing listing = lag.group();
+    String assignor = described.assignor();
+    int members = described.members().size();
+    Rows partitions = table(lag);
+    Rows standings = new Rows("client", "host", "standing");
+    lag.slowMembers(System.currentTimeMillis())
+        .forEach(
+            (member, standing) -> standings.add(member.client(), member.host(), standing.text()));
+    show(
+        "%s  %s, %d members, assignor %s, coordinator %d, lag %d"
+            .formatted(
+                group,
+                listing.state(),
+                members,
+                assignor.isEmpty() ? "none" : assignor,
+                listing.coordinator(),
+                lag.records()),
+        partitions,
+        Json.object()
+            .put("group", group)
+            .put("state", listing.state())
+            .put("assignor", assignor)
+            .put("coordinator", listing.coordinator())
+            .put("members", members)
+            .put("lag", lag.records())
+            .putPOJO("partitions", partitions)
+            .putPOJO("standings", standings));
+    if (!json && !standings.isEmpty()) {
+      out().println();
+      standings.print(out());
+    }
+  }
+
+  /** A partition has a row for each of its readers. */
+  private static Rows table(GroupLag lag) {
+    Rows rows =
+        new Rows("topic", "partition", "committed", "end", "lag", "client", "host", "member");
+    for (PartitionLag each : lag.partitions()) {
+      for (Member reader : each.readers().isEmpty() ? List.of(NOBODY) : each.readers()) {
+        rows.add(
+            each.name().topic(),
+            each.name().partition(),
+            each.position(),
+            each.end(),
+            each.records(),
+            reader.client(),
+            reader.host(),
+            reader.id());
+      }
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,93 @@
+package milena.cli.client.reassign;
+
+import static milena.cli.client.Results.await;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import milena.cli.client.Configs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Throttles of moving replicas (KIP-73), which are settings of the brokers and topics that take
+ * part.
+ */
+final class MoveThrottles {
+  private static final List<String> BROKER_SETTINGS =
+      List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
+  private static final List<String> TOPIC_SETTINGS =
+      List.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
+
+  private MoveThrottles() {}
+
+  /**
+   * Limits how fast the sources are read and the targets written, as Kafka's reassignment tool
+   * does.
+   */
+  static void set(
+      Admin admin,
+      ReassignmentPlan plan,
+      Map<TopicPartition, List<Integer>> before,
+      long bytesPerSecond) {
+    Set<Integer> brokers = new TreeSet<>();
+    Map<String, TreeSet<String>> sources = new TreeMap<>();
+    Map<String, TreeSet<String>> targets = new TreeMap<>();
+    plan.replicas()
+        .forEach(
+            (partition, after) -> {
+              List<Integer> now = before.getOrDefault(partition, List.of());
+              brokers.addAll(now);
+              brokers.addAll(after);
+              add(sources, partition, now);
+              add(targets, partition, after.stream().filter(b -> !now.contains(b)).toList());
+            });
+    for (int broker : brokers) {
+      Configs.alter(
+          admin,
+          Configs.broker(broker),
+          BROKER_SETTINGS.stream().collect(Collectors.toMap(n -> n, n -> "" + bytesPerSecond)),
+          List.of());
+    }
+    for (String topic : sources.keySet()) {
+      Configs.alter(
+          admin,
+          Configs.topic(topic),
+          Map.of(
+              TOPIC_SETTINGS.get(0), String.join(",", sources.get(topic)),
+              TOPIC_SETTINGS.get(1), String.join(",", targets.get(topic))),
+          List.of());
+    }
+  }
+
+  private static void add(
+      Map<String, TreeSet<String>> replicas, TopicPartition partition, List<Integer> brokers) {
+    TreeSet<String> ofTopic = replicas.computeIfAbsent(partition.topic(), t -> new TreeSet<>());
+    brokers.forEach(broker -> ofTopic.add(partition.partition() + ":" + broker));
+  }
+
+  /** Removes the throttle from all brokers and these topics. */
+  static void clear(Admin admin, Collection<String> topics) {
+    for (Node node : await(admin.describeCluster().nodes())) {
+      clear(admin, Configs.broker(node.id()), BROKER_SETTINGS);
+    }
+    for (String topic : topics) {
+      clear(admin, Configs.topic(topic), TOPIC_SETTINGS);
+    }
+  }
+
+  private static void clear(Admin admin, ConfigResource resource, List<String> names) {
+    Set<String> set =
+        new TreeSet<>(Configs.overridden(admin, List.of(resource)).get(resource).keySet());
+    set.retainAll(names);
+    if (!set.isEmpty()) {
+      Configs.alter(admin, resource, Map.of(), set);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package milena.cli.client.reassign;
+
+import static milena.cli.client.Results.await;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import milena.cli.client.Configs;
+import milena.cli.client.Topics;
+import milena.common.config.Cordon;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/** Asks a cluster where its replicas are, and tells it to move them. */
+final class Moves {
+  /** Controllers refuse requests that change more than 10,000 partitions. */
+  private static final int PARTITIONS_PER_REQUEST = 2_000;
+
+  private Moves() {}
+
+  /** The replicas of these topics, as they will be when the moves in progress have ended. */
+  static ReassignmentPlan wanted(Admin admin, Supplier<Collection<TopicDescription>> topics) {
+    return replicas(admin, topics, PartitionReassignment::removingReplicas);
+  }
+
+  /** The replicas of these topics, as they were before the moves in progress began. */
+  static ReassignmentPlan settled(Admin admin, Supplier<Collection<TopicDescription>> topics) {
+    return replicas(admin, topics, PartitionReassignment::addingReplicas);
+  }
+
+  private static ReassignmentPlan replicas(
+      Admin admin,
+      Supplier<Collection<TopicDescription>> topics,
+      Function<PartitionReassignment, List<Integer>> without) {
+    // Asked first: a move that ends meanwhile is then known in one way or the other.
+    Map<TopicPartition, PartitionReassignment> moving =
+        ifAllowed(admin.listPartitionReassignments().reassignments());
+    Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
+    for (var partition : Topics.partitions(topics.get()).entrySet()) {
+      PartitionReassignment move = moving.get(partition.getKey());
+      replicas.put(
+          partition.getKey(),
+          move == null
+              ? Topics.ids(partition.getValue().replicas())
+              : move.replicas().stream().filter(id -> !without.apply(move).contains(id)).toList());
+    }
+    return new ReassignmentPlan(replicas);
+  }
+
+  /** The largest replica of each partition on these brokers; empty if the user may not ask. */
+  static Map<TopicPartition, Long> bytes(Admin admin, Collection<Integer> brokers) {
+    Map<TopicPartition, Long> bytes = new HashMap<>();
+    for (var directories : ifAllowed(admin.describeLogDirs(brokers).allDescriptions()).values()) {
+      for (var directory : directories.values()) {
+        directory
+            .replicaInfos()
+            .forEach((name, replica) -> bytes.merge(name, replica.size(), Math::max));
+      }
+    }
+    return bytes;
+  }
+
+  /** Those of the brokers that aren't being taken out, with their racks. */
+  static Map<Integer, String> targets(Admin admin, Collection<Node> up) {
+    Map<Integer, String> racks = new TreeMap<>();
+    up.forEach(node -> racks.put(node.id(), node.rack()));
+    List<ConfigResource> brokers = up.stream().map(node -> Configs.broker(node.id())).toList();
+    ifAllowed(admin.describeConfigs(brokers).all())
+        .forEach(
+            (broker, settings) -> {
+              ConfigEntry cordon = settings.get(Cordon.SETTING);
+              if (cordon != null && Cordon.ALL.equals(cordon.value())) {
+                racks.remove(Integer.valueOf(broker.name()));
+              }
+            });
+    return racks;
+  }
+
+  private static <K, V> Map<K, V> ifAllowed(KafkaFuture<Map<K, V>> answer) {
+    try {
+      return await(answer);
+    } catch (AuthorizationException e) {
+      return Map.of();
+    }
+  }
+
+  /** Begins to move partitions to these brokers. */
+  static void start(Admin admin, ReassignmentPlan plan) {
+    alter(
+        admin,
+        plan.replicas().keySet(),
+        p -> Optional.of(new NewPartitionReassignment(plan.replicas().get(p))));
+  }
+
+  static void cancel(Admin admin, Collection<TopicPartition> partitions) {
+    alter(admin, partitions, any -> Optional.empty());
+  }
+
+  private static void alter(
+      Admin admin,
+      Collection<TopicPartition> partitions,
+      Function<TopicPartition, Optional<NewPartitionReassignment>> target) {
+    List<TopicPartition> all = new ArrayList<>(partitions);
+    for (int first = 0; first < all.size(); first += PARTITIONS_PER_REQUEST) {
+      Map<TopicPartition, Optional<NewPartitionReassignment>> some = new HashMap<>();
+      all.subList(first, Math.min(all.size(), first + PARTITIONS_PER_REQUEST))
+          .forEach(partition -> some.put(partition, target.apply(partition)));
+      await(admin.alterPartitionReassignments(some).all());
+    }
+  }
+}

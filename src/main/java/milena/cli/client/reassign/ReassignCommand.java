@@ -1,0 +1,225 @@
+package milena.cli.client.reassign;
+
+import static milena.cli.client.Results.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import milena.cli.client.ClientCommand;
+import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.CommandFailure;
+import milena.cli.client.Json;
+import milena.cli.client.Numbers;
+import milena.cli.client.Rows;
+import milena.cli.client.Topics;
+import milena.common.FileErrors;
+import milena.common.PartitionOrder;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Moves replicas between running brokers. */
+@Command(
+    name = "reassign",
+    description = "Moves replicas between running brokers.",
+    synopsisSubcommandLabel = "(plan | start | status | cancel | drain)",
+    footer = {
+      "",
+      "Examples:",
+      "  milena reassign plan --topic orders --brokers 1,2,3,4 > plan.json",
+      "  milena reassign start plan.json --throttle 50000000 --rollback back.json",
+      "  milena reassign status --clear-throttle",
+      "  milena reassign drain 4      (takes broker 4 out of the cluster)"
+    },
+    subcommands = {
+      ReassignCommand.Plan.class,
+      ReassignCommand.Start.class,
+      ReassignCommand.Status.class,
+      ReassignCommand.Cancel.class,
+      DrainCommand.class
+    })
+public final class ReassignCommand extends ClusterCommandGroup {
+  @Command(
+      name = "plan",
+      description = {
+        "Prints a plan (JSON) that gives each broker its share of replicas, leaders and bytes, with the fewest moves.",
+        "Changes nothing. To take a broker out, use 'drain'."
+      })
+  static final class Plan extends ClientCommand {
+    @Option(
+        names = {"-t", "--topic"},
+        paramLabel = "TOPIC",
+        split = ",",
+        description = "Topics to spread (default: all but the internal ones).")
+    private List<String> topics = List.of();
+
+    @Option(
+        names = "--brokers",
+        paramLabel = "ID,...",
+        split = ",",
+        description = "Brokers to use (default: all that are up and not being drained).")
+    private Set<Integer> brokers = Set.of();
+
+    @Override
+    protected void run() {
+      Admin admin = admin();
+      Collection<Node> up = await(admin.describeCluster().nodes());
+      Map<Integer, String> racks = brokers.isEmpty() ? Moves.targets(admin, up) : new TreeMap<>();
+      up.stream()
+          .filter(node -> brokers.contains(node.id()))
+          .forEach(node -> racks.put(node.id(), node.rack()));
+      Set<Integer> missing = new TreeSet<>(brokers);
+      missing.removeAll(racks.keySet());
+      if (!missing.isEmpty()) {
+        throw new CommandFailure("These brokers are not up: " + missing + ".");
+      }
+      Collection<String> which = topics.isEmpty() ? await(admin.listTopics().names()) : topics;
+      Map<TopicPartition, Long> bytes = Moves.bytes(admin, Topics.ids(up));
+      showJson(
+          Moves.wanted(admin, () -> Topics.describe(admin, which)).spread(bytes, racks).asJson());
+    }
+  }
+
+  @Command(name = "start", description = "Starts the moves of a plan.")
+  static final class Start extends ClientCommand {
+    @Parameters(paramLabel = "FILE", description = "The plan, as 'plan' prints it.")
+    private Path file;
+
+    @Option(
+        names = "--throttle",
+        paramLabel = "BYTES",
+        description = "Limit copying to this many bytes a second into and out of each broker.")
+    private Long throttle;
+
+    @Option(
+        names = "--rollback",
+        paramLabel = "FILE",
+        description = "Write a plan that undoes this one to this file.")
+    private Path rollback;
+
+    @Override
+    protected void run() throws IOException {
+      ReassignmentPlan plan = readPlan(file);
+      if (throttle != null) {
+        Numbers.requirePositive(throttle, "--throttle");
+      }
+      Admin admin = admin();
+      Map<TopicPartition, List<Integer>> before =
+          Moves.settled(admin, () -> Topics.describe(admin, topicsOf(plan.replicas().keySet())))
+              .replicas();
+      before.keySet().retainAll(plan.replicas().keySet());
+      for (TopicPartition each : plan.replicas().keySet()) {
+        if (!before.containsKey(each)) {
+          throw new CommandFailure("The plan names " + each + ", but there is no such partition.");
+        }
+      }
+      if (rollback != null) {
+        Files.writeString(rollback, Json.pretty(new ReassignmentPlan(before).asJson()) + "\n");
+      }
+      if (throttle != null) {
+        MoveThrottles.set(admin, plan, before, throttle);
+      }
+      Moves.start(admin, plan);
+      int count = plan.replicas().size();
+      tell(
+          "Started to move " + count + " partitions; see 'milena reassign status'.",
+          Map.of("started", count));
+    }
+  }
+
+  @Command(name = "status", description = "Shows the moves in progress.")
+  static final class Status extends ClientCommand {
+    @Option(
+        names = "--clear-throttle",
+        description = "Remove the throttle if no moves are in progress.")
+    private boolean clear;
+
+    @Override
+    protected void run() {
+      Admin admin = admin();
+      Map<TopicPartition, PartitionReassignment> moving =
+          await(admin.listPartitionReassignments().reassignments());
+      Rows rows = new Rows("topic", "partition", "replicas", "adding", "removing");
+      moving.entrySet().stream()
+          .sorted(Map.Entry.comparingByKey(PartitionOrder.BY_NAME))
+          .forEach(
+              e ->
+                  rows.add(
+                      e.getKey().topic(),
+                      e.getKey().partition(),
+                      e.getValue().replicas(),
+                      e.getValue().addingReplicas(),
+                      e.getValue().removingReplicas()));
+      if (moving.isEmpty() && clear) {
+        MoveThrottles.clear(admin, Topics.all(admin));
+      }
+      show(rows, "No moves in progress.");
+    }
+  }
+
+  @Command(
+      name = "cancel",
+      description = {
+        "Cancels moves; replicas stay where they were.",
+        "Removes the throttle, unless it still limits other moves."
+      })
+  static final class Cancel extends ClientCommand {
+    @Parameters(paramLabel = "FILE", arity = "0..1", description = "A plan (default: all).")
+    private Path file;
+
+    @Option(
+        names = "--preserve-throttles",
+        description = "Keep the throttle; 'status --clear-throttle' removes it.")
+    private boolean preserve;
+
+    @Override
+    protected void run() {
+      Admin admin = admin();
+      Set<TopicPartition> moving =
+          new HashSet<>(await(admin.listPartitionReassignments().reassignments()).keySet());
+      Set<TopicPartition> others = new HashSet<>();
+      Set<String> topics = topicsOf(moving);
+      if (file != null) {
+        Set<TopicPartition> planned = readPlan(file).replicas().keySet();
+        others.addAll(moving);
+        others.removeAll(planned);
+        moving.retainAll(planned);
+        topics.addAll(topicsOf(planned));
+      }
+      Moves.cancel(admin, moving);
+      if (!preserve && others.isEmpty()) {
+        MoveThrottles.clear(admin, topics);
+      }
+      tell(
+          "Cancelled the moves of " + moving.size() + " partitions.",
+          Map.of("cancelled", moving.size()));
+    }
+  }
+
+  private static ReassignmentPlan readPlan(Path file) {
+    try {
+      return ReassignmentPlan.read(Files.readAllBytes(file), file.toString());
+    } catch (IOException e) {
+      throw new CommandFailure(
+          "The plan " + file + " can't be read: " + FileErrors.reason(e) + ".");
+    }
+  }
+
+  private static Set<String> topicsOf(Collection<TopicPartition> partitions) {
+    return partitions.stream()
+        .map(TopicPartition::topic)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}
