@@ -55,9 +55,7 @@ final class CommandQueue extends AbstractBehavior<Object> {
   }
 
   private CommandQueue(ActorContext<Object> context, ControllerCounts counts, Child controller) {
-
     super(context);
-
     this.counts = counts;
     ActorRef<Object> self = context.getSelf();
     Runnable onTaken = () -> self.tell(new Taken(System.nanoTime()));

@@ -40,9 +40,9 @@ import org.apache.kafka.common.Uuid;
  * Decides all changes of the cluster's metadata. Commands come from any node through its {@link
  * ControllerGateway}. A reply is sent when the events are committed, or at once if there are none.
  *
- * <p>This class has the messages between nodes. Each command says itself what it does, most as a
- * {@link DecidingCommand}. Nodes of different releases exchange them, so the names of their classes
- * and fields never change, and a new field may be missing.
+ * <p>This class has the messages between nodes. Each command carries its own behaviour, most as a
+ * {@link DecidingCommand}. Nodes of different releases exchange the messages, so the names of their
+ * classes and fields never change, and a new field may be missing.
  */
 public final class Controller {
 

@@ -60,7 +60,10 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   private final NodeProbe probe;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private final ForwardedCommands forwarded = new ForwardedCommands();
+
+  /** Of the last term in which this node led. */
   private QuorumLeader quorum;
+
   private ActorRef<Command> controller;
   private RemoteGateway leaderGateway;
   private long term = NOT_LEADING;
@@ -121,7 +124,6 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     super(context);
     this.timers = timers;
     this.log = log;
-
     this.controllers = controllers;
     this.timeout = timeout;
     this.gateways = gateways;

@@ -56,7 +56,7 @@ public final class NodeCertificates {
   }
 
   /** Whether this certificate belongs to a node of the cluster. */
-  public boolean isOfNode(X509Certificate certificate) {
+  private boolean isOfNode(X509Certificate certificate) {
     try {
       String name = subjects.getName(certificate.getSubjectX500Principal().getName());
       if (superUsers.contains("User:" + name)) {

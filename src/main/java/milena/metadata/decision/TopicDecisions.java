@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class TopicDecisions {
   /** Kafka's limit of partitions per request, which also limits the size of a commit. */
-  static final int MAX_PARTITIONS_PER_REQUEST = 10_000;
+  private static final int MAX_PARTITIONS_PER_REQUEST = 10_000;
 
   private final TopicDefaults defaults;
   private final ConfigRules rules;

@@ -19,8 +19,8 @@ import milena.metadata.format.EventKinds.Kind;
  *   event   = kind (1 byte)    | the fields in the order in which the record declares them
  * </pre>
  *
- * {@link EventKinds} lists them. A new field or kind needs a new version; earlier versions stay
- * readable.
+ * {@link EventKinds} lists the kinds. A new field or kind needs a new version; earlier versions
+ * stay readable.
  */
 public final class EventCodec {
   /**
@@ -58,7 +58,6 @@ public final class EventCodec {
    * @throws IllegalArgumentException when the bytes are damaged
    */
   public static List<MetadataEvent> decode(ByteBuffer bytes) {
-
     try {
       return read(bytes);
     } catch (BufferUnderflowException e) {

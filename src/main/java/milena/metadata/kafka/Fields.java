@@ -10,70 +10,40 @@ import java.util.function.Supplier;
 import milena.common.Encoding;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.protocol.Readable;
 
 /**
  * The fields of one record, in the flexible encoding of Kafka's protocol (KIP-482). What ends too
  * early throws.
  */
-final class Fields {
-  private final Readable in;
+final class Fields extends ByteBufferAccessor {
 
   Fields(ByteBuffer bytes) {
-    this.in = new ByteBufferAccessor(bytes);
+    super(bytes);
   }
 
-  int unsigned() {
-    return in.readUnsignedVarint();
+  boolean readBoolean() {
+    return readByte() != 0;
   }
 
-  byte int8() {
-    return in.readByte();
+  String readText() {
+    return Objects.requireNonNull(readNullableText());
   }
 
-  boolean bool() {
-    return in.readByte() != 0;
+  String readNullableText() {
+    return Encoding.readString(this, true);
   }
 
-  short int16() {
-    return in.readShort();
-  }
-
-  int int32() {
-    return in.readInt();
-  }
-
-  long int64() {
-    return in.readLong();
-  }
-
-  double float64() {
-    return in.readDouble();
-  }
-
-  Uuid uuid() {
-    return in.readUuid();
-  }
-
-  String string() {
-    return Objects.requireNonNull(nullableString());
-  }
-
-  String nullableString() {
-    return Encoding.readString(in, true);
-  }
-
-  byte[] bytes() {
-    return in.readArray(unsigned() - 1);
+  byte[] readBytes() {
+    return readArray(readUnsignedVarint() - 1);
   }
 
   /** A list, or null. */
-  <T> List<T> list(Supplier<T> element) {
-    int count = unsigned() - 1;
+  <T> List<T> readList(Supplier<T> element) {
+    int count = readUnsignedVarint() - 1;
     if (count < 0) {
       return null;
     }
-    if (count > in.remaining()) {
+    if (count > remaining()) {
       throw new IllegalArgumentException("A list of " + count + " doesn't fit its record");
     }
     List<T> list = new ArrayList<>(count);
@@ -83,20 +53,20 @@ final class Fields {
     return list;
   }
 
-  List<Integer> int32s() {
-    return list(this::int32);
+  List<Integer> readInts() {
+    return readList(this::readInt);
   }
 
-  List<Uuid> uuids() {
-    return list(this::uuid);
+  List<Uuid> readUuids() {
+    return readList(this::readUuid);
   }
 
   /** The optional fields at the end of a structure, by their tags. */
-  Map<Integer, Fields> tags() {
+  Map<Integer, Fields> readTags() {
     Map<Integer, Fields> tags = new HashMap<>();
-    for (int left = unsigned(); left > 0; left--) {
-      int tag = unsigned();
-      tags.put(tag, new Fields(ByteBuffer.wrap(in.readArray(unsigned()))));
+    for (int left = readUnsignedVarint(); left > 0; left--) {
+      int tag = readUnsignedVarint();
+      tags.put(tag, new Fields(ByteBuffer.wrap(readArray(readUnsignedVarint()))));
     }
     return tags;
   }

@@ -194,11 +194,11 @@ public final class KafkaCluster {
   /** The records of a transaction count when it has ended. */
   private void take(ByteBuffer value) {
     Fields in = new Fields(value.duplicate());
-    int frame = in.unsigned();
+    int frame = in.readUnsignedVarint();
     if (frame != FRAME_VERSION) {
       throw new IllegalArgumentException("Records of frame version " + frame + " are unknown");
     }
-    switch (in.unsigned()) {
+    switch (in.readUnsignedVarint()) {
       case BEGIN_TRANSACTION -> transaction = new ArrayList<>();
       case END_TRANSACTION -> {
         List<ByteBuffer> ended = transaction;
@@ -219,9 +219,9 @@ public final class KafkaCluster {
 
   private void apply(ByteBuffer value) {
     Fields in = new Fields(value);
-    in.unsigned(); // the frame's version
-    int type = in.unsigned();
-    int version = in.unsigned();
+    in.readUnsignedVarint(); // the frame's version
+    int type = in.readUnsignedVarint();
+    int version = in.readUnsignedVarint();
     apply(type, version, in);
   }
 
@@ -250,12 +250,12 @@ public final class KafkaCluster {
           configs.remove(new ConfigResource(ConfigResource.Type.TOPIC, topics.removed(in)));
       case DELEGATION_TOKEN -> security.tokenSet(in);
       case SCRAM_USER -> security.userSet(in);
-      case FEATURE_LEVEL -> features.put(in.string(), in.int16());
+      case FEATURE_LEVEL -> features.put(in.readText(), in.readShort());
       case CLIENT_QUOTA -> security.quota(in);
       case PRODUCER_IDS -> {
-        in.int32();
-        in.int64();
-        nextProducerId = in.int64();
+        in.readInt();
+        in.readLong();
+        nextProducerId = in.readLong();
       }
       case ACL -> security.ruleAdded(in);
       case REMOVE_ACL -> security.ruleRemoved(in);
@@ -269,10 +269,11 @@ public final class KafkaCluster {
   }
 
   private void config(Fields in) {
-    ConfigResource resource = new ConfigResource(ConfigResource.Type.forId(in.int8()), in.string());
+    ConfigResource resource =
+        new ConfigResource(ConfigResource.Type.forId(in.readByte()), in.readText());
     Map<String, String> settings = configs.computeIfAbsent(resource, each -> new TreeMap<>());
-    String name = in.string();
-    String value = in.nullableString();
+    String name = in.readText();
+    String value = in.readNullableText();
     if (value == null) {
       settings.remove(name);
     } else {

@@ -35,27 +35,29 @@ final class KafkaSecurity {
 
   void ruleAdded(Fields in) {
     rules.put(
-        in.uuid(),
+        in.readUuid(),
         new AclBinding(
             new ResourcePattern(
-                ResourceType.fromCode(in.int8()), in.string(), PatternType.fromCode(in.int8())),
+                ResourceType.fromCode(in.readByte()),
+                in.readText(),
+                PatternType.fromCode(in.readByte())),
             new AccessControlEntry(
-                in.string(),
-                in.string(),
-                AclOperation.fromCode(in.int8()),
-                AclPermissionType.fromCode(in.int8()))));
+                in.readText(),
+                in.readText(),
+                AclOperation.fromCode(in.readByte()),
+                AclPermissionType.fromCode(in.readByte()))));
   }
 
   void ruleRemoved(Fields in) {
-    rules.remove(in.uuid());
+    rules.remove(in.readUuid());
   }
 
   void userSet(Fields in) {
     User user = user(in);
-    byte[] salt = in.bytes();
-    byte[] storedKey = in.bytes();
-    byte[] serverKey = in.bytes();
-    users.put(user, ScramKeys.of(new ScramCredential(salt, storedKey, serverKey, in.int32())));
+    byte[] salt = in.readBytes();
+    byte[] storedKey = in.readBytes();
+    byte[] serverKey = in.readBytes();
+    users.put(user, ScramKeys.of(new ScramCredential(salt, storedKey, serverKey, in.readInt())));
   }
 
   void userRemoved(Fields in) {
@@ -63,8 +65,8 @@ final class KafkaSecurity {
   }
 
   private static User user(Fields in) {
-    String name = in.string();
-    byte mechanism = in.int8();
+    String name = in.readText();
+    byte mechanism = in.readByte();
     return switch (mechanism) {
       case 1 -> new User(name, ScramMechanism.SCRAM_SHA_256);
       case 2 -> new User(name, ScramMechanism.SCRAM_SHA_512);
@@ -74,18 +76,18 @@ final class KafkaSecurity {
 
   void quota(Fields in) {
     Map<String, String> entity = new HashMap<>();
-    in.list(
+    in.readList(
         () -> {
-          String type = in.string();
-          String name = in.nullableString();
-          in.tags();
+          String type = in.readText();
+          String name = in.readNullableText();
+          in.readTags();
           return entity.put(type, name);
         });
     Map<String, Double> limits =
         quotas.computeIfAbsent(new ClientQuotaEntity(entity), each -> new HashMap<>());
-    String limit = in.string();
-    double value = in.float64();
-    boolean removed = in.bool();
+    String limit = in.readText();
+    double value = in.readDouble();
+    boolean removed = in.readBoolean();
     if (removed) {
       limits.remove(limit);
     } else {
@@ -94,18 +96,18 @@ final class KafkaSecurity {
   }
 
   void tokenSet(Fields in) {
-    String owner = in.string();
-    String requester = in.string();
-    List<String> renewers = in.list(in::string);
-    long issuedMs = in.int64();
-    long maxMs = in.int64();
-    long expiryMs = in.int64();
-    String id = in.string();
+    String owner = in.readText();
+    String requester = in.readText();
+    List<String> renewers = in.readList(in::readText);
+    long issuedMs = in.readLong();
+    long maxMs = in.readLong();
+    long expiryMs = in.readLong();
+    String id = in.readText();
     tokens.put(id, new DelegationToken(id, owner, requester, renewers, issuedMs, expiryMs, maxMs));
   }
 
   void tokenRemoved(Fields in) {
-    tokens.remove(in.string());
+    tokens.remove(in.readText());
   }
 
   List<SecurityEvent> founding() {

@@ -37,13 +37,13 @@ final class KafkaTopics {
   private record Topic(String name, TreeMap<Integer, PartitionImage> partitions) {}
 
   void created(Fields in) {
-    String name = in.string();
-    topics.put(in.uuid(), new Topic(name, new TreeMap<>()));
+    String name = in.readText();
+    topics.put(in.readUuid(), new Topic(name, new TreeMap<>()));
   }
 
   /** Returns the removed topic's name. */
   String removed(Fields in) {
-    Uuid id = in.uuid();
+    Uuid id = in.readUuid();
     String name = topic(id).name();
     topics.remove(id);
     return name;
@@ -53,17 +53,17 @@ final class KafkaTopics {
    * @param version 1 added the directories, 2 the eligible leader replicas
    */
   void partition(Fields in, int version) {
-    int index = in.int32();
-    Topic topic = topic(in.uuid());
-    List<Integer> replicas = in.int32s();
-    List<Integer> inSync = in.int32s();
-    List<Integer> removing = in.int32s();
-    List<Integer> adding = in.int32s();
-    int leader = in.int32();
-    int leaderEpoch = in.int32();
-    int partitionEpoch = in.int32();
-    List<Uuid> directories = version < 1 ? List.of() : in.uuids();
-    Map<Integer, Fields> tags = in.tags();
+    int index = in.readInt();
+    Topic topic = topic(in.readUuid());
+    List<Integer> replicas = in.readInts();
+    List<Integer> inSync = in.readInts();
+    List<Integer> removing = in.readInts();
+    List<Integer> adding = in.readInts();
+    int leader = in.readInt();
+    int leaderEpoch = in.readInt();
+    int partitionEpoch = in.readInt();
+    List<Uuid> directories = version < 1 ? List.of() : in.readUuids();
+    Map<Integer, Fields> tags = in.readTags();
     topic
         .partitions()
         .put(
@@ -81,17 +81,18 @@ final class KafkaTopics {
   }
 
   void partitionChanged(Fields in) {
-    int index = in.int32();
-    Topic topic = topic(in.uuid());
+    int index = in.readInt();
+    Topic topic = topic(in.readUuid());
     PartitionImage old = topic.partitions().get(index);
     if (old == null) {
       throw new IllegalArgumentException(
           "%s has no partition %d to change".formatted(topic.name(), index));
     }
-    Map<Integer, Fields> tags = in.tags();
+    Map<Integer, Fields> tags = in.readTags();
     List<Integer> replicas = brokers(tags, REPLICAS, old.replicas());
-    List<Uuid> directories = tags.containsKey(DIRECTORIES) ? tags.get(DIRECTORIES).uuids() : null;
-    int leader = tags.containsKey(LEADER) ? tags.get(LEADER).int32() : SAME_LEADER;
+    List<Uuid> directories =
+        tags.containsKey(DIRECTORIES) ? tags.get(DIRECTORIES).readUuids() : null;
+    int leader = tags.containsKey(LEADER) ? tags.get(LEADER).readInt() : SAME_LEADER;
     boolean sameLeader = leader == SAME_LEADER;
     int leaderNow = sameLeader ? old.leader() : leader;
     topic
@@ -114,7 +115,7 @@ final class KafkaTopics {
 
   /** Eligible leader replicas count no longer: of one topic, or of all if the name is empty. */
   void eligibleCleared(Fields in) {
-    String name = in.string();
+    String name = in.readText();
     for (Topic topic : topics.values()) {
       if (name.isEmpty() || name.equals(topic.name())) {
         topic.partitions().replaceAll((index, partition) -> withoutEligible(partition));
@@ -137,7 +138,7 @@ final class KafkaTopics {
 
   private static List<Integer> brokers(
       Map<Integer, Fields> tags, int tag, List<Integer> otherwise) {
-    List<Integer> given = tags.containsKey(tag) ? tags.get(tag).int32s() : null;
+    List<Integer> given = tags.containsKey(tag) ? tags.get(tag).readInts() : null;
     return given == null ? otherwise : given;
   }
 
