@@ -251,6 +251,26 @@ public class PermissionsTest extends JUnitSuite {
     }
   }
 
+  /** A field that a version lacks can't be written, and the client would lose its connection. */
+  @Test
+  public void refusalsReachClientsOfEveryVersion() {
+    for (Line latest : table()) {
+      List<String> needs = latest.needs();
+      if (needs.get(0).matches(".* (CLUSTER|USER) .*")) {
+        continue; // refused as a whole, which some old versions can't say
+      }
+      for (short version : latest.api().allVersions()) {
+        boolean hasIdsTooEarly =
+            latest.api() == ApiKeys.METADATA && (version == 10 || version == 11);
+        if (!hasIdsTooEarly) {
+          Line line = new Line(latest.api(), version, needs);
+          Map<Errors, Integer> errors = call(line, needs.subList(0, needs.size() - 1));
+          assertFalse(line + ": " + errors, authorizationErrors(errors).isEmpty());
+        }
+      }
+    }
+  }
+
   @Test
   public void listsLeaveOutWhatTheSenderMayNotSee() {
     images.apply(

@@ -48,6 +48,9 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Permissions for the APIs of consumer groups; for OffsetFetch see {@link OffsetFetchCheck}. */
 public final class GroupPermissions {
+  /** The first version of DescribeGroups whose groups have a message. */
+  private static final short WITH_MESSAGES = 6;
+
   private GroupPermissions() {}
 
   public static PermissionCheck<FindCoordinatorRequestData, FindCoordinatorResponseData>
@@ -117,14 +120,20 @@ public final class GroupPermissions {
 
   public static PermissionCheck<DescribeGroupsRequestData, DescribeGroupsResponseData>
       describeGroups() {
-    return describe(
-        DescribeGroupsRequestData::groups,
-        DescribeGroupsResponseData::groups,
-        DescribeGroupsResponseData::setGroups,
-        (id, error) -> DescribeGroupsResponse.groupError(id, error, error.message()),
-        (access, group) ->
-            group.setAuthorizedOperations(
-                operations(access, group.groupId(), group.authorizedOperations())));
+    return (access, request, handler) -> {
+      boolean hasMessages = access.context().apiVersion() >= WITH_MESSAGES;
+      return describe(
+              DescribeGroupsRequestData::groups,
+              DescribeGroupsResponseData::groups,
+              DescribeGroupsResponseData::setGroups,
+              (id, error) ->
+                  DescribeGroupsResponse.groupError(
+                      id, error, hasMessages ? error.message() : null),
+              (sender, group) ->
+                  group.setAuthorizedOperations(
+                      operations(sender, group.groupId(), group.authorizedOperations())))
+          .serve(access, request, handler);
+    };
   }
 
   public static PermissionCheck<
