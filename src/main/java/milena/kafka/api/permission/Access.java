@@ -40,20 +40,27 @@ public record Access(Authorizer authorizer, RequestContext context) {
         == AuthorizationResult.ALLOWED;
   }
 
-  /** Fails the request with this error unless the sender may do this. */
-  public void require(Errors error, AclOperation operation, ResourceType type, String name) {
+  /** Fails the request unless the sender may do this to a resource. */
+  public void require(AclOperation operation, ResourceType type, String name) {
     if (!allows(operation, type, name)) {
-      throw error.exception();
+      throw error(type).exception();
     }
   }
 
   /** Fails the request unless the sender may do this to the cluster. */
   public void requireOnCluster(AclOperation operation) {
-    require(
-        Errors.CLUSTER_AUTHORIZATION_FAILED,
-        operation,
-        ResourceType.CLUSTER,
-        Resource.CLUSTER_NAME);
+    require(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+  }
+
+  /** The error that clients get for a forbidden resource. */
+  static Errors error(ResourceType type) {
+    return switch (type) {
+      case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;
+      case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;
+      case TRANSACTIONAL_ID -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+      case USER -> Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
+      default -> Errors.CLUSTER_AUTHORIZATION_FAILED;
+    };
   }
 
   /**

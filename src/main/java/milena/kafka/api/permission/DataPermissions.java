@@ -54,11 +54,7 @@ public final class DataPermissions {
         if (id == null) {
           throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception();
         }
-        access.require(
-            Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-            AclOperation.WRITE,
-            ResourceType.TRANSACTIONAL_ID,
-            id);
+        access.require(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
       }
       if (request.acks() != 0) {
         return answered.serve(access, request, handler);

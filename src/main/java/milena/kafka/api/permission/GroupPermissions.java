@@ -63,7 +63,7 @@ public final class GroupPermissions {
       if (request.keyType() == CoordinatorType.SHARE.id()) {
         access.requireOnCluster(AclOperation.CLUSTER_ACTION);
       } else if (access.context().apiVersion() < FindCoordinatorRequest.MIN_BATCHED_VERSION) {
-        access.require(PermissionCheck.error(type), AclOperation.DESCRIBE, type, request.key());
+        access.require(AclOperation.DESCRIBE, type, request.key());
       } else {
         return ItemList.plain(
                 FindCoordinatorRequestData::coordinatorKeys,
@@ -152,11 +152,7 @@ public final class GroupPermissions {
   static <Q extends ApiMessage, R extends ApiMessage> PermissionCheck<Q, R> member(
       Function<Q, String> group, Function<Q, Collection<String>> topics) {
     return (access, request, handler) -> {
-      access.require(
-          Errors.GROUP_AUTHORIZATION_FAILED,
-          AclOperation.READ,
-          ResourceType.GROUP,
-          group.apply(request));
+      access.require(AclOperation.READ, ResourceType.GROUP, group.apply(request));
       Collection<String> named = topics.apply(request);
       if (named != null
           && !access.allowed(AclOperation.DESCRIBE, ResourceType.TOPIC, named).containsAll(named)) {

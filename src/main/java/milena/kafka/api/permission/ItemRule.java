@@ -53,7 +53,7 @@ interface ItemRule<I> {
       }
       Predicate<I> isForbidden =
           item -> name.apply(item) != null && !allowed.contains(name.apply(item));
-      return takeIf(items, isForbidden, PermissionCheck.error(type));
+      return takeIf(items, isForbidden, Access.error(type));
     };
   }
 

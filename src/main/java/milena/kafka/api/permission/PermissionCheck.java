@@ -5,7 +5,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -58,7 +57,7 @@ public interface PermissionCheck<Q extends ApiMessage, R extends ApiMessage> {
   static <Q extends ApiMessage, R extends ApiMessage> PermissionCheck<Q, R> whole(
       AclOperation operation, ResourceType type, Function<Q, String> name) {
     return (access, request, handler) -> {
-      access.require(error(type), operation, type, name.apply(request));
+      access.require(operation, type, name.apply(request));
       return handler.apply(request);
     };
   }
@@ -74,15 +73,5 @@ public interface PermissionCheck<Q extends ApiMessage, R extends ApiMessage> {
                   hide.accept(access, response);
                   return response;
                 });
-  }
-
-  /** The error that clients get for a forbidden resource. */
-  static Errors error(ResourceType type) {
-    return switch (type) {
-      case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;
-      case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;
-      case TRANSACTIONAL_ID -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-      default -> Errors.CLUSTER_AUTHORIZATION_FAILED;
-    };
   }
 }

@@ -10,7 +10,6 @@ import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData.DescribedDelegationToken;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -23,11 +22,7 @@ public final class TokenPermissions {
     return (access, request, handler) -> {
       KafkaPrincipal owner = owner(access.context(), request);
       if (!owner.equals(access.context().principal())) {
-        access.require(
-            Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
-            AclOperation.CREATE_TOKENS,
-            ResourceType.USER,
-            owner.toString());
+        access.require(AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString());
       }
       return handler.apply(request);
     };

@@ -44,27 +44,15 @@ public final class TransactionPermissions {
     return (access, request, handler) -> {
       String id = request.transactionalId();
       if (id != null) {
-        requireWrite(access, id);
+        access.require(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
         if (request.enable2Pc()) {
-          access.require(
-              Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-              AclOperation.TWO_PHASE_COMMIT,
-              ResourceType.TRANSACTIONAL_ID,
-              id);
+          access.require(AclOperation.TWO_PHASE_COMMIT, ResourceType.TRANSACTIONAL_ID, id);
         }
       } else if (!access.allowsAny(AclOperation.WRITE, ResourceType.TOPIC)) {
         access.requireOnCluster(AclOperation.IDEMPOTENT_WRITE);
       }
       return handler.apply(request);
     };
-  }
-
-  private static void requireWrite(Access access, String transactionalId) {
-    access.require(
-        Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-        AclOperation.WRITE,
-        ResourceType.TRANSACTIONAL_ID,
-        transactionalId);
   }
 
   /** Adds all partitions or none. */
@@ -76,7 +64,8 @@ public final class TransactionPermissions {
         access.requireOnCluster(AclOperation.CLUSTER_ACTION);
         return handler.apply(request);
       }
-      requireWrite(access, request.v3AndBelowTransactionalId());
+      access.require(
+          AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.v3AndBelowTransactionalId());
       List<String> names =
           request.v3AndBelowTopics().stream().map(AddPartitionsToTxnTopic::name).toList();
       Set<String> allowed = access.allowed(AclOperation.WRITE, ResourceType.TOPIC, names);

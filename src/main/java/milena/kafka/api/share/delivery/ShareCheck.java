@@ -6,7 +6,6 @@ import milena.kafka.api.RequestContext;
 import milena.kafka.api.permission.Access;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Authorizer;
 
@@ -18,11 +17,7 @@ record ShareCheck<Q extends ApiMessage>(Authorizer authorizer, ShareApi<Q> handl
   @Override
   public CompletionStage<? extends ApiMessage> handle(RequestContext context, Q request) {
     Access access = new Access(authorizer, context);
-    access.require(
-        Errors.GROUP_AUTHORIZATION_FAILED,
-        AclOperation.READ,
-        ResourceType.GROUP,
-        handler.groupId(request));
+    access.require(AclOperation.READ, ResourceType.GROUP, handler.groupId(request));
     return handler.handle(
         context, request, topic -> access.allows(AclOperation.READ, ResourceType.TOPIC, topic));
   }
