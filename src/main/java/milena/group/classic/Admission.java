@@ -6,7 +6,6 @@ import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupResponse.Joined;
-import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -107,39 +106,24 @@ final class Admission<A> {
   /** A static member has restarted and joins without its previous member id. */
   private void replaceStatic(Join join, String oldId, String newId, A from, GroupTurn<A> turn) {
     String oldLeader = members.leader();
-    Member<A> old = members.find(oldId);
-    if (old.joining != null) {
-      turn.reply(old.joining, Joined.failed(Errors.FENCED_INSTANCE_ID, oldId));
-    }
-    if (old.syncing != null) {
-      turn.reply(old.syncing, Synced.failed(Errors.FENCED_INSTANCE_ID));
-    }
+    members.find(oldId).refuseParked(Errors.FENCED_INSTANCE_ID, oldId, turn);
     Member<A> member = members.replace(oldId, newId);
     rebalance.replaced(oldId, newId);
     member.update(join);
     member.extendSession(turn.nowMs());
-    switch (rebalance.state()) {
-      case STABLE -> {
-        if (members.elect().equals(generation.protocolName())) {
-          // The new instance takes over the assignment, without a rebalance.
-          Map<String, byte[]> assignments = new LinkedHashMap<>();
-          members.all().forEach(m -> assignments.put(m.id(), m.assignment()));
-          turn.write(new MembershipStored(rebalance.toMetadata(assignments)));
-          boolean leads = join.understandsSkipAssignment() && members.isLeader(newId);
-          String shownLeader = join.understandsSkipAssignment() ? members.leader() : oldLeader;
-          turn.reply(from, generation.joined(member, leads, shownLeader, leads));
-        } else {
-          rebalance.park(member, from, turn);
-          rebalance.startOrComplete(turn);
-        }
-      }
-      case COMPLETING_REBALANCE, PREPARING_REBALANCE -> {
-        // The leader may already have assigned partitions to the old id, so all members must
-        // rejoin.
-        rebalance.park(member, from, turn);
-        rebalance.startOrComplete(turn);
-      }
-      case EMPTY -> throw new IllegalStateException("An empty group has a member: " + oldId);
+    if (rebalance.state() == ClassicState.STABLE
+        && members.elect().equals(generation.protocolName())) {
+      // The new instance takes over the assignment, without a rebalance.
+      Map<String, byte[]> assignments = new LinkedHashMap<>();
+      members.all().forEach(m -> assignments.put(m.id(), m.assignment()));
+      turn.write(new MembershipStored(rebalance.toMetadata(assignments)));
+      boolean leads = join.understandsSkipAssignment() && members.isLeader(newId);
+      String shownLeader = join.understandsSkipAssignment() ? members.leader() : oldLeader;
+      turn.reply(from, generation.joined(member, leads, shownLeader, leads));
+    } else {
+      // The protocol changes, or the leader may already have assigned partitions to the old id.
+      rebalance.park(member, from, turn);
+      rebalance.startOrComplete(turn);
     }
   }
 

@@ -22,7 +22,6 @@ import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse.HeartbeatAnswered;
-import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
@@ -310,14 +309,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
 
   /** Answers all parked requests, so that the members join the group that takes over. */
   public void interrupt(GroupTurn<A> turn) {
-    for (Member<A> member : members.all()) {
-      if (member.joining != null) {
-        turn.reply(member.joining, Joined.failed(Errors.REBALANCE_IN_PROGRESS, member.id()));
-      }
-      if (member.syncing != null) {
-        turn.reply(member.syncing, Synced.failed(Errors.REBALANCE_IN_PROGRESS));
-      }
-    }
+    members.all().forEach(m -> m.refuseParked(Errors.REBALANCE_IN_PROGRESS, m.id(), turn));
   }
 
   private Errors check(String memberId, String instanceId, int itsGeneration) {

@@ -6,6 +6,10 @@ import java.util.Set;
 import milena.group.message.GroupMetadata.MemberMetadata;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Protocol;
+import milena.group.message.GroupResponse.Joined;
+import milena.group.message.GroupResponse.Synced;
+import milena.group.message.GroupTurn;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A member with its metadata, assignment, parked requests and session deadline.
@@ -153,13 +157,27 @@ final class Member<A> {
     sessionDeadlineMs = nowMs + sessionTimeoutMs;
   }
 
+  /**
+   * Answers the member's parked requests with an error.
+   *
+   * @param shownId the member id in the answer to its join
+   */
+  void refuseParked(Errors error, String shownId, GroupTurn<A> turn) {
+    if (joining != null) {
+      turn.reply(joining, Joined.failed(error, shownId));
+    }
+    if (syncing != null) {
+      turn.reply(syncing, Synced.failed(error));
+    }
+  }
+
   /** Whether a parked request proves that the member is alive. */
   boolean isExcusedFromHeartbeats() {
     return !isNew && (joining != null || syncing != null);
   }
 
   boolean supports(String protocolName) {
-    return protocols.stream().anyMatch(p -> p.name().equals(protocolName));
+    return Protocol.find(protocols, protocolName) != null;
   }
 
   List<Protocol> protocols() {
@@ -168,12 +186,8 @@ final class Member<A> {
 
   /** The member's metadata for this assignor; empty if it doesn't support it. */
   byte[] metadata(String protocolName) {
-    for (Protocol protocol : protocols) {
-      if (protocol.name().equals(protocolName)) {
-        return protocol.metadata();
-      }
-    }
-    return NOTHING;
+    Protocol protocol = Protocol.find(protocols, protocolName);
+    return protocol == null ? NOTHING : protocol.metadata();
   }
 
   /** The member's preferred candidate: clients list protocols by preference. */

@@ -2,6 +2,7 @@ package milena.group.classic;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -179,12 +180,6 @@ final class Membership<A> {
     for (Member<A> member : byId.values()) {
       votes.merge(member.vote(candidates), 1, Integer::sum);
     }
-    String elected = null;
-    for (Map.Entry<String, Integer> entry : votes.entrySet()) {
-      if (elected == null || entry.getValue() > votes.get(elected)) {
-        elected = entry.getKey();
-      }
-    }
-    return elected;
+    return Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 }

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import milena.common.config.GroupsConfig.ClassicConfig;
+import milena.group.message.Deadlines;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupResponse.Joined;
@@ -33,7 +34,8 @@ final class Rebalance<A> {
   private ClassicState state = ClassicState.EMPTY;
   private long stateSinceMs = -1;
 
-  private final PendingMembers pending = new PendingMembers();
+  /** Member ids that clients must still join with (KIP-394). */
+  private final Deadlines pending = new Deadlines();
 
   /** Members of this generation that have not synced. */
   private final Set<String> unsynced = new HashSet<>();
@@ -73,11 +75,11 @@ final class Rebalance<A> {
 
   /** Whether this id was assigned to a client that has not joined with it yet. */
   boolean isPending(String id) {
-    return pending.contains(id);
+    return pending.has(id);
   }
 
   void addPending(String id, long untilMs) {
-    pending.add(id, untilMs);
+    pending.set(id, untilMs);
   }
 
   void forget(String id) {
@@ -90,12 +92,7 @@ final class Rebalance<A> {
     Member<A> removed = members.remove(id);
     forget(id);
     if (removed != null) {
-      if (removed.joining != null) {
-        turn.reply(removed.joining, Joined.failed(Errors.UNKNOWN_MEMBER_ID, ""));
-      }
-      if (removed.syncing != null) {
-        turn.reply(removed.syncing, Synced.failed(Errors.UNKNOWN_MEMBER_ID));
-      }
+      removed.refuseParked(Errors.UNKNOWN_MEMBER_ID, "", turn);
     }
   }
 
@@ -125,7 +122,7 @@ final class Rebalance<A> {
   }
 
   long nextDeadlineMs() {
-    return Math.min(pending.nextDeadlineMs(), Math.min(joinDeadlineMs, syncDeadlineMs));
+    return Math.min(pending.nextMs(), Math.min(joinDeadlineMs, syncDeadlineMs));
   }
 
   // The joins -------------------------------------------------------------------------------
@@ -248,7 +245,7 @@ final class Rebalance<A> {
 
   /** Drops pending members whose time to join is over. */
   void expirePending(GroupTurn<A> turn) {
-    if (pending.expire(turn.nowMs())) {
+    if (!pending.expire(turn.nowMs()).isEmpty()) {
       completeIfAllJoined(turn);
     }
   }

@@ -1,7 +1,6 @@
 package milena.group.consumer;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -127,7 +126,7 @@ final class ClassicMembers {
   private Errors check(Join join, boolean isNew) {
     if (config.migration() == MigrationPolicy.DISABLED
         || !EmbeddedProtocol.TYPE.equals(join.protocolType())
-        || !canAgreeOn(join.protocols(), join.memberId())) {
+        || state.agreed(join.protocols(), join.memberId()).isEmpty()) {
       return Errors.INCONSISTENT_GROUP_PROTOCOL;
     }
     String holder = state.idOf(join.instanceId());
@@ -143,22 +142,6 @@ final class ClassicMembers {
       return Errors.NONE;
     }
     return holder == null ? Errors.UNKNOWN_MEMBER_ID : Errors.FENCED_INSTANCE_ID;
-  }
-
-  /** Whether all classic members have one of these protocols, for the case that they are left. */
-  private boolean canAgreeOn(List<Protocol> protocols, String joining) {
-    Set<String> common = new HashSet<>();
-    protocols.forEach(protocol -> common.add(protocol.name()));
-    state
-        .members()
-        .forEach(
-            (id, member) -> {
-              if (member.isClassic() && !id.equals(joining)) {
-                common.retainAll(
-                    member.classic().protocols().stream().map(Protocol::name).toList());
-              }
-            });
-    return !common.isEmpty();
   }
 
   // Staying ---------------------------------------------------------------------------------

@@ -115,20 +115,11 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
     if (former != null) {
       staticMembers.replace(former, id, draft);
     }
-    Assignment<TopicIdPartition> before = state.assignment(id);
-    Assignment<TopicIdPartition> now =
-        advance(id, request.member(state.member(id)), request.owned(), draft);
-    boolean isNews =
-        request.isJoining()
-            || request.epoch() < before.epoch()
-            || request.isFull()
-            || !now.assignsSameAs(before);
+    Set<TopicIdPartition> news = beat(request, draft);
+    Assignment<TopicIdPartition> its = state.assignment(id);
+    int intervalMs = intervalMs(its, heartbeatIntervalMs(draft.turn()));
     return new ConsumerResponse.Heartbeat(
-        id,
-        now.epoch(),
-        intervalMs(now, heartbeatIntervalMs(draft.turn())),
-        isNews ? now.assigned().keySet() : null,
-        patterns.due(draft.turn()));
+        id, its.epoch(), intervalMs, news, patterns.due(draft.turn()));
   }
 
   /**
@@ -153,7 +144,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
         version != checkedVersion && (checkedVersion < 0 || nowMs - checkedMs >= TOPIC_CHECK_MS);
     if (isChanged || mayTopicsHaveChanged) {
       patterns.forgetUnused(draft);
-      draft.raiseEpoch(isChanged);
+      super.updateEpoch(isChanged, draft);
       checkedVersion = version;
       checkedMs = nowMs;
     }
@@ -162,7 +153,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
   @Override
   protected void membersRemoved(Draft<ConsumerMember, TopicIdPartition> draft) {
     patterns.forgetUnused(draft);
-    draft.raiseEpoch(true);
+    super.membersRemoved(draft);
     Downgrade.writeIfDue(state, config, draft.turn());
   }
 

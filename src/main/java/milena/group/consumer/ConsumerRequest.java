@@ -7,6 +7,7 @@ import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupType;
+import milena.group.modern.Assignment;
 import milena.group.modern.MemberHeartbeat;
 
 /** Requests that only consumer groups know (KIP-848). Others answer GROUP_ID_NOT_FOUND. */
@@ -32,7 +33,7 @@ public sealed interface ConsumerRequest extends GroupRequest {
       String pattern,
       String assignor,
       Set<TopicIdPartition> owned)
-      implements ConsumerRequest, MemberHeartbeat<TopicIdPartition> {
+      implements ConsumerRequest, MemberHeartbeat<ConsumerMember, TopicIdPartition> {
 
     /** A static member leaves, and keeps its partitions until its session ends. */
     public static final int LEAVES_FOR_A_WHILE = -2;
@@ -47,17 +48,16 @@ public sealed interface ConsumerRequest extends GroupRequest {
       return isJoining() ? GroupType.CONSUMER : null;
     }
 
-    /** Clients say everything when they join, and after an answer was lost. */
-    boolean isFull() {
-      return rebalanceTimeoutMs >= 0 && (topics != null || pattern != null) && owned != null;
+    /** A member repeats its epoch after an answer was lost, or says everything anew. */
+    @Override
+    public boolean mayHaveMissed(Assignment<TopicIdPartition> had) {
+      boolean isFull =
+          rebalanceTimeoutMs >= 0 && (topics != null || pattern != null) && owned != null;
+      return epoch < had.epoch() || isFull;
     }
 
-    /**
-     * The member with what it has said now.
-     *
-     * @param known what it has said before; null for a new member
-     */
-    ConsumerMember member(ConsumerMember known) {
+    @Override
+    public ConsumerMember member(ConsumerMember known) {
       ConsumerMember before = known == null ? ConsumerMember.UNKNOWN : known;
       String newest = pattern == null ? before.pattern() : pattern;
       return new ConsumerMember(

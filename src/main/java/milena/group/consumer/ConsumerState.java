@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
 import milena.group.consumer.PatternStored.MatchedTopics;
+import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupType;
 import milena.group.modern.GroupState;
 import milena.group.modern.ModernEvent;
@@ -85,6 +86,25 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
     return ids == null ? null : ids.first();
   }
 
+  /**
+   * Those of the protocols that all classic members support, for the case that they are left.
+   *
+   * @param exceptId a member that doesn't count; null for none
+   */
+  List<Protocol> agreed(List<Protocol> protocols, String exceptId) {
+    List<Protocol> common = new ArrayList<>(protocols);
+    members()
+        .forEach(
+            (id, member) -> {
+              if (member.isClassic() && !id.equals(exceptId)) {
+                common.removeIf(
+                    protocol ->
+                        Protocol.find(member.classic().protocols(), protocol.name()) == null);
+              }
+            });
+    return common;
+  }
+
   @Override
   public boolean isStored() {
     return super.isStored() || !patterns.isEmpty();
@@ -118,7 +138,7 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
   @Override
   protected List<ModernEvent> groupRemoval(TargetEpochStored target, EpochStored group) {
     List<ModernEvent> events = new ArrayList<>(patternRemoval(any -> true));
-    events.addAll(List.of(target, group));
+    events.addAll(super.groupRemoval(target, group));
     return events;
   }
 }

@@ -1,9 +1,8 @@
 package milena.group.consumer;
 
-import java.util.LinkedHashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map.Entry;
-import java.util.Set;
 import milena.common.config.GroupsConfig.ConsumerConfig;
 import milena.group.consumer.ConsumerMember.ClassicMember;
 import milena.group.message.GroupEvent.MembershipStored;
@@ -20,34 +19,19 @@ final class Downgrade {
   private Downgrade() {}
 
   static void writeIfDue(ConsumerState state, ConsumerConfig config, GroupTurn<?> turn) {
-    if (isDue(state, config)) {
-      write(state, turn);
-    }
-  }
-
-  private static boolean isDue(ConsumerState state, ConsumerConfig config) {
-    return config.migration().allowsDowngrade()
-        && !state.members().isEmpty()
-        && state.members().size() <= config.maxClassicSize()
-        && state.members().values().stream().allMatch(ConsumerMember::isClassic)
-        && !commonProtocols(state).isEmpty();
-  }
-
-  private static Set<String> commonProtocols(ConsumerState state) {
-    Set<String> common = null;
-    for (ConsumerMember member : state.members().values()) {
-      List<String> names = member.classic().protocols().stream().map(Protocol::name).toList();
-      if (common == null) {
-        common = new LinkedHashSet<>(names);
-      } else {
-        common.retainAll(names);
+    Collection<ConsumerMember> members = state.members().values();
+    if (config.migration().allowsDowngrade()
+        && !members.isEmpty()
+        && members.size() <= config.maxClassicSize()
+        && members.stream().allMatch(ConsumerMember::isClassic)) {
+      List<Protocol> agreed = state.agreed(members.iterator().next().classic().protocols(), null);
+      if (!agreed.isEmpty()) {
+        write(state, agreed.get(0).name(), turn);
       }
     }
-    return common;
   }
 
-  private static void write(ConsumerState state, GroupTurn<?> turn) {
-    String protocol = commonProtocols(state).iterator().next();
+  private static void write(ConsumerState state, String protocol, GroupTurn<?> turn) {
     List<MemberMetadata> members =
         state.members().entrySet().stream()
             .map(member -> toMetadata(member, protocol, state, turn))
@@ -74,12 +58,6 @@ final class Downgrade {
       GroupTurn<?> turn) {
     ConsumerMember member = entry.getValue();
     ClassicMember classic = member.classic();
-    byte[] subscription =
-        classic.protocols().stream()
-            .filter(its -> its.name().equals(protocol))
-            .findFirst()
-            .orElseThrow()
-            .metadata();
     byte[] checked = classic.protocols().get(0).metadata(); // a join reads only the first
     return new MemberMetadata(
         entry.getKey(),
@@ -88,7 +66,7 @@ final class Downgrade {
         member.clientHost(),
         member.rebalanceTimeoutMs(),
         classic.sessionTimeoutMs(),
-        subscription,
+        Protocol.find(classic.protocols(), protocol).metadata(),
         EmbeddedProtocol.writeAssignment(
             state.assignment(entry.getKey()).held(), checked, turn.topics()));
   }

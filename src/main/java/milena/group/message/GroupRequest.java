@@ -20,7 +20,13 @@ public interface GroupRequest {
   }
 
   /** An assignor that a member supports, with the member's metadata for it. */
-  record Protocol(String name, byte[] metadata) {}
+  record Protocol(String name, byte[] metadata) {
+
+    /** The first of a member's protocols that has this name; null if none has. */
+    public static Protocol find(List<Protocol> protocols, String name) {
+      return protocols.stream().filter(each -> each.name.equals(name)).findFirst().orElse(null);
+    }
+  }
 
   /**
    * JoinGroup: a member joins or rejoins.

@@ -14,12 +14,12 @@ import org.apache.kafka.common.protocol.Errors;
 public record Admission<M extends ModernMember, P>(GroupState<M, P> state, int maxSize) {
 
   /** NONE if the sender is a member as the group knows it, or may become one. */
-  public Errors check(MemberHeartbeat<P> request) {
+  public Errors check(MemberHeartbeat<M, P> request) {
     return check(request, state.member(request.memberId()) != null);
   }
 
   /** The same, for kinds in which the member id alone doesn't make the sender a member. */
-  public Errors check(MemberHeartbeat<P> request, boolean isMember) {
+  public Errors check(MemberHeartbeat<M, P> request, boolean isMember) {
     if (!request.isJoining() && state.epoch() == 0) {
       return Errors.GROUP_ID_NOT_FOUND;
     }

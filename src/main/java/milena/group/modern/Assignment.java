@@ -55,11 +55,6 @@ public record Assignment<P>(
     return since != null && since <= thatEpoch;
   }
 
-  /** Whether the member may use the same as in the other, whatever their epochs. */
-  public boolean assignsSameAs(Assignment<P> other) {
-    return this == other || assigned.keySet().equals(other.assigned.keySet());
-  }
-
   /** All that the member may still use. */
   public Set<P> held() {
     Set<P> held = new HashSet<>(assigned.keySet());

@@ -6,9 +6,10 @@ import milena.group.message.GroupRequest;
 /**
  * What the heartbeats of all kinds say: a member joins, shows that it lives, or leaves.
  *
+ * @param <M> what a member says about itself
  * @param <P> a partition, or a task in a streams group
  */
-public interface MemberHeartbeat<P> extends GroupRequest {
+public interface MemberHeartbeat<M, P> extends GroupRequest {
   int JOINS = 0;
   int LEAVES = -1;
 
@@ -19,6 +20,20 @@ public interface MemberHeartbeat<P> extends GroupRequest {
 
   /** What the member says it has; null if it doesn't say. */
   Set<P> owned();
+
+  /**
+   * The member with what it has said now. A heartbeat leaves out what hasn't changed.
+   *
+   * @param known what it has said before; null for a new member
+   */
+  M member(M known);
+
+  /**
+   * Whether the member may not know its assignment, although this heartbeat hasn't changed it.
+   *
+   * @param had the assignment before this heartbeat
+   */
+  boolean mayHaveMissed(Assignment<P> had);
 
   default boolean isJoining() {
     return epoch() == JOINS;

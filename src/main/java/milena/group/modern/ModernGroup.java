@@ -24,8 +24,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The members of a consumer, share or streams group: a deterministic, single-threaded state
- * machine. A rebalance happens in the members' heartbeats ({@link #advance}), and nobody waits for
- * all others.
+ * machine. A rebalance happens in the members' heartbeats ({@link #beat}), and nobody waits for all
+ * others.
  *
  * <p>A kind implements {@link #answer}, {@link #assign} and {@link #describe}. It overrides other
  * methods only where Kafka's protocol for it differs. Its settings for a single group begin with
@@ -87,7 +87,22 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
   // Rebalances ------------------------------------------------------------------------------
 
   /**
-   * The steps of every heartbeat that was admitted. Most heartbeats write nothing.
+   * Lets the sender of an admitted heartbeat {@link #advance}. Most heartbeats write nothing.
+   *
+   * @return what the member may use now; null if it knows that
+   */
+  protected final Set<P> beat(MemberHeartbeat<M, P> request, Draft<M, P> draft) {
+    String id = request.memberId();
+    Assignment<P> had = state.assignment(id);
+    Assignment<P> has = advance(id, request.member(state.member(id)), request.owned(), draft);
+    boolean isChanged = has != had && !has.assigned().keySet().equals(had.assigned().keySet());
+    return isChanged || request.isJoining() || request.mayHaveMissed(had)
+        ? has.assigned().keySet()
+        : null;
+  }
+
+  /**
+   * One member's part in a rebalance. It happens within a single request:
    *
    * <pre>
    *   subscription or topics changed  ->  the group epoch grows

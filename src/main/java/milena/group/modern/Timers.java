@@ -2,6 +2,7 @@ package milena.group.modern;
 
 import java.util.SortedSet;
 import java.util.TreeSet;
+import milena.group.message.Deadlines;
 
 /**
  * The members' deadlines. A member is removed when its session ends without a heartbeat, or when it

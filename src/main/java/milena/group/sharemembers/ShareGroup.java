@@ -23,7 +23,6 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
-import milena.group.modern.Assignment;
 import milena.group.modern.Description;
 import milena.group.modern.Draft;
 import milena.group.modern.ModernGroup;
@@ -94,17 +93,14 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
       return new ShareResponse.Heartbeat(
           Heartbeat.LEAVES, heartbeatIntervalMs(turn), null, new Initialization(0, Set.of()));
     }
-    Assignment<TopicIdPartition> before = state.assignment(id);
-    Assignment<TopicIdPartition> now =
-        advance(id, request.member(state.member(id)), request.owned(), draft);
+    Set<TopicIdPartition> news = beat(request, draft);
     boolean isSettled = settledVersion == turn.topics().version();
     Initialization missing = states.initialize(isSettled ? Set.of() : states.missing(turn), draft);
     if (turn.events().isEmpty() && !states.isInitializing()) {
       settledVersion = turn.topics().version();
     }
-    boolean isNews = request.isJoining() || request.topics() != null || !now.assignsSameAs(before);
     return new ShareResponse.Heartbeat(
-        now.epoch(), heartbeatIntervalMs(turn), isNews ? now.assigned().keySet() : null, missing);
+        state.assignment(id).epoch(), heartbeatIntervalMs(turn), news, missing);
   }
 
   /** Creates the group without a member, if it doesn't exist. */
@@ -123,7 +119,8 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
   protected void updateEpoch(boolean isChanged, Draft<ShareMember, TopicIdPartition> draft) {
     if (isChanged || settledVersion != draft.topics().version()) {
       settledVersion = -1;
-      draft.raiseEpoch(isChanged || !state.isTargetBehind() && !isTargetComplete(draft.topics()));
+      super.updateEpoch(
+          isChanged || !state.isTargetBehind() && !isTargetComplete(draft.topics()), draft);
     }
   }
 

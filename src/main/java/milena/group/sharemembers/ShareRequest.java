@@ -5,6 +5,7 @@ import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupType;
+import milena.group.modern.Assignment;
 import milena.group.modern.MemberHeartbeat;
 import org.apache.kafka.common.Uuid;
 
@@ -24,7 +25,7 @@ public sealed interface ShareRequest extends GroupRequest {
       String clientId,
       String clientHost,
       List<String> topics)
-      implements ShareRequest, MemberHeartbeat<TopicIdPartition> {
+      implements ShareRequest, MemberHeartbeat<ShareMember, TopicIdPartition> {
 
     public Heartbeat {
       topics = topics == null ? null : List.copyOf(topics);
@@ -41,12 +42,14 @@ public sealed interface ShareRequest extends GroupRequest {
       return Set.of();
     }
 
-    /**
-     * The member with what it has said now.
-     *
-     * @param known what it has said before; null for a new member
-     */
-    ShareMember member(ShareMember known) {
+    /** A member names its topics anew after an answer was lost. */
+    @Override
+    public boolean mayHaveMissed(Assignment<TopicIdPartition> had) {
+      return topics != null;
+    }
+
+    @Override
+    public ShareMember member(ShareMember known) {
       return new ShareMember(
           rackId == null && known != null ? known.rackId() : rackId,
           clientId,

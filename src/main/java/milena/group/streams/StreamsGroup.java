@@ -13,7 +13,6 @@ import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
-import milena.group.modern.Assignment;
 import milena.group.modern.Description;
 import milena.group.modern.Draft;
 import milena.group.modern.ModernGroup;
@@ -106,18 +105,12 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     if (request.endsApplication() && endedBy == null) {
       endedBy = id;
     }
-    Assignment<Task> before = state.assignment(id);
-    Assignment<Task> now = advance(id, request.member(state.member(id)), request.owned(), draft);
-    Set<Task> assigned = now.assigned().keySet();
-    boolean isNews =
-        request.isJoining()
-            || !now.assignsSameAs(before)
-            || request.owned() != null && !request.owned().equals(assigned);
+    Set<Task> news = beat(request, draft);
     return new StreamsResponse.Heartbeat(
-        now.epoch(),
+        state.assignment(id).epoch(),
         heartbeatIntervalMs(turn),
         statuses(state.member(id), turn),
-        isNews ? assigned : null,
+        news,
         endpoints.epoch(),
         endpoints.epoch() == request.endpointEpoch() ? null : endpoints.all(),
         configured(turn.topics()).missing());

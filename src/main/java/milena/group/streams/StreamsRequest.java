@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupType;
+import milena.group.modern.Assignment;
 import milena.group.modern.MemberHeartbeat;
 import milena.group.streams.StreamsMember.Endpoint;
 
@@ -34,18 +35,19 @@ public sealed interface StreamsRequest extends GroupRequest {
       Endpoint endpoint,
       SortedMap<String, String> clientTags,
       boolean endsApplication)
-      implements StreamsRequest, MemberHeartbeat<Task> {
+      implements StreamsRequest, MemberHeartbeat<StreamsMember, Task> {
 
     public Heartbeat {
       owned = owned == null ? null : Set.copyOf(owned);
     }
 
-    /**
-     * The member with what it has said now.
-     *
-     * @param known what it has said before; null for a new member
-     */
-    StreamsMember member(StreamsMember known) {
+    @Override
+    public boolean mayHaveMissed(Assignment<Task> had) {
+      return owned != null && !owned.equals(had.assigned().keySet());
+    }
+
+    @Override
+    public StreamsMember member(StreamsMember known) {
       StreamsMember before = known == null ? StreamsMember.UNKNOWN : known;
       return new StreamsMember(
           rackId == null ? before.rackId() : rackId,

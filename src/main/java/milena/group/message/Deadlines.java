@@ -1,4 +1,4 @@
-package milena.group.modern;
+package milena.group.message;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,38 +9,42 @@ import java.util.Map;
  * One deadline for each of many members. Most are moved long before they come, so moving one costs
  * next to nothing, and {@link #nextMs} may be too early.
  */
-final class Deadlines {
+public final class Deadlines {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final Map<String, Long> byMember = new HashMap<>();
   private long nextMs = NEVER;
 
   /** Sets a member's deadline, or moves it. */
-  void set(String memberId, long untilMs) {
+  public void set(String memberId, long untilMs) {
     byMember.put(memberId, untilMs);
     nextMs = Math.min(nextMs, untilMs);
   }
 
-  boolean has(String memberId) {
+  public boolean isEmpty() {
+    return byMember.isEmpty();
+  }
+
+  public boolean has(String memberId) {
     return byMember.containsKey(memberId);
   }
 
-  void remove(String memberId) {
+  public void remove(String memberId) {
     byMember.remove(memberId);
   }
 
-  void clear() {
+  public void clear() {
     byMember.clear();
     nextMs = NEVER;
   }
 
   /** No deadline comes before this time; Long.MAX_VALUE if there is none. */
-  long nextMs() {
+  public long nextMs() {
     return nextMs;
   }
 
   /** Removes the deadlines that have passed, and returns their members in order. */
-  List<String> expire(long nowMs) {
+  public List<String> expire(long nowMs) {
     if (nowMs < nextMs) {
       return List.of();
     }
@@ -60,7 +64,7 @@ final class Deadlines {
   }
 
   /** Moves all deadlines by the time in which no heartbeats could arrive. */
-  void prolong(long byMs) {
+  public void prolong(long byMs) {
     byMember.replaceAll((memberId, untilMs) -> untilMs + byMs);
     nextMs = nextMs == NEVER ? NEVER : nextMs + byMs;
   }
