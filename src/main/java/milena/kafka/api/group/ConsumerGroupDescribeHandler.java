@@ -29,21 +29,11 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPa
 import org.apache.kafka.common.protocol.Errors;
 
 /** ConsumerGroupDescribe: the members of consumer groups, with what they have and will have. */
-public final class ConsumerGroupDescribeHandler
+record ConsumerGroupDescribeHandler(
+    GroupAccess groups, GroupProtocols protocols, ImageSource images)
     implements ApiHandler<ConsumerGroupDescribeRequestData> {
   private static final byte CLASSIC_MEMBER = 0;
   private static final byte CONSUMER_MEMBER = 1;
-
-  private final GroupAccess groups;
-  private final GroupProtocols protocols;
-  private final ImageSource images;
-
-  public ConsumerGroupDescribeHandler(
-      GroupAccess groups, GroupProtocols protocols, ImageSource images) {
-    this.groups = groups;
-    this.protocols = protocols;
-    this.images = images;
-  }
 
   @Override
   public CompletionStage<ConsumerGroupDescribeResponseData> handle(

@@ -57,7 +57,10 @@ record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
             .serve(access, request, handler);
   }
 
-  /** For an API whose {@code getErrorResponse} leaves out the items or their messages. */
+  /**
+   * Answers each refused item by a function. The {@code getErrorResponse} of some APIs leaves out
+   * the items or their messages, or changes them.
+   */
   PermissionCheck<Q, R> refuseWith(ItemRule<I> rule, BiFunction<I, Errors, A> answer) {
     return (access, request, handler) -> {
       List<Refused<I>> refused = rule.take(access, items.apply(request));
