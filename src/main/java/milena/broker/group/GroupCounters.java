@@ -8,6 +8,7 @@ import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupEvent.OffsetPending;
 import milena.group.message.GroupEvent.OffsetRemoved;
 import milena.group.message.GroupEvent.OffsetStored;
+import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent.EpochStored;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
@@ -52,12 +53,20 @@ public final class GroupCounters implements Metrics.Source {
       return Count.COMMITTED;
     } else if (event instanceof OffsetRemoved) {
       return Count.REMOVED;
-    } else if (event instanceof MembershipStored stored) {
-      return stored.metadata().members().isEmpty() ? null : Count.CLASSIC;
-    } else if (event instanceof EpochStored stored && !stored.isRemoval()) {
-      return Count.valueOf(stored.type().name());
     }
-    return null;
+    boolean isRebalance =
+        event instanceof MembershipStored stored && !stored.metadata().members().isEmpty()
+            || event instanceof EpochStored && !event.isRemoval();
+    return isRebalance ? rebalancesOf(event.type()) : null;
+  }
+
+  private static Count rebalancesOf(GroupType type) {
+    return switch (type) {
+      case CLASSIC -> Count.CLASSIC;
+      case CONSUMER -> Count.CONSUMER;
+      case SHARE -> Count.SHARE;
+      case STREAMS -> Count.STREAMS;
+    };
   }
 
   @Override

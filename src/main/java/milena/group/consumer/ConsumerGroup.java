@@ -198,7 +198,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
     return target;
   }
 
-  // The rest --------------------------------------------------------------------------------
+  // Descriptions, offsets and sessions ------------------------------------------------------
 
   @Override
   protected GroupResponse describe(

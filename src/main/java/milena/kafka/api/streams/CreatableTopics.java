@@ -6,7 +6,7 @@ import milena.kafka.api.RequestContext;
 
 /** Finds out which topics a client may create. */
 @FunctionalInterface
-public interface CreatableTopics {
+interface CreatableTopics {
   /** On a node without access rules. */
   CreatableTopics ALL = (context, names) -> Set.copyOf(names);
 

@@ -28,8 +28,6 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInf
 
 /** Turns StreamsGroupHeartbeat requests into those of groups, if their form is right. */
 final class HeartbeatRequests {
-  private static final int JOINS = 0;
-  private static final int LEAVES = -1;
 
   private HeartbeatRequests() {}
 
@@ -40,7 +38,7 @@ final class HeartbeatRequests {
   static StreamsRequest read(RequestContext context, StreamsGroupHeartbeatRequestData request) {
     checkSupport(request);
     checkForm(request);
-    if (request.memberEpoch() == LEAVES) {
+    if (request.memberEpoch() == Heartbeat.LEAVES) {
       return new Leave(request.memberId(), request.shutdownApplication());
     }
     return new Heartbeat(
@@ -78,13 +76,13 @@ final class HeartbeatRequests {
     require(!request.groupId().isEmpty(), "The group id is missing.");
     require(!request.memberId().isEmpty(), "The member id is missing.");
     require(request.rackId() == null || !request.rackId().isEmpty(), "The rack id is empty.");
-    require(request.memberEpoch() >= LEAVES, "The member epoch is wrong.");
+    require(request.memberEpoch() >= Heartbeat.LEAVES, "The member epoch is wrong.");
     long given =
         Stream.of(request.activeTasks(), request.standbyTasks(), request.warmupTasks())
             .filter(tasks -> tasks != null)
             .count();
     require(given == 0 || given == 3, "Some of the lists of tasks are missing.");
-    if (request.memberEpoch() == JOINS) {
+    if (request.memberEpoch() == Heartbeat.JOINS) {
       require(request.rebalanceTimeoutMs() >= 0, "A member that joins needs a rebalance time-out.");
       require(request.topology() != null, "A member that joins needs a topology.");
       require(

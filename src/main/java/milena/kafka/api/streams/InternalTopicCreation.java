@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
  * members need the same topics at once, and go on asking while they are missing: each topic is
  * created once, and a topic that can't be created is tried again after a while.
  */
-public final class InternalTopicCreation {
+final class InternalTopicCreation {
   /** How long a heartbeat waits for its topics. */
   private static final int PATIENCE_MS = 1_000;
 
@@ -53,7 +53,7 @@ public final class InternalTopicCreation {
    * @param creator serves CreateTopics
    * @param nowMs a monotonic clock
    */
-  public InternalTopicCreation(
+  InternalTopicCreation(
       ApiHandler<CreateTopicsRequestData> creator, CreatableTopics creatable, LongSupplier nowMs) {
     this.creator = creator;
     this.creatable = creatable;

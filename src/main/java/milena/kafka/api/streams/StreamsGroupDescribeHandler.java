@@ -34,7 +34,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInf
 import org.apache.kafka.common.protocol.Errors;
 
 /** StreamsGroupDescribe: the members of applications, their tasks and topologies. */
-public record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols protocols)
+record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols protocols)
     implements ApiHandler<StreamsGroupDescribeRequestData> {
 
   @Override

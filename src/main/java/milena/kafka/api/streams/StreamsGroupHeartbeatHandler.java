@@ -33,7 +33,7 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
  * StreamsGroupHeartbeat: an instance of an application joins its group, gets its tasks, and shows
  * that it lives. Topics that the application needs for itself are created on the way.
  */
-public record StreamsGroupHeartbeatHandler(
+record StreamsGroupHeartbeatHandler(
     GroupCoordinators groups, GroupProtocols protocols, InternalTopicCreation topics)
     implements ApiHandler<StreamsGroupHeartbeatRequestData> {
   /** After a failure, the members' next heartbeat but one tries again. */
