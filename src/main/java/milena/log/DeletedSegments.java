@@ -2,6 +2,7 @@ package milena.log;
 
 import java.io.IOException;
 import java.util.List;
+import milena.log.segment.Segment;
 
 /**
  * Segments that were removed from their log and renamed, and wait for deletion. Until then, older

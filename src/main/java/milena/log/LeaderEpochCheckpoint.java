@@ -2,6 +2,8 @@ package milena.log;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import milena.log.disk.LogFiles;
+import milena.log.segment.LeaderEpochs;
 
 /**
  * An open log's leader epochs and their checkpoint file. The file is written with an epoch's first

@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import milena.common.config.LogConfig;
+import milena.log.compaction.Compaction;
+import milena.log.producer.ProducerSnapshots;
+import milena.log.producer.ProducerStates;
+import milena.log.segment.Segment;
 
 /**
  * Applies {@code cleanup.policy} to a log's old segments: retention deletes them, compaction

@@ -3,6 +3,10 @@ package milena.log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import milena.log.disk.DurableFiles;
+import milena.log.disk.LogFiles;
+import milena.log.segment.LeaderEpochs;
+import milena.log.segment.Segment;
 
 /** A flush in progress, from {@link PartitionLog#startFlush}. Any thread may run it. */
 public final class LogFlush {

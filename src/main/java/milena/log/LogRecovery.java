@@ -5,6 +5,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import milena.common.config.LogConfig;
+import milena.log.disk.LogFiles;
+import milena.log.producer.ProducerReplay;
+import milena.log.producer.ProducerSnapshots;
+import milena.log.producer.ProducerStates;
+import milena.log.segment.BatchHeaders;
+import milena.log.segment.LeaderEpochs;
+import milena.log.segment.Segment;
+import milena.log.segment.SegmentRecovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,6 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import milena.log.compaction.Compaction;
+import milena.log.disk.DurableFiles;
+import milena.log.disk.LogFiles;
+import milena.log.segment.LeaderEpochs;
+import milena.log.segment.Segment;
+import milena.log.segment.SegmentRecovery;
 
 /**
  * An open log's segments in the order of their offsets; the last one is active. Owned by the log's

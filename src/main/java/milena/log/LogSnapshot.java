@@ -10,6 +10,16 @@ import milena.common.OffsetAndEpoch;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.LogView.ProducerStateView;
 import milena.log.LogView.TimestampAndOffset;
+import milena.log.producer.ProducerState;
+import milena.log.producer.ProducerStates;
+import milena.log.segment.BatchHeaders;
+import milena.log.segment.DamagedLogException;
+import milena.log.segment.LeaderEpochs;
+import milena.log.segment.OffsetOutOfLogException;
+import milena.log.segment.Segment;
+import milena.log.segment.SegmentFile;
+import milena.log.segment.SegmentIndexes;
+import milena.log.segment.TransactionIndex;
 import milena.record.VerificationGuard;
 
 /**

@@ -1,5 +1,6 @@
 package milena.log;
 
+import milena.log.segment.LogClosedException;
 import org.apache.kafka.common.TopicPartition;
 
 /**

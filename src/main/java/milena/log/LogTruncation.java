@@ -1,6 +1,10 @@
 package milena.log;
 
 import java.io.IOException;
+import milena.log.producer.ProducerReplay;
+import milena.log.producer.ProducerSnapshots;
+import milena.log.producer.ProducerStates;
+import milena.log.segment.LeaderEpochs;
 
 /**
  * Truncates a log: its segments, leader epochs, producer states and recovery point. Owned by the

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import milena.common.OffsetAndEpoch;
+import milena.log.segment.OffsetOutOfLogException;
 import milena.record.VerificationGuard;
 
 /**

@@ -10,6 +10,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import milena.log.disk.DurableFiles;
+import milena.log.disk.LogFiles;
+import milena.log.segment.BatchHeaders;
+import milena.log.segment.DamagedLogException;
 
 /** The files in a partition's directory, after cleaning up what a crash left. */
 final class PartitionFiles {

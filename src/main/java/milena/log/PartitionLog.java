@@ -6,6 +6,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
+import milena.log.disk.LogFiles;
+import milena.log.producer.AppendCheck;
+import milena.log.producer.AppendOutcome;
+import milena.log.producer.ProducerSnapshots;
+import milena.log.producer.ProducerStates;
+import milena.log.segment.LeaderEpochs;
+import milena.log.segment.Segment;
+import milena.log.segment.SegmentIndexes;
 import milena.record.AppendOrigin;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
@@ -382,9 +390,9 @@ public final class PartitionLog implements Closeable {
     }
     tail.write();
     if (status.hasChanged()) {
-      segments.active().indexes().indexer().finish();
+      segments.active().indexes().finish();
       startFlush().force();
-      if (segments.active().indexes().offsets().growingCount() > 0) { // else a start reads it all
+      if (segments.active().indexes().hasEntries()) { // else a start reads it all
         segments.active().indexes().force();
       }
       long end = tail.writtenEnd();

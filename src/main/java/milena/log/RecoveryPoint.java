@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import milena.common.config.LogConfig;
+import milena.log.segment.Segment;
+import milena.log.segment.TransactionIndex;
 
 /**
  * An open log's recovery point: records below it are on disk. It moves up after a flush and back

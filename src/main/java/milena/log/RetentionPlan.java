@@ -3,6 +3,7 @@ package milena.log;
 import java.io.IOException;
 import java.util.List;
 import milena.common.config.LogConfig;
+import milena.log.segment.Segment;
 
 /** The number of old segments to delete, and the reason. */
 public record RetentionPlan(int segmentCount, Reason reason) {

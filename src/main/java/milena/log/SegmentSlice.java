@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicBoolean;
+import milena.log.segment.SegmentFile;
 
 /**
  * A slice of a segment; keeps the file open until it is closed.

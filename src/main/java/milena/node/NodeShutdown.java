@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.Controller;
 import milena.broker.membership.ClusterMember;
-import milena.broker.partition.ReplicaReconciler;
+import milena.broker.reconciler.ReplicaReconciler;
 import milena.metadata.MemberNode;
 
 /**

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FilePartition;
-import milena.broker.partition.ReplicationThrottle;
+import milena.broker.throttle.ReplicationThrottle;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.data.FetchAnswer;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import milena.log.LogView.AbortedTransaction;
+import milena.log.segment.BatchHeaders;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;

@@ -5,6 +5,8 @@ import static org.junit.Assert.assertEquals;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import milena.log.compaction.Compaction;
+import milena.log.segment.DamagedLogException;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.TopicPartition;

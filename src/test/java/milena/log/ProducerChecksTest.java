@@ -5,6 +5,7 @@ import static org.junit.Assert.assertEquals;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import milena.common.config.LogConfig;
+import milena.log.producer.AppendOutcome;
 import milena.record.AppendOrigin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
+import milena.log.segment.LeaderEpochs;
+import milena.log.segment.Segment;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;

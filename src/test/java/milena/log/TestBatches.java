@@ -4,6 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import milena.log.compaction.CompactionLimits;
+import milena.log.producer.AppendOutcome;
+import milena.log.segment.BatchHeaders;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
@@ -13,8 +16,8 @@ import milena.record.VerificationGuard;
 import org.apache.kafka.common.compress.Compression;
 
 /** Creates batches for tests of the log, and reads records back. */
-final class TestBatches {
-  static final long NOW = 1_700_000_000_000L;
+public final class TestBatches {
+  public static final long NOW = 1_700_000_000_000L;
 
   /** No throttle, and a key map of Kafka's default size. */
   static final CompactionLimits NO_LIMITS = new CompactionLimits(5_000_000, bytes -> {});
@@ -29,7 +32,7 @@ final class TestBatches {
   }
 
   /** A batch without a producer id, with one timestamp for all values. */
-  static ByteBuffer plain(long timestampMs, String... values) {
+  public static ByteBuffer plain(long timestampMs, String... values) {
     BatchBuilder batch = new BatchBuilder(Compression.NONE);
     for (String value : values) {
       batch.append(timestampMs, null, bytes(value));

@@ -6,6 +6,7 @@ import static org.junit.Assert.assertNull;
 
 import java.nio.ByteBuffer;
 import milena.common.config.LogConfig;
+import milena.log.producer.AppendOutcome;
 import milena.record.AppendOrigin;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;

@@ -14,7 +14,7 @@ import java.util.Map;
 import milena.broker.raft.ImportedLog;
 import milena.broker.raft.RaftSettings;
 import milena.common.OffsetAndEpoch;
-import milena.log.LogDirectory;
+import milena.log.disk.LogDirectory;
 import milena.metadata.kafka.KafkaCluster;
 import org.junit.Assert;
 import org.junit.Before;

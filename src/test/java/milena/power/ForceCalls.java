@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import milena.log.disk.DurableFiles;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
+import org.springframework.asm.Type;
 
 /**
  * Finds the lines of the product that force something to disk: the calls of the JDK's methods, of
@@ -21,7 +23,7 @@ import org.springframework.asm.Opcodes;
  * in their name and such a line.
  */
 final class ForceCalls {
-  private static final String REPLACE = "milena/log/DurableFiles.replace";
+  private static final String REPLACE = Type.getInternalName(DurableFiles.class) + ".replace";
 
   private record Call(String line, String caller, String callee) {}
 

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import milena.broker.raft.VoterStory;
 import milena.cli.NodeStory;
-import milena.log.DurableFiles;
 import milena.log.LogStory;
+import milena.log.disk.DurableFiles;
 import milena.power.Outage.Loss;
 import milena.testing.SeedRule;
 import org.junit.AfterClass;
@@ -104,7 +104,7 @@ public class PowerLossTest extends JUnitSuite {
   public void aPromiseBreaksWithoutAnyOneForce() throws Exception {
     String name = DurableFiles.class.getName().replace('.', '/') + ".class";
     Path file = Path.of(DurableFiles.class.getResource("/" + name).toURI());
-    Set<String> unproven = ForceCalls.in(file.getParent().getParent().getParent());
+    Set<String> unproven = ForceCalls.in(file.getParent().getParent().getParent().getParent());
     for (int round = 1; round <= ROUNDS && !unproven.isEmpty(); round++) {
       for (Story story : List.of(FORMER_LEADER, RETENTION, COMPACTION, COPY)) {
         prove(unproven, steps(story, round), round);

@@ -2,10 +2,10 @@ package milena.simulation;
 
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import milena.log.AppendOutcome;
-import milena.log.AppendOutcome.Appended;
-import milena.log.AppendOutcome.Duplicate;
-import milena.log.AppendOutcome.Refused;
+import milena.log.producer.AppendOutcome;
+import milena.log.producer.AppendOutcome.Appended;
+import milena.log.producer.AppendOutcome.Duplicate;
+import milena.log.producer.AppendOutcome.Refused;
 import milena.replication.DeferredUntil;
 import org.apache.kafka.common.protocol.Errors;
 

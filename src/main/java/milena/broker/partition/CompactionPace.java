@@ -2,7 +2,7 @@ package milena.broker.partition;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import milena.log.CompactionLimits.Pace;
+import milena.log.compaction.CompactionLimits.Pace;
 
 /**
  * Limits all compactions of a node together to {@code log.cleaner.io.max.bytes.per.second}, by

@@ -4,6 +4,6 @@ import java.io.IOException;
 
 /** Disk work that may fail with an I/O error. */
 @FunctionalInterface
-interface DiskWork {
+public interface DiskWork {
   void run() throws IOException;
 }

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
-import milena.log.Compaction;
 import milena.log.LogFlush;
 import milena.log.PartitionLog;
+import milena.log.compaction.Compaction;
 import milena.metadata.PartitionImage;
 import milena.record.AppendOrigin;
 import milena.replication.FollowerPosition;
@@ -190,10 +190,10 @@ public final class PartitionReplica {
       String topicName, PartitionImage image, LogConfig config, ReplicaDirectory directory)
       implements LocalCommand {}
 
-  record Reconfigure(LogConfig config) implements LocalCommand {}
+  public record Reconfigure(LogConfig config) implements LocalCommand {}
 
   /** The topic or this replica was deleted: delete the log and stop. */
-  record Delete(ActorRef<Stopped> replyTo) implements LocalCommand {}
+  public record Delete(ActorRef<Stopped> replyTo) implements LocalCommand {}
 
   /**
    * The node is stopping.
@@ -201,10 +201,10 @@ public final class PartitionReplica {
    * @param clean whether to flush the log and save its state for a clean start; otherwise it is
    *     closed as in a crash
    */
-  record Stop(boolean clean, ActorRef<Stopped> replyTo) implements LocalCommand {}
+  public record Stop(boolean clean, ActorRef<Stopped> replyTo) implements LocalCommand {}
 
   /** The replica has stopped; {@code safe} when its log was closed or deleted as asked. */
-  record Stopped(TopicIdPartition id, boolean safe) {}
+  public record Stopped(TopicIdPartition id, boolean safe) {}
 
   /**
    * A follower has fetched from {@code offset}, so it has all records below it.
@@ -224,7 +224,7 @@ public final class PartitionReplica {
    * @param records whole batches, or empty
    * @param memory holds the records; the replica is one of its users
    */
-  record Fetched(
+  public record Fetched(
       int leaderEpoch,
       long fetchOffset,
       FollowerState.Answer answer,
@@ -262,7 +262,7 @@ public final class PartitionReplica {
   }
 
   /** Messages without content. */
-  enum Tick implements LocalCommand {
+  public enum Tick implements LocalCommand {
     /** Write the staged appends. */
     WRITE,
     /** {@code flush.ms} has passed since something was written. */

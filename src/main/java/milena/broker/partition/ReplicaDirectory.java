@@ -16,11 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import milena.common.config.LogConfig;
-import milena.log.BootMark;
-import milena.log.LogDirectory;
-import milena.log.LogDirectory.Checkpoint;
-import milena.log.LogDirectory.PartitionDirectory;
 import milena.log.PartitionLog;
+import milena.log.disk.BootMark;
+import milena.log.disk.LogDirectory;
+import milena.log.disk.LogDirectory.Checkpoint;
+import milena.log.disk.LogDirectory.PartitionDirectory;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -37,7 +37,7 @@ public final class ReplicaDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
 
   /** The id of an unreadable directory. */
-  static final Uuid UNKNOWN = Uuid.ZERO_UUID;
+  public static final Uuid UNKNOWN = Uuid.ZERO_UUID;
 
   private final LogDirectory files;
   private final Uuid id;
@@ -125,7 +125,7 @@ public final class ReplicaDirectory {
    *
    * @return true only for the call that takes the directory offline
    */
-  boolean failIfDisk(IOException error) {
+  public boolean failIfDisk(IOException error) {
     boolean isNews = isOnline() && files.isDiskFailure(error) && failure.compareAndSet(null, error);
     if (isNews) {
       BootMark.remove(path());
@@ -134,15 +134,15 @@ public final class ReplicaDirectory {
   }
 
   /** The partitions that were here at the start and have not been opened or removed. */
-  List<PartitionDirectory> unopened() {
+  public List<PartitionDirectory> unopened() {
     return List.copyOf(unopened.values());
   }
 
-  void replicaAdded() {
+  public void replicaAdded() {
     replicas.incrementAndGet();
   }
 
-  void replicaRemoved() {
+  public void replicaRemoved() {
     replicas.decrementAndGet();
   }
 
@@ -175,7 +175,7 @@ public final class ReplicaDirectory {
   }
 
   /** Renames a folder that no replica may use. It is kept, since it may be the only copy. */
-  void setAside(TopicPartition name, String why) throws IOException {
+  public void setAside(TopicPartition name, String why) throws IOException {
     forget(name);
     Path stray = files.markStray(name);
     LOG.warn(
@@ -186,7 +186,7 @@ public final class ReplicaDirectory {
   }
 
   /** Gives a folder whose topic id is torn to this topic; false if it never had an id. */
-  boolean repairTopicId(TopicPartition name, Uuid topicId) throws IOException {
+  public boolean repairTopicId(TopicPartition name, Uuid topicId) throws IOException {
     if (!files.repairTopicId(name, topicId)) {
       return false;
     }
@@ -299,12 +299,12 @@ public final class ReplicaDirectory {
   }
 
   /** Unfinished copies of an earlier run that were neither continued nor deleted yet. */
-  List<PartitionDirectory> copies() {
+  public List<PartitionDirectory> copies() {
     return List.copyOf(copies.values());
   }
 
   /** Deletes an unfinished copy of an earlier run. */
-  void dropCopy(TopicPartition name) throws IOException {
+  public void dropCopy(TopicPartition name) throws IOException {
     PartitionDirectory begun = copies.remove(name);
     if (begun != null) {
       files.erase(begun.path());

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import milena.common.FileErrors;
 import milena.common.config.BrokerConfig.Upkeep;
-import milena.log.Compaction;
-import milena.log.CompactionLimits;
+import milena.log.compaction.Compaction;
+import milena.log.compaction.CompactionLimits;
 import milena.metrics.ReplicaCounters;
 import milena.record.BatchValidator;
 import org.apache.kafka.common.TopicPartition;
@@ -85,7 +85,7 @@ public record ReplicaHost(
    *
    * @return false after an I/O error, which is logged
    */
-  boolean onDisk(ReplicaDirectory directory, DiskWork work) {
+  public boolean onDisk(ReplicaDirectory directory, DiskWork work) {
     try {
       work.run();
       return true;
@@ -115,7 +115,7 @@ public record ReplicaHost(
    *
    * @return false after an I/O error, which is logged
    */
-  boolean delete(ReplicaDirectory directory, TopicPartition name, Uuid topicId) {
+  public boolean delete(ReplicaDirectory directory, TopicPartition name, Uuid topicId) {
     return onDisk(
         directory,
         () ->

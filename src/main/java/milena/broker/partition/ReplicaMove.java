@@ -14,10 +14,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import milena.broker.partition.PartitionReplica.TakeOver;
+import milena.broker.throttle.RateLimit;
 import milena.common.config.LogConfig;
-import milena.log.LogClosedException;
-import milena.log.OffsetOutOfLogException;
 import milena.log.PartitionLog;
+import milena.log.segment.LogClosedException;
+import milena.log.segment.OffsetOutOfLogException;
 
 /**
  * Moves a replica to another log directory of its node (KIP-113): copies the log while the replica
@@ -26,10 +27,10 @@ import milena.log.PartitionLog;
  *
  * <p>Blocks on disk I/O; run it on a blocking dispatcher.
  */
-final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
+public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  sealed interface Command {}
+  public sealed interface Command {}
 
   private enum Due implements Command {
     COPY
@@ -44,7 +45,7 @@ final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
    * @param cancelled whether to delete the copy when the move ends
    * @param ended called once at the end, with whether the replica has moved
    */
-  record Plan(
+  public record Plan(
       PartitionHandle source,
       ReplicaDirectory target,
       LogConfig config,
@@ -73,7 +74,7 @@ final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
     context.getSelf().tell(Due.COPY);
   }
 
-  static Behavior<Command> create(Plan plan) {
+  public static Behavior<Command> create(Plan plan) {
     return Behaviors.setup(
         context -> Behaviors.withTimers(timers -> new ReplicaMove(context, timers, plan)));
   }

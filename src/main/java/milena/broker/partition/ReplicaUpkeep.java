@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import milena.common.config.BrokerConfig.Upkeep;
-import milena.log.LogDirectory.Checkpoint;
+import milena.log.disk.LogDirectory.Checkpoint;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -23,24 +23,24 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Blocks; run it on the blocking dispatcher.
  */
-final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
+public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
 
-  sealed interface Command {}
+  public sealed interface Command {}
 
   /**
    * Writes all checkpoints and, at a clean stop, marks the directories as cleanly shut down.
    *
    * @param unclean directories that don't get the mark
    */
-  record Finish(
+  public record Finish(
       boolean clean, Set<ReplicaDirectory> unclean, long brokerEpoch, ActorRef<Finished> replyTo)
       implements Command {
-    Finish {
+    public Finish {
       unclean = Set.copyOf(unclean);
     }
   }
 
-  record Finished() {}
+  public record Finished() {}
 
   private enum Tick implements Command {
     RETENTION,
@@ -83,7 +83,7 @@ final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
     }
   }
 
-  static Behavior<Command> create(
+  public static Behavior<Command> create(
       ReplicaHost host, List<ReplicaDirectory> directories, Upkeep upkeep) {
     return Behaviors.setup(
         context ->

@@ -21,7 +21,7 @@ public final class ResponseMemory {
   }
 
   /** Adds a user; allowed only while there is one. */
-  void retain() {
+  public void retain() {
     users.incrementAndGet();
   }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import milena.common.OffsetAndEpoch;
-import milena.log.DurableFiles;
+import milena.log.disk.DurableFiles;
 
 /**
  * A metadata log that was made from Apache Kafka's on one of several controllers. Each has its own,

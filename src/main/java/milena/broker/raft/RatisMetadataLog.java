@@ -16,7 +16,7 @@ import milena.broker.raft.disk.ReceivedSnapshot;
 import milena.broker.raft.disk.TornTail;
 import milena.broker.raft.disk.VoteCopy;
 import milena.common.Outcome;
-import milena.log.PrivateDirectory;
+import milena.log.disk.PrivateDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import org.apache.kafka.common.protocol.Errors;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import milena.log.DurableFiles;
+import milena.log.disk.DurableFiles;
 
 /**
  * Keeps a voter that lost its directory from voting. It may have acknowledged entries that it no

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import milena.broker.partition.FetcherConnection;
+import milena.broker.fetcher.FetcherConnection;
 import milena.broker.partition.ResponseMemory;
 import milena.kafka.authentication.ClientSecurity;
 import milena.kafka.authentication.SecurityValues;

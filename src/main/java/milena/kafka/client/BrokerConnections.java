@@ -13,7 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import milena.broker.partition.FetcherConnection;
+import milena.broker.fetcher.FetcherConnection;
 import milena.kafka.authentication.ClientSecurity;
 import milena.kafka.server.EventLoops;
 import milena.metadata.BrokerImage.Endpoint;

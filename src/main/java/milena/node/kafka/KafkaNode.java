@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.BrokerConfig;
-import milena.log.LogDirectory;
+import milena.log.disk.LogDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.kafka.KafkaCluster;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import milena.log.LogDirectory;
+import milena.log.disk.LogDirectory;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.transaction.TransactionRecords;

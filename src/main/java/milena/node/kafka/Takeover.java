@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.ImportedLog;
 import milena.broker.raft.RaftSettings;
-import milena.log.DurableFiles;
+import milena.log.disk.DurableFiles;
 
 /**
  * Makes a node of Milena from one of Kafka. Its partitions stay as they are. A controller gets a

@@ -35,7 +35,7 @@ import milena.group.message.GroupResponse.HeartbeatAnswered;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
-import milena.log.LogDirectory;
+import milena.log.disk.LogDirectory;
 import milena.metadata.PartitionImage;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.Uuid;

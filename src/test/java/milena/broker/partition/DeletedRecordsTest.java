@@ -12,7 +12,7 @@ import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
 import milena.common.config.LogConfig;
-import milena.log.LogDirectory.Checkpoint;
+import milena.log.disk.LogDirectory.Checkpoint;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;

@@ -21,7 +21,7 @@ import milena.common.OffsetAndEpoch;
 import milena.common.TopicIdPartition;
 import milena.log.LogSlice;
 import milena.log.LogView;
-import milena.log.OffsetOutOfLogException;
+import milena.log.segment.OffsetOutOfLogException;
 import milena.metrics.ReplicaCounter;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;

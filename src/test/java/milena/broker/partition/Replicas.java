@@ -26,7 +26,7 @@ import milena.broker.partition.PartitionReplica.Stop;
 import milena.broker.partition.PartitionReplica.Stopped;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
-import milena.log.LogDirectory;
+import milena.log.disk.LogDirectory;
 import milena.metadata.PartitionImage;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
@@ -35,30 +35,30 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Replicas without a node: one log directory, a manual clock, real actors. */
-final class Replicas implements AutoCloseable {
-  static final int SELF = 1;
-  static final Uuid TOPIC = new Uuid(7, 7);
+public final class Replicas implements AutoCloseable {
+  public static final int SELF = 1;
+  public static final Uuid TOPIC = new Uuid(7, 7);
 
-  final ActorTestKit kit =
+  public final ActorTestKit kit =
       ActorTestKit.create(
           "replicas",
           ConfigFactory.parseString("akka.actor.provider = local")
               .withFallback(ConfigFactory.load()));
   final AtomicLong nowMs = new AtomicLong(1_700_000_000_000L);
-  final PartitionRegistry registry = new PartitionRegistry();
+  public final PartitionRegistry registry = new PartitionRegistry();
   final ExecutorService blocking = Executors.newFixedThreadPool(2);
   final List<ReplicaDirectory> failed = new CopyOnWriteArrayList<>();
-  final LogDirectory files;
-  final ReplicaDirectory directory;
-  final ReplicaHost host;
+  public final LogDirectory files;
+  public final ReplicaDirectory directory;
+  public final ReplicaHost host;
 
-  Replicas(Path path) throws IOException {
+  public Replicas(Path path) throws IOException {
     files = LogDirectory.open(path);
     directory = ReplicaDirectory.load(files, new Uuid(1, 1));
     host = TestHosts.alone(SELF, registry, nowMs::get, blocking, failed::add);
   }
 
-  static TopicIdPartition id(int partition) {
+  public static TopicIdPartition id(int partition) {
     return new TopicIdPartition(TOPIC, partition);
   }
 
@@ -90,11 +90,12 @@ final class Replicas implements AutoCloseable {
     return registry.find(id(partition)).view();
   }
 
-  static PartitionImage image(int leaderEpoch, int partitionEpoch, int leader, Integer... isr) {
+  public static PartitionImage image(
+      int leaderEpoch, int partitionEpoch, int leader, Integer... isr) {
     return image(leaderEpoch, partitionEpoch, leader, List.of(isr), isr);
   }
 
-  static PartitionImage image(
+  public static PartitionImage image(
       int leaderEpoch, int partitionEpoch, int leader, List<Integer> replicas, Integer... isr) {
     List<Uuid> directories = replicas.stream().map(replica -> Uuid.ZERO_UUID).toList();
     return new PartitionImage(
@@ -102,7 +103,7 @@ final class Replicas implements AutoCloseable {
   }
 
   /** Makes a leader fail each time its log is open again. */
-  void failByItself(ActorRef<Command> leader) {
+  public void failByItself(ActorRef<Command> leader) {
     for (int errors = 0; errors <= UnexpectedErrors.TRIES_AT_ONCE; errors++) {
       Errors then =
           errors < UnexpectedErrors.TRIES_AT_ONCE ? Errors.NONE : Errors.KAFKA_STORAGE_ERROR;
@@ -135,15 +136,15 @@ final class Replicas implements AutoCloseable {
     return builder.build();
   }
 
-  ByteBuffer batch(String... values) {
+  public ByteBuffer batch(String... values) {
     return batch(nowMs.get(), values);
   }
 
-  Answer append(ActorRef<Command> replica, int acks, ByteBuffer records) {
+  public Answer append(ActorRef<Command> replica, int acks, ByteBuffer records) {
     return append(replica, acks, records, -1, Duration.ofSeconds(30));
   }
 
-  Answer append(
+  public Answer append(
       ActorRef<Command> replica,
       int acks,
       ByteBuffer records,
@@ -152,7 +153,8 @@ final class Replicas implements AutoCloseable {
     return append(replica, acks, records, AppendOrigin.CLIENT, requiredEpoch, timeout);
   }
 
-  Answer append(ActorRef<Command> replica, int acks, ByteBuffer records, AppendOrigin origin) {
+  public Answer append(
+      ActorRef<Command> replica, int acks, ByteBuffer records, AppendOrigin origin) {
     return append(replica, acks, records, origin, -1, Duration.ofSeconds(30));
   }
 
@@ -183,7 +185,7 @@ final class Replicas implements AutoCloseable {
   }
 
   /** The result of one append. */
-  static class Answer implements AppendListener {
+  public static class Answer implements AppendListener {
     final CompletableFuture<AppendResult> result = new CompletableFuture<>();
     final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
 
@@ -198,7 +200,7 @@ final class Replicas implements AutoCloseable {
       result.complete(completed);
     }
 
-    AppendResult await() {
+    public AppendResult await() {
       try {
         return result.get(60, TimeUnit.SECONDS);
       } catch (Exception e) {

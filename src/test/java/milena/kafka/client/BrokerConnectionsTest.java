@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import milena.broker.partition.FetcherConnection;
+import milena.broker.fetcher.FetcherConnection;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.data.LocalTopics;
 import milena.kafka.server.KafkaServer;

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import milena.log.DurableFiles;
+import milena.log.disk.DurableFiles;
 
 /**
  * Forces the names of Ratis's files to disk. Ratis forces only their bytes, so a loss of power

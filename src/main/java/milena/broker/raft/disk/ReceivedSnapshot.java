@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import milena.log.DurableFiles;
+import milena.log.disk.DurableFiles;
 
 /**
  * A copy of the last snapshot that a leader has sent. Ratis doesn't force such a snapshot, and yet

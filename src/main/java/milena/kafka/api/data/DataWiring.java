@@ -2,7 +2,7 @@ package milena.kafka.api.data;
 
 import java.util.List;
 import java.util.concurrent.Executor;
-import milena.broker.partition.ReplicationThrottle;
+import milena.broker.throttle.ReplicationThrottle;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.changes.TopicChanges;
 import milena.kafka.api.permission.DataPermissions;

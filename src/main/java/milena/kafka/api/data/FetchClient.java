@@ -1,7 +1,7 @@
 package milena.kafka.api.data;
 
 import milena.broker.partition.PartitionView;
-import milena.broker.partition.ReplicationThrottle;
+import milena.broker.throttle.ReplicationThrottle;
 import milena.metadata.PartitionImage;
 
 /**

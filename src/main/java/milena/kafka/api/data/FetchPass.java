@@ -12,7 +12,7 @@ import milena.broker.partition.PartitionView;
 import milena.common.OffsetAndEpoch;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
-import milena.log.OffsetOutOfLogException;
+import milena.log.segment.OffsetOutOfLogException;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.metrics.ReplicaCount;

@@ -5,7 +5,7 @@ import java.util.Optional;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.log.LogView.TimestampAndOffset;
-import milena.log.OffsetOutOfLogException;
+import milena.log.segment.OffsetOutOfLogException;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;

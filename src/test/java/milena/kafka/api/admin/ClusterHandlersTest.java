@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import milena.broker.partition.ReplicaDirectory;
 import milena.kafka.api.AuthorizedOperations;
-import milena.log.LogDirectory;
+import milena.log.disk.LogDirectory;
 import milena.metadata.BrokerEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;

@@ -6,8 +6,8 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.Map;
 import milena.broker.partition.PartitionView;
-import milena.broker.partition.ReplicationThrottle;
-import milena.broker.partition.ReplicationThrottles;
+import milena.broker.throttle.ReplicationThrottle;
+import milena.broker.throttle.ReplicationThrottles;
 import milena.common.config.ConfigLayers;
 import milena.common.config.ThrottleConfig;
 import milena.common.config.ThrottledReplicas;

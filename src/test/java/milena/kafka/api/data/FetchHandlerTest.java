@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica;
-import milena.broker.partition.ReplicationThrottle;
+import milena.broker.throttle.ReplicationThrottle;
 import milena.kafka.api.RequestContexts;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;

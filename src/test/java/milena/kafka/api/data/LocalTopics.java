@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionRegistry;
-import milena.broker.partition.ReplicationThrottle;
+import milena.broker.throttle.ReplicationThrottle;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.group.GroupProtocols;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.partition.ReplicaDirectory;
-import milena.broker.partition.ReplicaReconciler;
+import milena.broker.reconciler.ReplicaReconciler;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import milena.broker.partition.ReplicaDirectory;
-import milena.broker.partition.ReplicaReconciler;
+import milena.broker.reconciler.ReplicaReconciler;
 import milena.common.Problems;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;

@@ -1,0 +1,29 @@
+package milena.broker.fetcher;
+
+import java.util.concurrent.CompletionStage;
+import milena.broker.partition.ResponseMemory;
+import milena.metadata.BrokerImage.Endpoint;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+
+/** A follower's connection to a leader's broker; one request at a time. */
+public interface FetcherConnection {
+
+  /**
+   * A leader's response.
+   *
+   * @param memory holds the records; the receiver is its first user
+   */
+  record Answer(FetchResponseData response, ResponseMemory memory) {}
+
+  /** Sends a fetch; connects first if needed. */
+  CompletionStage<Answer> fetch(FetchRequestData request);
+
+  /** Closes the connection; the pending fetch fails. */
+  void close();
+
+  /** Opens connections to brokers. */
+  interface Dialer {
+    FetcherConnection dial(Endpoint endpoint);
+  }
+}

@@ -1,0 +1,208 @@
+package milena.broker.fetcher;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Position;
+import milena.broker.partition.FetcherCommand.Rejected;
+import milena.broker.throttle.ReplicationThrottle;
+import milena.common.TopicIdPartition;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+
+/**
+ * The partitions that a {@link ReplicaFetcher} fetches from its leader, and their part of the next
+ * request. A partition is active, paused, or its replica is processing fetched data; the next
+ * request waits until no replica is processing.
+ */
+final class FetcherPartitions {
+  /** The shortest pause of a partition. */
+  static final long SHORTEST_PAUSE_MS = 20;
+
+  private final Map<TopicIdPartition, FetcherPartition> all = new HashMap<>();
+
+  /** Partitions whose position the leader doesn't know yet. */
+  private final Map<TopicIdPartition, FetcherPartition> changed = new LinkedHashMap<>();
+
+  private final FetcherSession session = new FetcherSession();
+  private final long backoffMs;
+  private int processing;
+  private int paused;
+
+  /**
+   * @param backoffMs the longest pause of a partition whose fetches fail
+   */
+  FetcherPartitions(long backoffMs) {
+    this.backoffMs = backoffMs;
+  }
+
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  /** Whether a replica is still processing fetched data. */
+  boolean isAnyProcessing() {
+    return processing > 0;
+  }
+
+  /** Whether a partition is not paused. */
+  boolean isAnyActive() {
+    return all.size() > paused;
+  }
+
+  boolean isAnyPaused() {
+    return paused > 0;
+  }
+
+  /** Whether the next request has a changed position. */
+  boolean isAnyChanged() {
+    return !changed.isEmpty();
+  }
+
+  /** Adds a partition, or replaces it with its new position. */
+  void add(Follow follow) {
+    remove(follow.position().id());
+    FetcherPartition partition = new FetcherPartition(follow);
+    all.put(partition.id(), partition);
+    changed.put(partition.id(), partition);
+  }
+
+  void remove(TopicIdPartition id) {
+    FetcherPartition before = all.remove(id);
+    if (before != null) {
+      changed.remove(id);
+      session.remove(id);
+      if (before.isProcessing()) {
+        processing--;
+      }
+      if (before.isPaused()) {
+        paused--;
+      }
+    }
+  }
+
+  /** Adds the partitions to the next request. */
+  void fill(FetchRequestData request, int maxBytes) {
+    if (session.isNew()) {
+      for (FetcherPartition partition : all.values()) {
+        if (!partition.isPaused()) {
+          changed.put(partition.id(), partition);
+        }
+      }
+    }
+    session.fill(request, changed.values(), maxBytes);
+    changed.clear();
+  }
+
+  void answered(FetchResponseData response) {
+    session.answered(response);
+  }
+
+  /**
+   * The leader has dropped the session; the next request starts a new one. False when there was no
+   * session.
+   */
+  boolean sessionLost() {
+    boolean wasKnown = !session.isNew();
+    session.reset();
+    return wasKnown;
+  }
+
+  /** The connection was closed, so the result of the last request is unknown. */
+  void disconnected() {
+    session.reset();
+  }
+
+  /**
+   * The partition that fetched data belongs to; null when the data is outdated, because the
+   * partition has changed since and is about to be fetched again.
+   */
+  FetcherPartition awaiting(TopicIdPartition id) {
+    FetcherPartition partition = all.get(id);
+    return partition == null || partition.isPaused() || changed.containsKey(id) ? null : partition;
+  }
+
+  /** The replica begins to process fetched data. */
+  void startProcessing(FetcherPartition partition, long leadersHighWatermark) {
+    partition.startProcessing(leadersHighWatermark);
+    processing++;
+  }
+
+  /** The replica has processed the data; false for another leader epoch. */
+  boolean processed(Position processed) {
+    FetcherPartition partition = processing(processed.id(), processed.leaderEpoch());
+    if (partition == null) {
+      return false;
+    }
+    processing--;
+    if (partition.processed(processed)) {
+      changed.put(partition.id(), partition);
+    }
+    return true;
+  }
+
+  /**
+   * The replica could not use the data, so the partition is paused; false for another leader epoch.
+   */
+  boolean rejected(Rejected rejected, long nowNanos) {
+    FetcherPartition partition = processing(rejected.id(), rejected.leaderEpoch());
+    if (partition == null) {
+      return false;
+    }
+    processing--;
+    pause(partition, nowNanos);
+    return true;
+  }
+
+  private FetcherPartition processing(TopicIdPartition id, int leaderEpoch) {
+    FetcherPartition partition = all.get(id);
+    return partition != null
+            && partition.position().leaderEpoch() == leaderEpoch
+            && partition.isProcessing()
+        ? partition
+        : null;
+  }
+
+  /** Pauses a partition after a failure; the pause doubles with each failure in a row. */
+  void pause(FetcherPartition partition, long nowNanos) {
+    partition.pause(
+        nowNanos,
+        TimeUnit.MILLISECONDS.toNanos(SHORTEST_PAUSE_MS),
+        TimeUnit.MILLISECONDS.toNanos(backoffMs));
+    exclude(partition);
+  }
+
+  /**
+   * Pauses the throttled partitions that are not caught up, while the node exceeds its replication
+   * quota.
+   */
+  void throttle(ReplicationThrottle throttle, long nowNanos) {
+    long waitMs = throttle.waitMs();
+    if (waitMs > 0) {
+      for (FetcherPartition partition : all.values()) {
+        if (!partition.isPaused() && !partition.isCaughtUp() && throttle.covers(partition.id())) {
+          partition.pauseUntil(nowNanos + TimeUnit.MILLISECONDS.toNanos(waitMs));
+          exclude(partition);
+        }
+      }
+    }
+  }
+
+  private void exclude(FetcherPartition partition) {
+    paused++;
+    changed.remove(partition.id());
+    session.remove(partition.id());
+  }
+
+  /** Resumes the partitions whose pause is over. */
+  void resume(long nowNanos) {
+    for (FetcherPartition partition : all.values()) {
+      if (partition.resume(nowNanos)) {
+        paused--;
+        changed.put(partition.id(), partition);
+      }
+    }
+  }
+}

@@ -1,0 +1,305 @@
+package milena.broker.fetcher;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import milena.broker.partition.FetcherCommand;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Position;
+import milena.broker.partition.FetcherCommand.Rejected;
+import milena.broker.partition.FetcherCommand.Unfollow;
+import milena.broker.partition.PartitionReplica;
+import milena.broker.partition.ResponseMemory;
+import milena.common.OffsetAndEpoch;
+import milena.common.TopicIdPartition;
+import milena.metadata.BrokerImage.Endpoint;
+import milena.replication.FollowerState.Answer;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/**
+ * Fetches from one leading broker for all of this node's followers there: one request at a time, in
+ * an incremental fetch session. It passes the records to the replicas, and sends the next request
+ * when all of them have reported their new positions.
+ *
+ * <p>A partition that the leader refuses is paused, for up to {@code replica.fetch.backoff.ms}; by
+ * then a newer image may have changed its leader. A connection failure pauses all of them.
+ *
+ * <p>A fetch that waits at the leader doesn't include partitions added later. The fetcher then
+ * closes the connection and sends a new request, so that a new leader's followers lose no time; not
+ * too often, though.
+ */
+final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
+  private static final long SHORTEST_PAUSE_MS = FetcherPartitions.SHORTEST_PAUSE_MS;
+  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+  private static final Duration MIN_BETWEEN_DISCONNECTS = Duration.ofMillis(100);
+
+  private record Answered(FetcherConnection by, FetcherConnection.Answer answer, Throwable failure)
+      implements FetcherCommand {}
+
+  private enum Due implements FetcherCommand {
+    FETCH,
+    RESUME,
+    RECONNECT,
+    RECONNECT_EARLY
+  }
+
+  private final int leader;
+  private final ReplicaFetchers.Setup setup;
+  private final TimerScheduler<FetcherCommand> timers;
+  private final FetcherPartitions partitions;
+  private FetcherConnection connection;
+  private boolean requestPending;
+  private boolean backingOff;
+  private boolean fetchScheduled;
+  private int failures;
+
+  private ReplicaFetcher(
+      ActorContext<FetcherCommand> context,
+      TimerScheduler<FetcherCommand> timers,
+      int leader,
+      ReplicaFetchers.Setup setup) {
+    super(context);
+    // Otherwise the first timer names the logger after a class of Akka, whose INFO lines are off.
+    context.setLoggerName(ReplicaFetcher.class);
+    this.leader = leader;
+    this.setup = setup;
+    this.timers = timers;
+    this.partitions = new FetcherPartitions(setup.settings().backoffMs());
+  }
+
+  static Behavior<FetcherCommand> create(int leader, ReplicaFetchers.Setup setup) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(timers -> new ReplicaFetcher(context, timers, leader, setup)));
+  }
+
+  @Override
+  public Receive<FetcherCommand> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Position.class, this::onProcessed)
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Due.class, this::onDue)
+        .onMessage(Follow.class, this::onFollow)
+        .onMessage(Unfollow.class, this::onUnfollow)
+        .onMessage(Rejected.class, this::onRejected)
+        .onSignal(PostStop.class, stop -> onPostStop())
+        .build();
+  }
+
+  private Behavior<FetcherCommand> onFollow(Follow follow) {
+    partitions.add(follow);
+    if (requestPending && !timers.isTimerActive(Due.RECONNECT_EARLY)) {
+      timers.startSingleTimer(
+          Due.RECONNECT_EARLY, failures == 0 ? Duration.ofMillis(5) : MIN_BETWEEN_DISCONNECTS);
+    }
+    fetchSoon();
+    return this;
+  }
+
+  private Behavior<FetcherCommand> onUnfollow(Unfollow unfollow) {
+    partitions.remove(unfollow.id());
+    if (partitions.isEmpty()) {
+      disconnect();
+    }
+    fetchSoon();
+    return this;
+  }
+
+  private Behavior<FetcherCommand> onProcessed(Position processed) {
+    if (partitions.processed(processed)) {
+      fetchNow();
+    }
+    return this;
+  }
+
+  private Behavior<FetcherCommand> onRejected(Rejected rejected) {
+    if (partitions.rejected(rejected, System.nanoTime())) {
+      resumeLater();
+      fetchNow();
+    }
+    return this;
+  }
+
+  private Behavior<FetcherCommand> onDue(Due due) {
+    switch (due) {
+      case FETCH -> {
+        fetchScheduled = false;
+        fetchNow();
+      }
+      case RESUME -> resume();
+      case RECONNECT -> {
+        backingOff = false;
+        fetchNow();
+      }
+      case RECONNECT_EARLY -> {
+        if (requestPending && partitions.isAnyChanged()) {
+          disconnect();
+          fetchNow();
+        }
+      }
+    }
+    return this;
+  }
+
+  /** Sends the next request after the messages that are already queued. */
+  private void fetchSoon() {
+    if (!fetchScheduled && !requestPending && !partitions.isAnyProcessing()) {
+      fetchScheduled = true;
+      getContext().getSelf().tell(Due.FETCH);
+    }
+  }
+
+  private void fetchNow() {
+    if (requestPending || backingOff || partitions.isAnyProcessing()) {
+      return;
+    }
+    partitions.throttle(setup.throttles().followers(), System.nanoTime());
+    resumeLater();
+    if (!partitions.isAnyActive()) {
+      return;
+    }
+    long brokerEpoch = setup.brokerEpoch().getAsLong();
+    Optional<Endpoint> endpoint = setup.endpointOf(leader);
+    if (brokerEpoch < 0 || endpoint.isEmpty()) {
+      failed("the broker is not known yet");
+      return;
+    }
+    if (connection == null) {
+      connection = setup.dialer().dial(endpoint.get());
+    }
+    FetchRequestData request =
+        new FetchRequestData()
+            .setReplicaState(
+                new ReplicaState().setReplicaId(setup.brokerId()).setReplicaEpoch(brokerEpoch))
+            .setMaxWaitMs(setup.settings().maxWaitMs())
+            .setMinBytes(setup.settings().minBytes())
+            .setMaxBytes(setup.settings().responseMaxBytes());
+    partitions.fill(request, setup.settings().partitionMaxBytes());
+    requestPending = true;
+    FetcherConnection by = connection;
+    getContext()
+        .pipeToSelf(by.fetch(request), (answer, failure) -> new Answered(by, answer, failure));
+  }
+
+  private Behavior<FetcherCommand> onAnswered(Answered answered) {
+    if (answered.by() != connection) {
+      return this; // from a closed connection
+    }
+    requestPending = false;
+    if (answered.failure() != null) {
+      failed(answered.failure().toString());
+      return this;
+    }
+    onAnswer(answered.answer());
+    answered.answer().memory().release();
+    fetchNow();
+    return this;
+  }
+
+  private void onAnswer(FetcherConnection.Answer answer) {
+    FetchResponseData response = answer.response();
+    Errors error = Errors.forCode(response.errorCode());
+    if (error != Errors.NONE) {
+      boolean sessionLost =
+          error == Errors.FETCH_SESSION_ID_NOT_FOUND || error == Errors.INVALID_FETCH_SESSION_EPOCH;
+      if (!sessionLost || !partitions.sessionLost()) {
+        failed("it answered " + error);
+      }
+      return;
+    }
+    failures = 0;
+    partitions.answered(response);
+    for (FetchableTopicResponse topic : response.responses()) {
+      for (PartitionData data : topic.partitions()) {
+        onPartition(
+            new TopicIdPartition(topic.topicId(), data.partitionIndex()), data, answer.memory());
+      }
+    }
+  }
+
+  private void onPartition(TopicIdPartition id, PartitionData data, ResponseMemory memory) {
+    FetcherPartition partition = partitions.awaiting(id);
+    if (partition == null) {
+      return;
+    }
+    Errors error = Errors.forCode(data.errorCode());
+    boolean outOfRange = error == Errors.OFFSET_OUT_OF_RANGE && data.logStartOffset() >= 0;
+    if (error != Errors.NONE && !outOfRange) {
+      getContext().getLog().debug("Broker {} refused the fetch of {}: {}", leader, id, error);
+      partitions.pause(partition, System.nanoTime());
+      resumeLater();
+      return;
+    }
+    OffsetAndEpoch diverging =
+        data.divergingEpoch().endOffset() < 0
+            ? null
+            : new OffsetAndEpoch(data.divergingEpoch().endOffset(), data.divergingEpoch().epoch());
+    ByteBuffer records =
+        data.records() instanceof MemoryRecords inMemory ? inMemory.buffer() : NOTHING;
+    if (setup.throttles().followers().covers(id)) {
+      setup.throttles().followers().moved(records.remaining());
+    }
+    partitions.startProcessing(partition, data.highWatermark());
+    memory.retain();
+    partition
+        .replica()
+        .tell(
+            new PartitionReplica.Fetched(
+                partition.position().leaderEpoch(),
+                partition.position().offset(),
+                new Answer(data.highWatermark(), data.logStartOffset(), diverging, outOfRange),
+                records,
+                memory,
+                getContext().getSelf()));
+  }
+
+  private void resumeLater() {
+    if (partitions.isAnyPaused() && !timers.isTimerActive(Due.RESUME)) {
+      timers.startSingleTimer(Due.RESUME, Duration.ofMillis(SHORTEST_PAUSE_MS));
+    }
+  }
+
+  private void resume() {
+    partitions.resume(System.nanoTime());
+    resumeLater();
+    fetchSoon();
+  }
+
+  private void failed(String why) {
+    long pauseMs =
+        Math.min(setup.settings().backoffMs(), SHORTEST_PAUSE_MS << Math.min(failures, 20));
+    if (failures++ == 0) {
+      getContext().getLog().info("Can't fetch from broker {}; retrying: {}", leader, why);
+    }
+    disconnect();
+    backingOff = true;
+    timers.startSingleTimer(Due.RECONNECT, Duration.ofMillis(pauseMs));
+  }
+
+  private void disconnect() {
+    requestPending = false;
+    partitions.disconnected();
+    if (connection != null) {
+      connection.close();
+      connection = null;
+    }
+  }
+
+  private Behavior<FetcherCommand> onPostStop() {
+    disconnect();
+    return this;
+  }
+}

@@ -1,0 +1,124 @@
+package milena.broker.fetcher;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import milena.broker.partition.FetcherCommand;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Unfollow;
+import milena.broker.partition.PartitionReplica;
+import milena.broker.throttle.ReplicationThrottles;
+import milena.common.TopicIdPartition;
+import milena.common.config.BrokerConfig.Fetching;
+import milena.metadata.BrokerImage;
+import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.ImageSource;
+
+/**
+ * Runs a node's {@link ReplicaFetcher}s, one for each broker that leads partitions this node
+ * follows, and assigns the followers to them.
+ */
+public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
+
+  /**
+   * The fetchers' dependencies.
+   *
+   * @param brokerEpoch this broker's epoch; -1 while it has none
+   * @param listener the name of the inter-broker listener
+   */
+  public record Setup(
+      int brokerId,
+      LongSupplier brokerEpoch,
+      ImageSource images,
+      String listener,
+      FetcherConnection.Dialer dialer,
+      Fetching settings,
+      ReplicationThrottles throttles) {
+
+    Optional<Endpoint> endpointOf(int broker) {
+      BrokerImage image = images.current().brokers().get(broker);
+      return image == null
+          ? Optional.empty()
+          : Optional.ofNullable(image.listeners().get(listener));
+    }
+  }
+
+  private final Setup setup;
+  private final Map<Integer, ActorRef<FetcherCommand>> fetchers = new HashMap<>();
+  private final Map<TopicIdPartition, Follow> followed = new HashMap<>();
+
+  private ReplicaFetchers(ActorContext<FetcherCommand> context, Setup setup) {
+    super(context);
+    this.setup = setup;
+  }
+
+  /** Create one per node. */
+  public static Behavior<FetcherCommand> create(Setup setup) {
+    return Behaviors.setup(context -> new ReplicaFetchers(context, setup));
+  }
+
+  @Override
+  public Receive<FetcherCommand> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Follow.class, this::onFollow)
+        .onMessage(Unfollow.class, this::onUnfollow)
+        .onSignal(Terminated.class, this::onFetcherGone)
+        .build();
+  }
+
+  private Behavior<FetcherCommand> onFollow(Follow follow) {
+    Follow before = followed.put(follow.position().id(), follow);
+    if (before != null && before.leader() != follow.leader()) {
+      drop(before);
+    }
+    fetchers.computeIfAbsent(follow.leader(), this::start).tell(follow);
+    return this;
+  }
+
+  private Behavior<FetcherCommand> onUnfollow(Unfollow unfollow) {
+    Follow before = followed.remove(unfollow.id());
+    if (before != null) {
+      drop(before);
+    }
+    return this;
+  }
+
+  private void drop(Follow before) {
+    ActorRef<FetcherCommand> fetcher = fetchers.get(before.leader());
+    if (fetcher != null) {
+      fetcher.tell(new Unfollow(before.position().id()));
+    }
+  }
+
+  private ActorRef<FetcherCommand> start(int leader) {
+    ActorRef<FetcherCommand> fetcher =
+        getContext()
+            .spawnAnonymous(
+                ReplicaFetcher.create(leader, setup), DispatcherSelector.sameAsParent());
+    getContext().watch(fetcher);
+    return fetcher;
+  }
+
+  /** A fetcher has failed: its followers report their positions again, which starts a new one. */
+  private Behavior<FetcherCommand> onFetcherGone(Terminated gone) {
+    fetchers.values().removeIf(fetcher -> fetcher.equals(gone.getRef()));
+    List<Follow> orphans = new ArrayList<>(followed.values());
+    orphans.removeIf(follow -> fetchers.containsKey(follow.leader()));
+    for (Follow follow : orphans) {
+      followed.remove(follow.position().id());
+      follow.replica().tell(PartitionReplica.Tick.FOLLOW);
+    }
+    return this;
+  }
+}

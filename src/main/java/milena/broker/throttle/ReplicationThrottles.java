@@ -1,0 +1,73 @@
+package milena.broker.throttle;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import milena.common.config.ThrottleConfig;
+import milena.common.config.ThrottledReplicas;
+import milena.metadata.ClusterImage;
+import milena.metadata.TopicImage;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** A node's replication quotas, as the current settings define them. */
+public final class ReplicationThrottles {
+  private final int brokerId;
+  private final ReplicationThrottle leaders;
+  private final ReplicationThrottle followers;
+  private final RateLimit moves;
+
+  /**
+   * Throttles no topics until the first {@link #change}.
+   *
+   * @param started the settings at the node's start; the windows can't change at run time
+   * @param clockMs milliseconds of a monotonic clock
+   */
+  public ReplicationThrottles(int brokerId, ThrottleConfig started, LongSupplier clockMs) {
+    this.brokerId = brokerId;
+    this.leaders = new ReplicationThrottle(started.ofReplication(), clockMs);
+    this.followers = new ReplicationThrottle(started.ofReplication(), clockMs);
+    this.moves = new RateLimit(started.ofMoves(), clockMs);
+    moves.bound(started.moveBytesPerSecond());
+  }
+
+  /** Limits what this node's leaders send to followers. */
+  public ReplicationThrottle leaders() {
+    return leaders;
+  }
+
+  /** Limits what this node's followers fetch. */
+  public ReplicationThrottle followers() {
+    return followers;
+  }
+
+  /** Limits the moves between this node's log directories, all together. */
+  public RateLimit moves() {
+    return moves;
+  }
+
+  /** Applies the topics' settings in this image and the broker's settings. */
+  public void change(ClusterImage image, ThrottleConfig config) {
+    leaders.change(config.leaderBytesPerSecond(), throttled(image, ThrottledReplicas.LEADERS));
+    followers.change(
+        config.followerBytesPerSecond(), throttled(image, ThrottledReplicas.FOLLOWERS));
+    moves.bound(config.moveBytesPerSecond());
+  }
+
+  private Map<Uuid, ThrottledReplicas> throttled(ClusterImage image, String side) {
+    Map<Uuid, ThrottledReplicas> throttled = new HashMap<>();
+    image
+        .configs()
+        .forEach(
+            (resource, settings) -> {
+              if (resource.type() == ConfigResource.Type.TOPIC && settings.containsKey(side)) {
+                TopicImage topic = image.topic(resource.name());
+                ThrottledReplicas replicas = ThrottledReplicas.of(settings, side, brokerId);
+                if (topic != null && !replicas.isEmpty()) {
+                  throttled.put(topic.id(), replicas);
+                }
+              }
+            });
+    return throttled;
+  }
+}

@@ -1,0 +1,145 @@
+package milena.log.compaction;
+
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.Map;
+import milena.record.BatchBuilder;
+import milena.record.ControlRecord;
+import milena.record.RecordBatch;
+import milena.record.RecordCursor;
+import org.apache.kafka.common.compress.Compression;
+
+/**
+ * Compacts one batch. A record stays if it is the last of its key, or newer than the scanned part
+ * of the log. A tombstone stays until its delete horizon, which the first compaction sets. An empty
+ * batch stays as a header if it holds a producer's last sequence number or the log's last offset.
+ */
+final class BatchCompactor implements AutoCloseable {
+  private static final int COMPRESSION_BITS = 0x07;
+  private static final int DELETE_HORIZON_BIT = 0x40;
+
+  /** A producer's last batch of data; its offset is -1 when only a marker is left. */
+  record LastOfProducer(long offset, short epoch) {}
+
+  private final KeyOffsets lastOffsets;
+  private final TransactionFilter transactions;
+  private final Map<Long, LastOfProducer> producers;
+  private final long endOffset;
+  private final long nowMs;
+  private final long deleteRetentionMs;
+  private final RecordCursor records = new RecordCursor();
+
+  /**
+   * @param lastOffsets by key, from batches below {@code endOffset}
+   */
+  BatchCompactor(
+      KeyOffsets lastOffsets,
+      TransactionFilter transactions,
+      Map<Long, LastOfProducer> producers,
+      long endOffset,
+      long nowMs,
+      long deleteRetentionMs) {
+    this.lastOffsets = lastOffsets;
+    this.transactions = transactions;
+    this.producers = producers;
+    this.endOffset = endOffset;
+    this.nowMs = nowMs;
+    this.deleteRetentionMs = deleteRetentionMs;
+  }
+
+  /** The compacted batch; null if nothing of it stays. */
+  ByteBuffer compact(RecordBatch batch) {
+    boolean discardable;
+    boolean discard;
+    if (batch.isControl()) {
+      discardable = transactions.isObsoleteMarker(batch, ControlRecord.of(batch));
+      discard = discardable && batch.hasDeleteHorizon() && batch.deleteHorizonMs() <= nowMs;
+    } else {
+      discardable = transactions.isAborted(batch);
+      discard = discardable;
+    }
+    // Records are not copied: a small compressed batch may hold more than the heap does.
+    BitSet kept = new BitSet();
+    boolean tombstones = false;
+    boolean all = true;
+    records.start(batch);
+    for (int i = 0; !discard && records.next(); i++) {
+      if (batch.isControl() || outlives(batch)) {
+        kept.set(i);
+        tombstones |= !records.hasValue();
+      } else {
+        all = false;
+      }
+    }
+    if (kept.isEmpty()) {
+      boolean holdsOn = isLastOfProducer(batch) || batch.nextOffset() == endOffset;
+      return holdsOn ? headerOnly(batch) : null;
+    }
+    boolean stampHorizon =
+        (tombstones || batch.isControl() && discardable) && !batch.hasDeleteHorizon();
+    return all && !stampHorizon ? batch.slice() : rebuilt(batch, kept, stampHorizon);
+  }
+
+  private boolean outlives(RecordBatch batch) {
+    if (records.offset() >= endOffset) {
+      return true;
+    }
+    if (!records.hasKey() || records.offset() < lastOffsets.get(records.key())) {
+      return false;
+    }
+    return records.hasValue() || !batch.hasDeleteHorizon() || nowMs < batch.deleteHorizonMs();
+  }
+
+  private boolean isLastOfProducer(RecordBatch batch) {
+    LastOfProducer last = batch.hasProducerId() ? producers.get(batch.producerId()) : null;
+    if (last == null) {
+      return false;
+    }
+    return last.offset() >= 0
+        ? batch.lastOffset() == last.offset()
+        : batch.isControl() && batch.producerEpoch() == last.epoch();
+  }
+
+  private ByteBuffer rebuilt(RecordBatch batch, BitSet kept, boolean stampHorizon) {
+    Compression codec = Compression.of(batch.compressionType()).build();
+    try (BatchBuilder builder = new BatchBuilder(codec, batch.sizeInBytes())) {
+      builder.baseOffset(batch.baseOffset()).like(batch);
+      if (stampHorizon) {
+        builder.deleteHorizon(nowMs + Math.min(deleteRetentionMs, Long.MAX_VALUE - nowMs));
+      } else if (batch.hasDeleteHorizon()) {
+        builder.deleteHorizon(batch.deleteHorizonMs());
+      }
+      records.start(batch);
+      for (int i = 0; records.next(); i++) {
+        if (kept.get(i)) {
+          builder.append(
+              records.offset(),
+              records.timestamp(),
+              records.key(),
+              records.value(),
+              records.headers());
+        }
+      }
+      return builder.lastOffset(batch.lastOffset()).build();
+    }
+  }
+
+  /** A batch without records that keeps the offsets and sequence numbers. */
+  private static ByteBuffer headerOnly(RecordBatch batch) {
+    ByteBuffer header = ByteBuffer.allocate(RecordBatch.HEADER_SIZE);
+    header.put(0, batch.buffer(), batch.position(), RecordBatch.HEADER_SIZE);
+    int dropped = COMPRESSION_BITS | DELETE_HORIZON_BIT;
+    header
+        .putInt(RecordBatch.LENGTH, RecordBatch.HEADER_SIZE - RecordBatch.LENGTH_OVERHEAD)
+        .putShort(RecordBatch.ATTRIBUTES, (short) (batch.attributes() & ~dropped))
+        .putLong(RecordBatch.BASE_TIMESTAMP, RecordBatch.NO_TIMESTAMP)
+        .putInt(RecordBatch.RECORD_COUNT, 0);
+    RecordBatch empty = RecordBatch.at(header, 0);
+    return header.putInt(RecordBatch.CRC, (int) empty.computeCrc());
+  }
+
+  @Override
+  public void close() {
+    records.close();
+  }
+}

@@ -1,0 +1,365 @@
+package milena.log.compaction;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import milena.common.config.LogConfig;
+import milena.log.disk.LogFiles;
+import milena.log.producer.ProducerState;
+import milena.log.producer.ProducerStates;
+import milena.log.segment.BatchHeaders;
+import milena.log.segment.DamagedLogException;
+import milena.log.segment.Segment;
+import milena.log.segment.StagedBatches;
+import milena.log.segment.TransactionIndex;
+import milena.record.RecordBatch;
+import milena.record.RecordCursor;
+import org.apache.kafka.common.InvalidRecordException;
+
+/**
+ * Compacts a log's oldest segments, planned by {@code LogCleanup.planCompaction}. {@link #run}
+ * writes new segments on any thread while the log is in use; {@code LogCleanup.finishCompaction}
+ * replaces the old ones.
+ */
+public final class Compaction {
+  private static final int WRITE_BYTES = 1 << 20;
+
+  /** Sealed segments and their compacted replacement. */
+  public record Group(List<Segment> sources, Segment compacted) {}
+
+  private final Path directory;
+  private final LogConfig config;
+  private final List<Segment> segments;
+  private final long dirtyFrom;
+  private final List<TransactionIndex.Entry> aborted;
+  private final Map<Long, BatchCompactor.LastOfProducer> producers;
+  private final long nowMs;
+  private final List<Group> groups = new ArrayList<>();
+  private long cleanedUpTo;
+  private volatile boolean cancelled;
+
+  /** Bytes read and written that the pace has not been told of. */
+  private long unpacedBytes;
+
+  /**
+   * @param segments sealed, below every open transaction, each retained once
+   * @param upTo end offset of the last one
+   */
+  Compaction(
+      Path directory,
+      LogConfig config,
+      List<Segment> segments,
+      long dirtyFrom,
+      long upTo,
+      List<TransactionIndex.Entry> aborted,
+      Map<Long, BatchCompactor.LastOfProducer> producers,
+      long nowMs) {
+    this.directory = directory;
+    this.config = config;
+    this.segments = segments;
+    this.dirtyFrom = dirtyFrom;
+    this.cleanedUpTo = upTo;
+    this.aborted = aborted;
+    this.producers = producers;
+    this.nowMs = nowMs;
+  }
+
+  /** End offset of the compacted part after {@link #run}. */
+  public long cleanedUpTo() {
+    return cleanedUpTo;
+  }
+
+  /** How many of the log's oldest segments it reads. */
+  public int segmentCount() {
+    return segments.size();
+  }
+
+  public void cancel() {
+    cancelled = true;
+  }
+
+  /** Whether the log no longer wants the result; any thread. */
+  public boolean isCancelled() {
+    return cancelled;
+  }
+
+  public List<Group> groups() {
+    return groups;
+  }
+
+  /**
+   * Writes the new segments beside the old ones. Blocks; call it once. On an exception all new
+   * files are deleted. So they are if it is cancelled meanwhile, which is no error.
+   *
+   * @throws DamagedLogException when a source is damaged, which then stays unchanged
+   */
+  public void run(CompactionLimits limits) throws IOException {
+    boolean whole = false;
+    try {
+      compact(limits);
+      whole = !cancelled;
+    } catch (IOException | RuntimeException e) {
+      // Whatever cancelled it may also have cut or deleted the files that it was reading.
+      if (!cancelled) {
+        throw e;
+      }
+    } finally {
+      segments.forEach(segment -> segment.file().release());
+      if (!whole) {
+        discard();
+      }
+    }
+  }
+
+  private void compact(CompactionLimits limits) throws IOException {
+    try {
+      KeyOffsets lastOffsets = new KeyOffsets(limits.maxKeys());
+      readKeys(lastOffsets, limits.pace());
+      TransactionFilter transactions = new TransactionFilter(aborted);
+      try (BatchCompactor compactor =
+          new BatchCompactor(
+              lastOffsets,
+              transactions,
+              producers,
+              cleanedUpTo,
+              nowMs,
+              config.compaction().deleteRetentionMs())) {
+        for (Segment segment : segments) {
+          if (segment.baseOffset() >= dirtyFrom) {
+            segment.force(); // a record may only go once the one that replaces it is on disk
+          }
+        }
+        for (List<Segment> sources : grouped()) {
+          groups.add(new Group(sources, rewrite(sources, compactor, transactions, limits.pace())));
+        }
+      }
+      limits.pace().moved(unpacedBytes);
+    } catch (InvalidRecordException e) {
+      throw new DamagedLogException("in " + directory + ": " + e.getMessage());
+    }
+  }
+
+  /** Counts bytes for the throttle, and ends a cancelled compaction. */
+  private void moved(int bytes, CompactionLimits.Pace pace) {
+    unpacedBytes += bytes;
+    if (unpacedBytes >= WRITE_BYTES) {
+      pace.moved(unpacedBytes);
+      unpacedBytes = 0;
+    }
+    if (cancelled) {
+      throw new CancellationException();
+    }
+  }
+
+  /** Reads the last offset of each key in the dirty part, until the map is full. */
+  private void readKeys(KeyOffsets lastOffsets, CompactionLimits.Pace pace) throws IOException {
+    TransactionFilter transactions = new TransactionFilter(aborted);
+    int first = segments.size() - 1;
+    while (first > 0 && segments.get(first).baseOffset() > dirtyFrom) {
+      first--;
+    }
+    try (RecordCursor records = new RecordCursor()) {
+      for (Segment segment : segments.subList(first, segments.size())) {
+        BatchHeaders headers = BatchHeaders.forScan(segment.file().channel(), 0, segment.size());
+        while (headers.next()) {
+          RecordBatch batch = headers.header();
+          moved(batch.sizeInBytes(), pace);
+          if (batch.lastOffset() < dirtyFrom || batch.isControl()) {
+            continue;
+          }
+          if (!transactions.isAborted(batch)
+              && !readKeys(records.start(headers.readWhole()), lastOffsets)) {
+            cleanedUpTo = batch.baseOffset();
+            return;
+          }
+        }
+        headers.requireLimit(segment);
+      }
+    }
+  }
+
+  private boolean readKeys(RecordCursor records, KeyOffsets lastOffsets) {
+    while (records.next()) {
+      if (records.hasKey()
+          && records.offset() >= dirtyFrom
+          && !lastOffsets.put(records.key(), records.offset())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Groups neighbouring segments that fit into one, among those that begin below the scanned end.
+   */
+  private List<List<Segment>> grouped() throws IOException {
+    List<List<Segment>> all = new ArrayList<>();
+    List<Segment> group = new ArrayList<>();
+    long bytes = 0;
+    long indexBytes = 0;
+    for (int i = 0; i < segments.size(); i++) {
+      Segment segment = segments.get(i);
+      if (segment.baseOffset() >= cleanedUpTo) {
+        break;
+      }
+      long end = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : cleanedUpTo;
+      long index = segment.indexes().sizeInBytes();
+      boolean fits =
+          !group.isEmpty()
+              && bytes + segment.size() <= config.segments().bytes()
+              && indexBytes + index <= config.segments().indexBytes()
+              && end - 1 - group.get(0).baseOffset() <= Integer.MAX_VALUE;
+      if (!fits) {
+        group = new ArrayList<>();
+        all.add(group);
+        bytes = 0;
+        indexBytes = 0;
+      }
+      group.add(segment);
+      bytes += segment.size();
+      indexBytes += index;
+    }
+    return all;
+  }
+
+  private Segment rewrite(
+      List<Segment> sources,
+      BatchCompactor compactor,
+      TransactionFilter transactions,
+      CompactionLimits.Pace pace)
+      throws IOException {
+    Segment target = Segment.create(directory, sources.get(0).baseOffset(), LogFiles.CLEANED);
+    boolean whole = false;
+    try {
+      for (Segment source : sources) {
+        copyKept(source, target, compactor, pace);
+      }
+      TransactionIndex.write(target.aborted().path(), transactions.takeKept());
+      target = target.sealedWithAborted(directory);
+      target.force();
+      whole = true;
+      return target;
+    } finally {
+      if (!whole) {
+        target.erase();
+      }
+    }
+  }
+
+  private void copyKept(
+      Segment source, Segment target, BatchCompactor compactor, CompactionLimits.Pace pace)
+      throws IOException {
+    StagedBatches staged = new StagedBatches();
+
+    BatchHeaders headers = BatchHeaders.forScan(source.file().channel(), 0, source.size());
+    while (headers.next()) {
+      RecordBatch batch = headers.readWhole();
+      if (!batch.isCrcValid()) {
+        throw DamagedLogException.at(source, headers.position(), source.size());
+      }
+      ByteBuffer kept = compactor.compact(batch);
+      moved(batch.sizeInBytes() + (kept == null ? 0 : kept.remaining()), pace);
+      if (kept != null) {
+        RecordBatch written = RecordBatch.at(kept, 0);
+        target.stage(
+            written.lastOffset(),
+            written.maxTimestamp(),
+            kept.remaining(),
+            config.segments().indexIntervalBytes());
+        staged.add(kept);
+        if (target.stagedSize() - target.size() >= WRITE_BYTES) {
+          staged.writeTo(target);
+        }
+      }
+    }
+    headers.requireLimit(source);
+    if (!staged.isEmpty()) {
+      staged.writeTo(target);
+    }
+  }
+
+  /** Plans as {@code LogCleanup.planCompaction} says. */
+  public static Optional<Compaction> plan(
+      Path directory,
+      LogConfig config,
+      List<Segment> all,
+      ProducerStates producers,
+      long cleanedUpTo,
+      long stableOffset,
+      long nowMs)
+      throws IOException {
+    long dirtyFrom = Math.max(cleanedUpTo, all.get(0).baseOffset());
+    List<Segment> cleanable = cleanable(all, config, dirtyFrom, stableOffset, nowMs);
+    if (!config.compaction().enabled() || !isDue(cleanable, dirtyFrom, config, nowMs)) {
+      return Optional.empty();
+    }
+    List<TransactionIndex.Entry> aborted = new ArrayList<>();
+    for (Segment segment : all) {
+      aborted.addAll(segment.aborted().entries());
+    }
+    Map<Long, BatchCompactor.LastOfProducer> lasts = new HashMap<>();
+    for (ProducerState state : producers.live()) {
+      lasts.put(
+          state.producerId(), new BatchCompactor.LastOfProducer(state.lastOffset(), state.epoch()));
+    }
+    for (Segment segment : cleanable) {
+      segment.file().retain();
+    }
+    long upTo = all.get(cleanable.size()).baseOffset();
+    return Optional.of(
+        new Compaction(directory, config, cleanable, dirtyFrom, upTo, aborted, lasts, nowMs));
+  }
+
+  /** The sealed segments below the last stable offset whose dirty part is old enough. */
+  private static List<Segment> cleanable(
+      List<Segment> all, LogConfig config, long dirtyFrom, long stableOffset, long nowMs)
+      throws IOException {
+    int count = 0;
+    while (count < all.size() - 1 && all.get(count + 1).baseOffset() <= stableOffset) {
+      Segment segment = all.get(count);
+      if (config.compaction().minLagMs() > 0
+          && segment.baseOffset() >= dirtyFrom
+          && segment.lastUsedMs() > nowMs - config.compaction().minLagMs()) {
+        break;
+      }
+      count++;
+    }
+    return List.copyOf(all.subList(0, count));
+  }
+
+  /** Whether enough of the log is dirty, or a record old enough, to compact now. */
+  private static boolean isDue(
+      List<Segment> cleanable, long dirtyFrom, LogConfig config, long nowMs) throws IOException {
+    long clean = 0;
+    long dirty = 0;
+    boolean tooOld = false;
+    for (Segment segment : cleanable) {
+      if (segment.baseOffset() < dirtyFrom) {
+        clean += segment.size();
+      } else {
+        tooOld |=
+            dirty == 0
+                && segment.size() > 0
+                && nowMs - segment.firstTimestampMs() > config.compaction().maxLagMs();
+        dirty += segment.size();
+      }
+    }
+    return dirty > 0
+        && (tooOld || (double) dirty / (clean + dirty) >= config.compaction().minDirtyRatio());
+  }
+
+  /** Deletes the new segments if they can't replace the old ones any more. */
+  public void discard() throws IOException {
+    List<Group> unwanted = List.copyOf(groups);
+    groups.clear(); // first, so that an error leaves no half-erased result to be used
+    for (Group group : unwanted) {
+      group.compacted().erase();
+    }
+  }
+}

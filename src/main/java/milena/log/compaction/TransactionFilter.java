@@ -1,0 +1,94 @@
+package milena.log.compaction;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import milena.log.segment.TransactionIndex;
+import milena.record.ControlRecord;
+import milena.record.RecordBatch;
+
+/**
+ * Tracks transactions while a log is read in order: tells which batches belong to aborted ones, and
+ * which markers are no longer needed. The former works without reading the markers, too.
+ */
+final class TransactionFilter {
+  private final PriorityQueue<TransactionIndex.Entry> coming =
+      new PriorityQueue<>(Comparator.comparingLong(TransactionIndex.Entry::firstOffset));
+  private final Map<Long, Aborted> openAborted = new HashMap<>();
+  private final Set<Long> openCommitted = new HashSet<>();
+  private final List<TransactionIndex.Entry> stillNeeded = new ArrayList<>();
+
+  private static final class Aborted {
+    final TransactionIndex.Entry entry;
+    boolean hasBatches;
+
+    Aborted(TransactionIndex.Entry entry) {
+      this.entry = entry;
+    }
+  }
+
+  /**
+   * @param aborted all aborted transactions that begin in the part to be read
+   */
+  TransactionFilter(List<TransactionIndex.Entry> aborted) {
+    coming.addAll(aborted);
+  }
+
+  /** Whether the data batch belongs to an aborted transaction and can be deleted. */
+  boolean isAborted(RecordBatch batch) {
+    open(batch.lastOffset());
+    if (!batch.isTransactional()) {
+      return false;
+    }
+    Aborted aborted = openAborted.get(batch.producerId());
+    if (aborted == null || aborted.entry.lastOffset() < batch.baseOffset()) {
+      openCommitted.add(batch.producerId());
+      return false;
+    }
+    aborted.hasBatches = true;
+    return true;
+  }
+
+  /**
+   * Whether no batch is left of the transaction that the control batch ends.
+   *
+   * @param marker null if the batch has none
+   */
+  boolean isObsoleteMarker(RecordBatch batch, ControlRecord marker) {
+    open(batch.lastOffset());
+    if (batch.recordCount() == 0) {
+      return true;
+    }
+    if (marker == null) {
+      return false;
+    }
+    if (marker.committed()) {
+      return !openCommitted.remove(batch.producerId());
+    }
+    Aborted aborted = openAborted.remove(batch.producerId());
+    if (aborted == null || !aborted.hasBatches) {
+      return true;
+    }
+    stillNeeded.add(aborted.entry);
+    return false;
+  }
+
+  private void open(long upTo) {
+    while (!coming.isEmpty() && coming.peek().firstOffset() <= upTo) {
+      TransactionIndex.Entry entry = coming.poll();
+      openAborted.put(entry.producerId(), new Aborted(entry));
+    }
+  }
+
+  /** The aborted transactions whose markers were kept since the last call. */
+  List<TransactionIndex.Entry> takeKept() {
+    List<TransactionIndex.Entry> taken = List.copyOf(stillNeeded);
+    stillNeeded.clear();
+    return taken;
+  }
+}

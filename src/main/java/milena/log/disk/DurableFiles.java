@@ -1,0 +1,81 @@
+package milena.log.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+
+/** Replaces small files atomically: readers find the old or the new content, even after a crash. */
+public final class DurableFiles {
+  private DurableFiles() {}
+
+  /**
+   * Writes a temporary file and renames it.
+   *
+   * @param sync whether to force the new content to disk
+   */
+  public static void replace(Path file, byte[] content, boolean sync) throws IOException {
+    replace(file, ByteBuffer.wrap(content), sync);
+  }
+
+  /** The same for the buffer's remaining bytes. */
+  public static void replace(Path file, ByteBuffer content, boolean sync) throws IOException {
+    Path next = file.resolveSibling(file.getFileName() + ".tmp");
+    try (FileChannel channel =
+        FileChannel.open(
+            next,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      while (content.hasRemaining()) {
+        channel.write(content);
+      }
+      if (sync) {
+        channel.force(true);
+      }
+    }
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    if (sync) {
+      forceDirectory(file.getParent());
+    }
+  }
+
+  /** Creates a directory and its missing parents, and forces their names to disk. */
+  static void createDirectories(Path directory) throws IOException {
+    Path created = directory.toAbsolutePath();
+    Path existing = created;
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    Files.createDirectories(directory);
+    for (; !created.equals(existing); created = created.getParent()) {
+      forceDirectory(created.getParent());
+    }
+  }
+
+  /** Forces a directory's entries to disk. */
+  public static void forceDirectory(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+
+  /** Forces the file to disk, unless it was deleted meanwhile. */
+  public static void forceFile(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    } catch (NoSuchFileException gone) {
+      // The segment was deleted.
+    }
+  }
+
+  public static void moveIfExists(Path from, Path to) throws IOException {
+    if (Files.exists(from)) {
+      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package milena.log.producer;
+
+import java.io.IOException;
+import java.util.List;
+import milena.log.segment.BatchHeaders;
+import milena.log.segment.Segment;
+import milena.log.segment.SegmentFile;
+import milena.log.segment.TransactionIndex;
+import milena.record.ControlRecord;
+import milena.record.RecordBatch;
+
+/** Rebuilds producer states from a snapshot and the batches after it. */
+public final class ProducerReplay {
+  private ProducerReplay() {}
+
+  /**
+   * Rebuilds the states as of {@code endOffset}, starting from the newest valid snapshot at or
+   * below {@code snapshotUpTo}. Adds aborted transactions that are missing from the index.
+   */
+  public static void bringUpToDate(
+      ProducerStates producers,
+      ProducerSnapshots snapshots,
+      List<Segment> segments,
+      long snapshotUpTo,
+      long endOffset)
+      throws IOException {
+    producers.restore(snapshots.readNewest(snapshotUpTo));
+    long from = Math.max(snapshots.newest(snapshotUpTo), segments.get(0).baseOffset());
+    for (int i = 0; i < segments.size() && from < endOffset; i++) {
+      if (i == segments.size() - 1 || segments.get(i + 1).baseOffset() > from) {
+        SegmentFile file = segments.get(i).file().retain();
+        try {
+          replay(producers, segments.get(i), from);
+        } finally {
+          file.release();
+        }
+      }
+    }
+  }
+
+  private static void replay(ProducerStates producers, Segment segment, long from)
+      throws IOException {
+    int start = segment.indexes().floorPosition(from, Integer.MAX_VALUE);
+    BatchHeaders headers = new BatchHeaders(segment.file().channel(), start, segment.size());
+    while (headers.next()) {
+      RecordBatch batch = headers.header();
+      if (batch.hasProducerId() && batch.lastOffset() >= from) {
+        ControlRecord marker = batch.isControl() ? ControlRecord.of(headers.readWhole()) : null;
+        TransactionIndex.Entry aborted =
+            producers.apply(batch, batch.baseOffset(), marker, batch.maxTimestamp());
+        if (aborted != null) {
+          segment.aborted().append(aborted);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package milena.log.producer;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import milena.log.segment.TransactionIndex;
+import milena.record.ControlRecord;
+import milena.record.RecordBatch;
+import milena.record.VerificationGuard;
+
+/**
+ * The states of a log's recent producers, and its transactions. One thread writes; any thread may
+ * use {@link #live} and {@link #guard}.
+ *
+ * <p>An append of several batches is checked one by one: each is {@link #prepare}d, so that the
+ * next check sees it. Then all are {@link #abandon}ed, and {@link #apply}ed if none was refused.
+ */
+public final class ProducerStates {
+  private static final int REFUSED_STARTS_MAX = 1_000;
+
+  private final Map<Long, ProducerState> producers = new ConcurrentHashMap<>(4);
+
+  /** The first offsets of the open transactions. */
+  private final TreeSet<Long> open = new TreeSet<>();
+
+  /**
+   * Ended transactions whose marker may be above the high watermark: marker offset by first offset.
+   */
+  private final TreeMap<Long, Long> ended = new TreeMap<>();
+
+  private final VerificationGuards guards = new VerificationGuards();
+
+  private final Map<Long, ProducerState> pending = new HashMap<>(4);
+
+  /** The earliest sequence number that was refused, of each unknown producer. */
+  private final Map<Long, Integer> refusedStarts =
+      new LinkedHashMap<>(0) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Long, Integer> eldest) {
+          return size() > REFUSED_STARTS_MAX;
+        }
+      };
+
+  /** A live view of the states. */
+  public Collection<ProducerState> live() {
+    return Collections.unmodifiableCollection(producers.values());
+  }
+
+  /** As {@code LogView.guard}. */
+  public VerificationGuard guard(long producerId, short epoch, int sequence, boolean ownEpoch) {
+    ProducerState known = producers.get(producerId);
+    return known != null && (epoch < known.epoch() || known.isOpenIn(epoch))
+        ? null
+        : guards.guard(producerId, epoch, sequence, ownEpoch);
+  }
+
+  VerificationGuards guards() {
+    return guards;
+  }
+
+  ProducerState get(long producerId) {
+    ProducerState state = pending.isEmpty() ? null : pending.get(producerId);
+    if (state == null) {
+      state = producers.get(producerId);
+    }
+    return state == null ? ProducerState.unknown(producerId) : state;
+  }
+
+  /**
+   * Whether an unknown producer's first batch may have overtaken an earlier one. That happens when
+   * this node refused the earlier one before it knew that it leads the partition, or when the last
+   * leader did. If this batch were accepted, the earlier one could never follow.
+   *
+   * <p>Clients repeat refused batches in order. So the earliest batch, when it comes a second time,
+   * is the producer's first here: its older records were deleted, or written to a topic of the same
+   * name.
+   */
+  boolean isEarly(RecordBatch batch, ProducerState known) {
+    if (!known.isUnknown() || batch.baseSequence() == 0) {
+      return false;
+    }
+    int sequence = batch.baseSequence();
+    Integer earliest = refusedStarts.get(batch.producerId());
+    if (earliest == null || precedes(sequence, earliest)) {
+      refusedStarts.put(batch.producerId(), sequence);
+      return true;
+    }
+    return sequence != earliest;
+  }
+
+  /** Sequence numbers wrap around from the largest int to 0. */
+  private static boolean precedes(int sequence, int other) {
+    return ((sequence - other) & Integer.MAX_VALUE) > Integer.MAX_VALUE / 2;
+  }
+
+  /**
+   * Applies a batch until {@link #abandon}.
+   *
+   * @param marker the transaction marker of a control batch, if it has one
+   */
+  void prepare(RecordBatch batch, long baseOffset, ControlRecord marker, long nowMs) {
+    ProducerState known = get(batch.producerId());
+    if (!batch.isControl()) {
+      pending.put(batch.producerId(), known.afterData(batch, baseOffset, nowMs));
+    } else if (marker != null) {
+      pending.put(
+          batch.producerId(),
+          known.afterMarker(
+              batch.producerEpoch(), marker.coordinatorEpoch(), batch.maxTimestamp(), nowMs));
+    }
+  }
+
+  /** Undoes all {@link #prepare}s. */
+  void abandon() {
+    pending.clear();
+  }
+
+  /** Applies a batch. Returns the transaction that it aborts; null if there is none. */
+  public TransactionIndex.Entry apply(
+      RecordBatch batch, long baseOffset, ControlRecord marker, long nowMs) {
+    ProducerState known = get(batch.producerId());
+    prepare(batch, baseOffset, marker, nowMs);
+    producers.putAll(pending);
+    pending.clear();
+    refusedStarts.remove(batch.producerId());
+    if (batch.isTransactional()) {
+      guards.applied(batch);
+    }
+    long start = known.txnStartOffset();
+    if (!batch.isControl()) {
+      if (batch.isTransactional() && start < 0) {
+        open.add(baseOffset);
+      }
+      return null;
+    }
+    if (marker == null || start < 0) {
+      return null;
+    }
+    open.remove(start);
+    ended.put(start, baseOffset);
+    return marker.committed()
+        ? null
+        : new TransactionIndex.Entry(
+            batch.producerId(), start, baseOffset, firstOpenOffset(baseOffset + 1));
+  }
+
+  /** First offset of the oldest open transaction; {@code orElse} if none is open. */
+  private long firstOpenOffset(long orElse) {
+    return open.isEmpty() ? orElse : open.first();
+  }
+
+  /** As {@code PartitionLog.lastStableOffset}. */
+  public long lastStableOffset(long highWatermark) {
+    if (open.isEmpty() && ended.isEmpty()) {
+      return highWatermark;
+    }
+    ended.values().removeIf(marker -> marker < highWatermark);
+    long stable = firstOpenOffset(highWatermark);
+    return Math.min(highWatermark, ended.isEmpty() ? stable : Math.min(stable, ended.firstKey()));
+  }
+
+  /** Removes producers that have been idle for too long and have no open transaction. */
+  public void expire(long nowMs, int expirationMs) {
+    guards.expire(nowMs, expirationMs);
+    if (!producers.isEmpty()) {
+      producers
+          .values()
+          .removeIf(s -> !s.hasOpenTransaction() && nowMs - s.seenMs() >= expirationMs);
+    }
+  }
+
+  public void clear() {
+    producers.clear();
+    open.clear();
+    ended.clear();
+    pending.clear();
+  }
+
+  /** Loads the states of a snapshot. */
+  void restore(List<ProducerState> states) {
+    clear();
+    for (ProducerState state : states) {
+      producers.put(state.producerId(), state);
+      if (state.hasOpenTransaction()) {
+        open.add(state.txnStartOffset());
+      }
+    }
+  }
+}

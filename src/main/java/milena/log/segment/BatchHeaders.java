@@ -1,0 +1,158 @@
+package milena.log.segment;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import milena.record.RecordBatch;
+
+/**
+ * Reads the headers of a segment file's batches with as few reads as possible. Doesn't verify
+ * checksums.
+ */
+public final class BatchHeaders {
+  private static final int FIRST_READ = 1024;
+  private static final int LATER_READS = 16 * 1024;
+  private static final int SCAN_READS = 512 * 1024;
+
+  /** Buffer for look-ups, which never overlap on a thread. */
+  private static final ThreadLocal<ByteBuffer> LOOKUP =
+      new ThreadLocal<>() {
+        @Override
+        protected ByteBuffer initialValue() {
+          return ByteBuffer.allocateDirect(LATER_READS);
+        }
+      };
+
+  private final FileChannel file;
+  private final int limit;
+  private final int laterReads;
+  private final RecordBatch batch = new RecordBatch();
+  private ByteBuffer chunk;
+  private int chunkBytes = FIRST_READ;
+  private int chunkPosition;
+  private int position;
+  private int next;
+
+  /** Reads from {@code position} to {@code limit}, both batch boundaries. */
+  public BatchHeaders(FileChannel file, int position, int limit) {
+    this(file, position, limit, LATER_READS, ByteBuffer.allocate(FIRST_READ));
+  }
+
+  private BatchHeaders(
+      FileChannel file, int position, int limit, int laterReads, ByteBuffer chunk) {
+    this.file = file;
+    this.next = position;
+    this.limit = limit;
+    this.laterReads = laterReads;
+    this.chunk = chunk.clear().limit(0);
+  }
+
+  /** Reads into the thread's shared buffer: finish before this thread's next look-up. */
+  public static BatchHeaders forLookup(FileChannel file, int position, int limit) {
+    return new BatchHeaders(file, position, limit, LATER_READS, LOOKUP.get());
+  }
+
+  /** Uses a buffer for reading whole batches. */
+  public static BatchHeaders forScan(FileChannel file, int position, int limit) {
+    return new BatchHeaders(file, position, limit, SCAN_READS, ByteBuffer.allocate(FIRST_READ));
+  }
+
+  /** Moves to the next whole batch; false at the limit or at invalid data. */
+  public boolean next() throws IOException {
+    position = next;
+    if (limit - position < RecordBatch.HEADER_SIZE || !readHeader()) {
+      return false;
+    }
+    batch.wrap(chunk, position - chunkPosition);
+    int size = batch.sizeInBytes();
+    if (size < RecordBatch.HEADER_SIZE
+        || size > limit - position
+        || batch.magic() != RecordBatch.MAGIC_V2) {
+      return false;
+    }
+    next = position + size;
+    return true;
+  }
+
+  /**
+   * Checks, after {@link #next} returned false, that it reached the limit.
+   *
+   * @throws DamagedLogException when it met invalid data
+   */
+  public void requireLimit(Segment segment) throws DamagedLogException {
+    if (position != limit) {
+      throw DamagedLogException.at(segment, position, limit);
+    }
+  }
+
+  private boolean readHeader() throws IOException {
+    int offset = position - chunkPosition;
+    if (offset >= 0 && offset + RecordBatch.HEADER_SIZE <= chunk.limit()) {
+      return true;
+    }
+    if (chunk.limit() > 0) {
+      chunkBytes = laterReads;
+      if (chunk.capacity() < laterReads) {
+        chunk = ByteBuffer.allocate(laterReads);
+      }
+    }
+    readChunk();
+    return chunk.limit() >= RecordBatch.HEADER_SIZE;
+  }
+
+  private void readChunk() throws IOException {
+    chunk.clear().limit(Math.min(chunkBytes, limit - position));
+    chunkPosition = position;
+    readFully(file, chunk, position);
+    chunk.flip();
+  }
+
+  /** Whether the current batch's checksum is right; reads the whole batch. */
+  boolean isCrcValid() throws IOException {
+    int size = batch.sizeInBytes();
+    if (size > chunkBytes) {
+      return readWhole().isCrcValid();
+    }
+    if (position - chunkPosition + size > chunk.limit()) {
+      readChunk();
+      batch.wrap(chunk, 0);
+    }
+    return size <= chunk.limit() && batch.isCrcValid();
+  }
+
+  /** The current batch's header; the rest may not be in the buffer. */
+  public RecordBatch header() {
+    return batch;
+  }
+
+  /** Where the current batch begins; after the end, where the last whole batch ended. */
+  public int position() {
+    return position;
+  }
+
+  /** Reads the whole current batch into a new buffer. */
+  public RecordBatch readWhole() throws IOException {
+    ByteBuffer whole = ByteBuffer.allocate(batch.sizeInBytes());
+    int inChunk = position - chunkPosition;
+    whole.put(chunk.slice(inChunk, Math.min(whole.capacity(), chunk.limit() - inChunk)));
+    readFully(file, whole, (long) position + whole.position());
+    if (whole.hasRemaining()) {
+      throw new EOFException("The segment ends within the batch at " + position);
+    }
+    return RecordBatch.at(whole.flip(), 0);
+  }
+
+  /** Reads until the buffer is full or the file ends. */
+  public static void readFully(FileChannel file, ByteBuffer into, long position)
+      throws IOException {
+    long at = position;
+    while (into.hasRemaining()) {
+      int read = file.read(into, at);
+      if (read < 0) {
+        return;
+      }
+      at += read;
+    }
+  }
+}

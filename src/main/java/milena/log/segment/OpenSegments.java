@@ -1,0 +1,72 @@
+package milena.log.segment;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * The segment files that are open. At the bound, those that were opened first are closed, unless
+ * they are in use. Their next use opens them again.
+ *
+ * <p>Thread-safe. A file calls it while it holds its own lock, so it calls no file under its own.
+ */
+final class OpenSegments {
+  /** Half of the process's descriptors; connections and other files need the rest. */
+  static final OpenSegments OF_PROCESS = new OpenSegments(() -> descriptorsMax() / 2);
+
+  /** So many are always allowed, which saves a start the time to ask for the bound. */
+  static final int FEW = 128;
+
+  /** Bounds the time that one opening spends on files that turn out to be in use. */
+  private static final int TRIES = 16;
+
+  private final LongSupplier bound;
+  private final Set<SegmentFile> open = new LinkedHashSet<>();
+  private long max = -1;
+
+  OpenSegments(LongSupplier bound) {
+    this.bound = bound;
+  }
+
+  private static long descriptorsMax() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            && unix.getMaxFileDescriptorCount() > 0
+        ? unix.getMaxFileDescriptorCount()
+        : Long.MAX_VALUE;
+  }
+
+  synchronized void opened(SegmentFile file) {
+    open.add(file);
+  }
+
+  synchronized void closed(SegmentFile file) {
+    open.remove(file);
+  }
+
+  /** Makes room for one more. The caller must hold no file's lock. */
+  void makeRoom() {
+    SegmentFile oldest;
+    for (int i = 0; i < TRIES && (oldest = nextToClose()) != null; i++) {
+      oldest.closeUntilNeeded();
+    }
+  }
+
+  /** Null if there is room. The file goes to the back, since it stays open if it is in use. */
+  private synchronized SegmentFile nextToClose() {
+    if (open.size() < FEW) {
+      return null;
+    }
+    if (max < 0) {
+      max = bound.getAsLong();
+    }
+    if (open.size() < max) {
+      return null;
+    }
+    SegmentFile oldest = open.iterator().next();
+    open.remove(oldest);
+    open.add(oldest);
+    return oldest;
+  }
+}

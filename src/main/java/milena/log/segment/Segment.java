@@ -1,0 +1,249 @@
+package milena.log.segment;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import milena.log.disk.LogFiles;
+
+/**
+ * A file of batches with its indexes. Only a log's last segment is active: the log's writer stages
+ * and writes to it, and {@link #seal}s it in the end. Any thread may look things up, within the
+ * size in its view.
+ */
+public final class Segment {
+  private final long baseOffset;
+  private final SegmentFile file;
+  private final SegmentIndexes indexes;
+  private final TransactionIndex aborted;
+  private volatile int size;
+  private volatile boolean sealed;
+  private volatile boolean cutUnforced;
+  private int stagedSize;
+  private long firstTimestampMs = -1;
+
+  /** The open file, positioned at the end of the written batches. */
+  private FileChannel positioned;
+
+  /** A segment of existing files; an active segment's may still be missing. */
+  public Segment(Path directory, long baseOffset, String suffix, int size, boolean hasAborted) {
+    this.baseOffset = baseOffset;
+    this.file = new SegmentFile(path(directory, baseOffset, LogFiles.LOG, suffix));
+    this.indexes =
+        new SegmentIndexes(
+            baseOffset,
+            file,
+            path(directory, baseOffset, LogFiles.OFFSET_INDEX, suffix),
+            path(directory, baseOffset, LogFiles.TIME_INDEX, suffix));
+    this.aborted =
+        new TransactionIndex(
+            path(directory, baseOffset, LogFiles.TRANSACTION_INDEX, suffix), hasAborted);
+    this.size = size;
+    this.stagedSize = size;
+  }
+
+  /** Creates an empty active segment. */
+  public static Segment create(Path directory, long baseOffset, String suffix) throws IOException {
+    SegmentFile.create(path(directory, baseOffset, LogFiles.LOG, suffix));
+    return new Segment(directory, baseOffset, suffix, 0, false);
+  }
+
+  /** Opens the same files again, for truncation. Readers keep the old instance. */
+  public Segment reopen(Path directory) throws IOException {
+    return new Segment(directory, baseOffset, "", size, !aborted.entries().isEmpty());
+  }
+
+  /** Notes that the file was truncated, or may have been just before a crash. */
+  public void markCut() {
+    cutUnforced = true;
+  }
+
+  /** Whether a loss of power may bring back batches that were truncated. */
+  public boolean isCutUnforced() {
+    return cutUnforced;
+  }
+
+  private static Path path(Path directory, long baseOffset, String kind, String suffix) {
+    return LogFiles.path(directory, baseOffset, kind + suffix);
+  }
+
+  public long baseOffset() {
+    return baseOffset;
+  }
+
+  public SegmentFile file() {
+    return file;
+  }
+
+  public SegmentIndexes indexes() {
+    return indexes;
+  }
+
+  public TransactionIndex aborted() {
+    return aborted;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  /** Size of the written and staged batches. */
+  public int stagedSize() {
+    return stagedSize;
+  }
+
+  public boolean isSealed() {
+    return sealed;
+  }
+
+  /** Largest timestamp of the first batch, the start for {@code segment.ms}. */
+  public long firstTimestampMs() throws IOException {
+    if (firstTimestampMs < 0 && size > 0) {
+      file.retain();
+      try {
+        BatchHeaders headers = new BatchHeaders(file.channel(), 0, size);
+        firstTimestampMs = headers.next() ? Math.max(0, headers.header().maxTimestamp()) : -1;
+      } finally {
+        file.release();
+      }
+    }
+    return firstTimestampMs;
+  }
+
+  /** Whether the batch doesn't fit, whatever {@code segment.ms} says. */
+  public boolean isFullFor(int batchSize, long lastOffset, int segmentBytes, int indexBytes) {
+    // The offset range limits empty segments, too: compaction may leave large gaps.
+    return lastOffset - baseOffset > Integer.MAX_VALUE
+        || stagedSize > 0 && (stagedSize > segmentBytes - batchSize || indexes.areFull(indexBytes));
+  }
+
+  /** Stages a batch: adds its size and its index entries. */
+  public void stage(long lastOffset, long maxTimestampMs, int batchSize, int indexIntervalBytes) {
+    if (stagedSize == 0) {
+      firstTimestampMs = maxTimestampMs;
+    }
+    indexes.indexer().add(lastOffset, maxTimestampMs, stagedSize, batchSize, indexIntervalBytes);
+    stagedSize += batchSize;
+  }
+
+  /** Writes the first {@code count} buffers, which are all staged batches of this segment. */
+  void write(ByteBuffer[] staged, int count) throws IOException {
+    file.retain();
+    try {
+      FileChannel channel = file.channel();
+      if (channel != positioned) {
+        channel.position(size);
+        positioned = channel;
+      }
+      long left = stagedSize - size;
+      int first = 0;
+      while (left > 0) {
+        left -= channel.write(staged, first, count - first);
+        while (first < count && !staged[first].hasRemaining()) {
+          first++;
+        }
+      }
+    } finally {
+      file.release();
+    }
+    size = stagedSize;
+    indexes.publishLargest();
+  }
+
+  /** After recovery: the file is valid up to this size. */
+  public void recoveredTo(int validSize) {
+    size = validSize;
+    stagedSize = validSize;
+    indexes.publishLargest();
+  }
+
+  /** Makes the segment read-only. */
+  public void seal() throws IOException {
+    indexes.seal();
+    sealed = true;
+  }
+
+  /** Seals this segment and reopens its files, because aborted transactions were added. */
+  public Segment sealedWithAborted(Path directory) throws IOException {
+    seal();
+    file.releaseByLog();
+    boolean hasAborted = Files.exists(aborted.path());
+    String name = file.path().getFileName().toString();
+    String suffix = name.substring(LogFiles.name(baseOffset, LogFiles.LOG).length());
+    Segment anew = new Segment(directory, baseOffset, suffix, size, hasAborted);
+    anew.sealedOnDisk();
+    return anew;
+  }
+
+  /** Marks this as a sealed segment found on disk. */
+  public void sealedOnDisk() {
+    indexes.sealedOnDisk();
+    sealed = true;
+  }
+
+  /** Forces the files to disk. For the writer, and any thread that has retained the segment. */
+  public void force() throws IOException {
+    boolean isWhole = sealed;
+    try {
+      file.force();
+      cutUnforced = false;
+    } catch (OffsetOutOfLogException gone) {
+      return; // truncated or deleted meanwhile
+    }
+    if (isWhole) {
+      Files.deleteIfExists(unforcedMark());
+      indexes.force();
+    }
+    aborted.force();
+  }
+
+  /**
+   * Notes that a loss of power may take this segment's end. In a compacted log, recovery can't tell
+   * that from the gap alone.
+   */
+  public void markUnforced() throws IOException {
+    Files.write(unforcedMark(), new byte[0]);
+  }
+
+  private Path unforcedMark() {
+    return file.path().resolveSibling(LogFiles.name(baseOffset, LogFiles.UNFORCED));
+  }
+
+  public boolean isMarkedUnforced() {
+    return Files.exists(unforcedMark());
+  }
+
+  /** The segment's age for retention: its largest timestamp, or its file's time. */
+  public long lastUsedMs() throws IOException {
+    long byRecords = indexes.largest().timestampMs();
+    return byRecords >= 0 ? byRecords : Files.getLastModifiedTime(file.path()).toMillis();
+  }
+
+  /** Renames the files with another suffix. Readers find them under either name. */
+  public void rename(Path directory, String suffix) throws IOException {
+    for (String kind : LogFiles.toRename(suffix)) {
+      Path to = path(directory, baseOffset, kind, suffix);
+      switch (kind) {
+        case LogFiles.LOG -> file.rename(to);
+        case LogFiles.OFFSET_INDEX -> indexes.offsets().rename(to);
+        case LogFiles.TIME_INDEX -> indexes.times().rename(to);
+        default -> aborted.rename(to);
+      }
+    }
+  }
+
+  /** Releases the segment and deletes its files. */
+  public void erase() throws IOException {
+    file.releaseErased();
+    Files.deleteIfExists(file.path());
+    indexes.erase();
+    Files.deleteIfExists(aborted.path());
+    Files.deleteIfExists(unforcedMark());
+  }
+
+  @Override
+  public String toString() {
+    return file.path() + " (" + size + " bytes)";
+  }
+}

@@ -1,0 +1,228 @@
+package milena.log.segment;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import milena.record.RecordBatch;
+
+/**
+ * Recovers a segment that will grow or whose end is in doubt: uses the indexes for the trusted
+ * part, scans the rest, and truncates the file after the last valid batch. Data that was safely on
+ * disk is never truncated: damage there stays, with the batches after it.
+ */
+public final class SegmentRecovery {
+  private final Segment segment;
+  private final SegmentIndexes indexes;
+  private final int intervalBytes;
+  private final boolean checkCrc;
+  private LeaderEpochs epochs;
+  private long endOffset;
+  private int validSize;
+  private long damagedFrom = -1;
+  private boolean damagedToItsEnd;
+
+  /** Whether the next batch is the last index entry's. */
+  private boolean indexed;
+
+  /** Whether the next batch is the first after damage. */
+  private boolean afterDamage;
+
+  /**
+   * @param epochs history up to the segment; its batches are added
+   * @param checkCrc whether to verify the checksums of untrusted batches
+   */
+  public SegmentRecovery(
+      Segment segment, LeaderEpochs epochs, int intervalBytes, boolean checkCrc) {
+    this.segment = segment;
+    this.indexes = segment.indexes();
+    this.epochs = epochs;
+    this.intervalBytes = intervalBytes;
+    this.checkCrc = checkCrc;
+    this.endOffset = segment.baseOffset();
+  }
+
+  public LeaderEpochs epochs() {
+    return epochs;
+  }
+
+  /** End offset of the segment's last batch; its base offset if it is empty. */
+  public long endOffset() {
+    return endOffset;
+  }
+
+  /** Start offset of the first damage that was kept, -1 if there is none. */
+  public long damagedFrom() {
+    return damagedFrom;
+  }
+
+  /** Whether no valid batch follows the damage, so that nothing may be appended. */
+  public boolean isDamagedToItsEnd() {
+    return damagedToItsEnd;
+  }
+
+  /**
+   * Scans from {@code trustedUpTo}, or the last index entry before it, to the first batch that ends
+   * past {@code upTo}, and truncates the file there.
+   */
+  public void cut(long trustedUpTo, long upTo) throws IOException {
+    segment.file().retain();
+    try {
+      FileChannel file = segment.file().channel();
+      int fileSize = sizeOf(file);
+      walk(file, startFromIndexes(file, fileSize, trustedUpTo), fileSize, trustedUpTo, upTo);
+      cutBehind(file);
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  /**
+   * Scans the whole segment. Damage below {@code keptUpTo} is not a torn tail: the scan continues
+   * at the next valid batch. If there is none, the end counts as damaged if {@code endIsKnown};
+   * otherwise a crash may have caused it, and it is truncated.
+   *
+   * @return the number of truncated bytes
+   */
+  public int recover(long trustedUpTo, long keptUpTo, boolean endIsKnown) throws IOException {
+    segment.file().retain();
+    try {
+      return recover(segment.file().channel(), trustedUpTo, keptUpTo, endIsKnown);
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  private int recover(FileChannel file, long trustedUpTo, long keptUpTo, boolean endIsKnown)
+      throws IOException {
+    int fileSize = sizeOf(file);
+    int start = startFromIndexes(file, fileSize, trustedUpTo);
+    walk(file, start, fileSize, trustedUpTo, Long.MAX_VALUE);
+    while (validSize < fileSize && endOffset < keptUpTo) {
+      int sound = BatchFinder.first(file, validSize + 1, fileSize, endOffset, keptUpTo);
+      if (sound < 0 && !endIsKnown) {
+        break;
+      }
+      damagedFrom = damagedFrom < 0 ? endOffset : damagedFrom;
+      if (sound < 0) {
+        damagedToItsEnd = true;
+        validSize = fileSize;
+      } else {
+        afterDamage = true;
+        walk(file, sound, fileSize, trustedUpTo, Long.MAX_VALUE);
+      }
+    }
+    return cutBehind(file);
+  }
+
+  private static int sizeOf(FileChannel file) throws IOException {
+    return (int) Math.min(Integer.MAX_VALUE, file.size());
+  }
+
+  private int cutBehind(FileChannel file) throws IOException {
+    long size = file.size();
+    if (validSize < size) {
+      file.truncate(validSize);
+    }
+    segment.recoveredTo(validSize);
+    return (int) Math.min(Integer.MAX_VALUE, size - validSize);
+  }
+
+  /** Scans the batches from a batch boundary on. */
+  private void walk(FileChannel file, int start, int fileSize, long trustedUpTo, long upTo)
+      throws IOException {
+    validSize = start;
+    BatchHeaders headers =
+        checkCrc
+            ? BatchHeaders.forScan(file, start, fileSize)
+            : new BatchHeaders(file, start, fileSize);
+    while (headers.next()) {
+      RecordBatch batch = headers.header();
+      int size = batch.sizeInBytes();
+      if (batch.lastOffsetDelta() < 0
+          || batch.baseOffset() < endOffset
+          || batch.nextOffset() > upTo
+          || batch.lastOffset() - segment.baseOffset() > Integer.MAX_VALUE) {
+        break;
+      }
+      if (checkCrc && batch.lastOffset() >= trustedUpTo && !headers.isCrcValid()) {
+        break;
+      }
+      if (checkCrc && epochs.epochOf(batch.baseOffset()) != batch.partitionLeaderEpoch()) {
+        // The checkpoint may be from before a truncation and the batch from after it, or vice
+        // versa.
+        epochs = epochs.truncatedTo(batch.baseOffset());
+      }
+      epochs = epochs.with(batch.partitionLeaderEpoch(), batch.baseOffset());
+      if (indexed) {
+        indexes.indexer().skip(size);
+        indexed = false;
+      } else {
+        // Adds an index entry right after damage, so that look-ups can start behind it.
+        indexes
+            .indexer()
+            .add(
+                batch.lastOffset(),
+                batch.maxTimestamp(),
+                headers.position(),
+                size,
+                afterDamage ? -1 : intervalBytes);
+        afterDamage = false;
+      }
+      endOffset = batch.nextOffset();
+      validSize = headers.position() + size;
+    }
+    if (indexed) {
+      throw new IllegalStateException("The batch that the index names has gone: " + segment);
+    }
+  }
+
+  /** Position of the last usable index entry's batch; 0 and no entries if there is none. */
+  private int startFromIndexes(FileChannel file, int fileSize, long trustedUpTo)
+      throws IOException {
+    ByteBuffer offsets = soundEntries(indexes.offsets());
+    ByteBuffer times = soundEntries(indexes.times());
+    int kept = indexes.offsets().countUpTo(offsets, trustedUpTo - 1);
+    int lastTime = times.limit() / TimeIndex.ENTRY_SIZE - 1;
+    if (checkCrc && lastTime >= 0) {
+      // A crash may have kept more of the offset index than of the time index.
+      long timesUpTo = indexes.times().offsetAt(times, lastTime);
+      kept = Math.min(kept, indexes.offsets().countUpTo(offsets, timesUpTo));
+    }
+    if (kept > 0) {
+      int position = OffsetIndex.positionAt(offsets, kept - 1);
+      long offset = indexes.offsets().offsetAt(offsets, kept - 1);
+      int keptTimes = indexes.times().countUpTo(times, offset);
+      BatchHeaders headers = new BatchHeaders(file, Math.min(position, fileSize), fileSize);
+      if (headers.next() && headers.header().lastOffset() == offset && keptTimes > 0) {
+        startFrom(indexes.offsets(), offsets, kept * OffsetIndex.ENTRY_SIZE);
+        startFrom(indexes.times(), times, keptTimes * TimeIndex.ENTRY_SIZE);
+        indexes
+            .indexer()
+            .resume(
+                TimeIndex.timestampAt(times, keptTimes - 1),
+                indexes.times().offsetAt(times, keptTimes - 1));
+        indexed = true;
+        return position;
+      }
+    }
+    startFrom(indexes.offsets(), offsets, 0);
+    startFrom(indexes.times(), times, 0);
+    return 0;
+  }
+
+  private static void startFrom(SparseIndex index, ByteBuffer entries, int bytes) {
+    boolean sameOnDisk = bytes == entries.limit() && bytes > 0;
+    index.startFrom(entries.limit(bytes).position(0), sameOnDisk);
+  }
+
+  /** No entries if the file is missing or invalid. */
+  private static ByteBuffer soundEntries(SparseIndex index) throws IOException {
+    try {
+      ByteBuffer entries = SparseIndex.readFile(index.path());
+      return index.isSound(entries) ? entries : ByteBuffer.allocate(0);
+    } catch (NoSuchFileException | SparseIndex.CorruptIndexException none) {
+      return ByteBuffer.allocate(0);
+    }
+  }
+}

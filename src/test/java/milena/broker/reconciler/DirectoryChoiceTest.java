@@ -1,0 +1,165 @@
+package milena.broker.reconciler;
+
+import static org.junit.Assert.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import milena.broker.partition.PartitionRegistry;
+import milena.broker.partition.ReplicaDirectory;
+import milena.broker.partition.ReplicaHost;
+import milena.broker.partition.TestHosts;
+import milena.common.TopicIdPartition;
+import milena.log.disk.LogDirectory;
+import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.After;
+import org.junit.Before;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+public class DirectoryChoiceTest extends JUnitSuite {
+  private static final Uuid TOPIC = new Uuid(7, 7);
+  private static final Uuid FIRST = new Uuid(1, 1);
+  private static final Uuid SECOND = new Uuid(2, 2);
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+
+  private LogDirectory first;
+  private LogDirectory second;
+  private boolean knewThisNode = true;
+
+  @Before
+  public void lock() throws IOException {
+    first = LogDirectory.open(folder.newFolder("first").toPath());
+    second = LogDirectory.open(folder.newFolder("second").toPath());
+  }
+
+  @After
+  public void free() throws IOException {
+    first.close();
+    second.close();
+  }
+
+  /** Both have it after a disk fails while the moved replica is deleted there. */
+  @Test
+  public void usesTheDirectoryThatTheControllerKnowsAndSetsTheOtherFolderAside()
+      throws IOException {
+    hold(first, TOPIC);
+    hold(second, TOPIC);
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), SECOND));
+    assertEquals(List.of("stray"), folders(first));
+    hold(first, TOPIC);
+    assertEquals(Optional.of(FIRST), choice(bothDirectories(), FIRST));
+    assertEquals(List.of("stray"), folders(second));
+  }
+
+  @Test
+  public void deletesADeletedTopicsPartitionOfTheSameName() throws IOException {
+    hold(first, new Uuid(8, 8));
+    hold(second, TOPIC);
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
+    assertEquals(List.of(), folders(first));
+  }
+
+  @Test
+  public void keepsTheFoldersOfUnknownTopicsIfTheMetadataWereLost() throws IOException {
+    hold(first, new Uuid(8, 8));
+    knewThisNode = false;
+    choice(bothDirectories(), FIRST);
+    assertEquals(List.of("stray"), folders(first));
+  }
+
+  @Test
+  public void setsAFolderWithoutATopicIdAside() throws IOException {
+    Files.createDirectory(first.path().resolve("t-0"));
+    choice(bothDirectories(), FIRST);
+    assertEquals(List.of("stray"), folders(first));
+  }
+
+  @Test
+  public void keepsAFolderWhoseTopicIdALossOfPowerHasTorn() throws IOException {
+    tear(second);
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), SECOND));
+    assertEquals(TOPIC, second.topicIdOf(new TopicPartition("t", 0)));
+  }
+
+  @Test
+  public void prefersAFolderWithItsTopicIdToATornOne() throws IOException {
+    tear(first);
+    hold(second, TOPIC);
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
+    assertEquals(List.of("stray"), folders(first));
+  }
+
+  private static void tear(LogDirectory directory) throws IOException {
+    Path partition = Files.createDirectory(directory.path().resolve("t-0"));
+    Files.createFile(partition.resolve("partition.metadata"));
+  }
+
+  @Test
+  public void aNewReplicaGoesWhereTheFewestAreWhateverTheControllerSays() throws IOException {
+    List<ReplicaDirectory> directories = bothDirectories();
+    assertEquals(Optional.of(SECOND), choice(directories, SECOND));
+    directories.get(1).replicaAdded();
+    assertEquals(Optional.of(FIRST), choice(directories, SECOND));
+  }
+
+  /** What stands after the last dash in the names of its folders. */
+  private static List<String> folders(LogDirectory directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory.path())) {
+      return files
+          .filter(Files::isDirectory)
+          .map(path -> path.toString().replaceAll(".*-", ""))
+          .toList();
+    }
+  }
+
+  /** A new, empty replica could lead, and the followers would truncate their logs. */
+  @Test
+  public void doesNotRecreateAReplicaThatAnUnreadableDirectoryMayHold() throws IOException {
+    List<ReplicaDirectory> directories =
+        List.of(
+            ReplicaDirectory.load(first, FIRST),
+            ReplicaDirectory.failed(second.path(), new IOException("on purpose")));
+    assertEquals(Optional.of(ReplicaDirectory.UNKNOWN), choice(directories, SECOND));
+    for (Uuid elsewhere : List.of(FIRST, Uuid.ZERO_UUID)) {
+      assertEquals(Optional.of(FIRST), choice(directories, elsewhere));
+    }
+  }
+
+  private List<ReplicaDirectory> bothDirectories() throws IOException {
+    return List.of(ReplicaDirectory.load(first, FIRST), ReplicaDirectory.load(second, SECOND));
+  }
+
+  private static void hold(LogDirectory directory, Uuid topicId) throws IOException {
+    Path partition = Files.createDirectory(directory.path().resolve("t-0"));
+    Files.writeString(
+        partition.resolve("partition.metadata"), "version: 0\ntopic_id: " + topicId + "\n");
+  }
+
+  /** The id of the chosen directory. */
+  private Optional<Uuid> choice(List<ReplicaDirectory> directories, Uuid known) {
+    ReplicaHost host =
+        TestHosts.alone(1, new PartitionRegistry(), () -> 0, Runnable::run, failed -> {});
+    PartitionImage image =
+        new PartitionImage(List.of(1), List.of(known), List.of(1), List.of(), 1, 0, 0);
+    DirectoryChoice choice = new DirectoryChoice(directories, host);
+    choice
+        .onDisk()
+        .sortOut(
+            ClusterImage.EMPTY.apply(new TopicEvent.TopicCreated(TOPIC, "t", List.of(image))),
+            knewThisNode);
+    return choice
+        .of(new TopicIdPartition(TOPIC, 0), new TopicPartition("t", 0), image)
+        .map(ReplicaDirectory::id);
+  }
+}
