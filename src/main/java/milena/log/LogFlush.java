@@ -73,7 +73,7 @@ public final class LogFlush {
         DurableFiles.forceDirectory(directory.toAbsolutePath().getParent());
       }
     } finally {
-      segments.forEach(segment -> segment.file().release());
+      segments.forEach(segment -> segment.file().close());
     }
   }
 }

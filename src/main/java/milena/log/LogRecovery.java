@@ -12,6 +12,7 @@ import milena.log.producer.ProducerStates;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.Segment;
+import milena.log.segment.SegmentFile;
 import milena.log.segment.SegmentRecovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -203,9 +204,8 @@ final class LogRecovery {
         directory,
         LogFiles.LEADER_EPOCHS);
     for (Segment segment : segments) {
-      segment.file().retain();
-      try {
-        BatchHeaders headers = new BatchHeaders(segment.file().channel(), 0, segment.size());
+      try (SegmentFile file = segment.file().retain()) {
+        BatchHeaders headers = new BatchHeaders(file.channel(), 0, segment.size());
         // A torn batch may have lost its offset.
         for (long next = segment.baseOffset();
             headers.next() && headers.header().baseOffset() >= next;
@@ -213,8 +213,6 @@ final class LogRecovery {
           epochs =
               epochs.with(headers.header().partitionLeaderEpoch(), headers.header().baseOffset());
         }
-      } finally {
-        segment.file().release();
       }
       segment.file().closeUntilNeeded();
     }

@@ -114,7 +114,7 @@ final class LogSegments {
     segments.set(segments.size() - 1, cut);
     changed();
     SegmentRecovery resume = new SegmentRecovery(cut, epochs, indexIntervalBytes, false);
-    resume.cut(offset, offset);
+    resume.cut(offset);
     cut.markCut();
     if (isFlushed) {
       // Recovery would trust them, though their epochs and aborted transactions go now.

@@ -119,7 +119,7 @@ record LogSnapshot(
       return new SegmentSlice(file, file.channel(), start, stop - start, next, new AtomicBoolean());
     } finally {
       if (!handedOver) {
-        file.release();
+        file.close();
       }
     }
   }

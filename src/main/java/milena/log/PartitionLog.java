@@ -296,10 +296,6 @@ public final class PartitionLog implements Closeable {
     tail.stage(batch, records.slice(batches.position(), batch.sizeInBytes()), config, nowMs);
   }
 
-  public boolean hasStaged() {
-    return tail.hasStaged();
-  }
-
   /** Writes the staged batches, with one gathering write per segment. */
   public void writeStaged() throws IOException {
     tail.write();

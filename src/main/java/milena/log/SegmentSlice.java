@@ -46,7 +46,7 @@ record SegmentSlice(
   @Override
   public void close() {
     if (file != null && closed.compareAndSet(false, true)) {
-      file.release();
+      file.close();
     }
   }
 }

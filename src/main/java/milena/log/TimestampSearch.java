@@ -95,9 +95,8 @@ final class TimestampSearch {
   private SegmentIndexes.Largest largestSince(int i, long fromOffset) throws IOException {
     long timestampMs = -1;
     long offset = -1;
-    SegmentFile file = segments[i].file().retain();
-    try {
-      BatchHeaders headers = headersFrom(i, fromOffset);
+    try (SegmentFile file = segments[i].file().retain()) {
+      BatchHeaders headers = headersFrom(file, i, fromOffset);
       while (headers.next()) {
         RecordBatch batch = headers.header();
         if (batch.lastOffset() < fromOffset || batch.maxTimestamp() <= timestampMs) {
@@ -116,8 +115,6 @@ final class TimestampSearch {
       return new SegmentIndexes.Largest(timestampMs, offset);
     } catch (InvalidRecordException e) {
       throw damaged(i, e);
-    } finally {
-      file.release();
     }
   }
 
@@ -142,9 +139,8 @@ final class TimestampSearch {
   /** The same, if no batch that ends before {@code scanFrom} can have the record. */
   private Optional<TimestampAndOffset> search(
       int i, long scanFrom, long fromOffset, long timestampMs) throws IOException {
-    SegmentFile file = segments[i].file().retain();
-    try {
-      BatchHeaders headers = headersFrom(i, scanFrom);
+    try (SegmentFile file = segments[i].file().retain()) {
+      BatchHeaders headers = headersFrom(file, i, scanFrom);
       while (headers.next()) {
         RecordBatch header = headers.header();
         if (header.maxTimestamp() < timestampMs || header.lastOffset() < fromOffset) {
@@ -164,15 +160,13 @@ final class TimestampSearch {
       return Optional.empty();
     } catch (InvalidRecordException e) {
       throw damaged(i, e);
-    } finally {
-      file.release();
     }
   }
 
-  private BatchHeaders headersFrom(int i, long offset) throws IOException {
+  private BatchHeaders headersFrom(SegmentFile file, int i, long offset) throws IOException {
     int limit = log.sizeOf(i);
     int position = segments[i].indexes().floorPosition(offset, limit);
-    return new BatchHeaders(segments[i].file().channel(), position, limit);
+    return new BatchHeaders(file.channel(), position, limit);
   }
 
   /** Unreadable batches may contain the record, so they fail the search. */

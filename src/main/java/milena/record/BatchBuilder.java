@@ -98,8 +98,7 @@ public final class BatchBuilder implements AutoCloseable {
 
   /** Gives all records this append time. */
   public BatchBuilder appendTime(long timestampMs) {
-    this.appendTimeMs = timestampMs;
-    return flag(RecordBatch.LOG_APPEND_TIME_FLAG, true);
+    return timestampsOf(TimestampType.LOG_APPEND_TIME, timestampMs);
   }
 
   /**
@@ -119,9 +118,7 @@ public final class BatchBuilder implements AutoCloseable {
     producer(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
     transactional(batch.isTransactional());
     control(batch.isControl());
-    if (batch.timestampType() == TimestampType.LOG_APPEND_TIME) {
-      appendTime(batch.maxTimestamp());
-    }
+    timestampsOf(batch.timestampType(), batch.maxTimestamp());
     leaderEpoch(batch.partitionLeaderEpoch());
     return this;
   }

@@ -1,5 +1,6 @@
 package milena.record;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -41,6 +42,17 @@ final class Decompression {
       throw e;
     } catch (RuntimeException | SnappyError e) {
       throw failed(e);
+    }
+  }
+
+  /** Returns the codec's buffers of an opened stream; does nothing for null. */
+  static void close(InputStream expanded) {
+    try {
+      if (expanded != null) {
+        expanded.close();
+      }
+    } catch (IOException | RuntimeException e) {
+      // Closing only returns the buffers, so that errors don't matter.
     }
   }
 

@@ -12,6 +12,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.ByteUtils;
 import org.xerial.snappy.SnappyError;
 
 /**
@@ -28,7 +29,7 @@ import org.xerial.snappy.SnappyError;
  *
  * Keys and values are slices of the batch's buffer, or of the cursor's own when the batch is
  * compressed: they are good until the next step, and must be copied to be kept. Every record looks
- * like this, numbers being {@linkplain Varints varints}:
+ * like this, numbers being zigzag varints:
  *
  * <pre>
  *   size | attributes (1 byte, unused) | timestamp delta | offset delta
@@ -99,7 +100,7 @@ public final class RecordCursor implements AutoCloseable {
       }
       if (expanded == null) {
         body.position(recordEnd);
-        int size = Varints.readInt(body);
+        int size = readInt(body);
         if (size < 0 || size > body.remaining()) {
           throw new InvalidRecordException("A record can't have the size " + size);
         }
@@ -119,27 +120,43 @@ public final class RecordCursor implements AutoCloseable {
 
   private void parse() {
     body.get(); // attributes, of which none is in use
-    long timestampDelta = Varints.readLong(body);
+    long timestampDelta = readLong(body);
     timestamp = timestampFixed ? fixedTimestamp : baseTimestamp + timestampDelta;
-    offset = baseOffset + Varints.readInt(body);
-    key = sliceOf(Varints.readInt(body));
-    value = sliceOf(Varints.readInt(body));
-    headerCount = Varints.readInt(body);
+    offset = baseOffset + readInt(body);
+    key = sliceOf(readInt(body));
+    value = sliceOf(readInt(body));
+    headerCount = readInt(body);
     headersFrom = body.position();
     if (headerCount < 0 || headerCount > body.remaining()) {
       throw new InvalidRecordException("A record can't have " + headerCount + " headers");
     }
     for (int i = 0; i < headerCount; i++) {
-      int size = Varints.readInt(body);
+      int size = readInt(body);
       if (size < 0) {
         throw new InvalidRecordException("A header's key has the negative size " + size);
       }
       skip(size);
-      skip(Varints.readInt(body));
+      skip(readInt(body));
     }
     if (body.position() != recordEnd) {
       throw new InvalidRecordException(
           "A record should end at " + recordEnd + " and ends at " + body.position());
+    }
+  }
+
+  private static int readInt(ByteBuffer from) {
+    try {
+      return ByteUtils.readVarint(from);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidRecordException("A number of a record is longer than five bytes");
+    }
+  }
+
+  private static long readLong(ByteBuffer from) {
+    try {
+      return ByteUtils.readVarlong(from);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidRecordException("A number of a record is longer than ten bytes");
     }
   }
 
@@ -264,7 +281,7 @@ public final class RecordCursor implements AutoCloseable {
   }
 
   private static byte[] bytesOf(ByteBuffer from) {
-    int size = Varints.readInt(from);
+    int size = readInt(from);
     if (size < 0) {
       return null;
     }
@@ -285,15 +302,8 @@ public final class RecordCursor implements AutoCloseable {
     if (room.capacity() > KEPT_ROOM) {
       room = ByteBuffer.allocate(0);
     }
-    if (expanded != null) {
-      try {
-        expanded.close();
-      } catch (IOException | RuntimeException e) {
-        // Closing only returns the codec's buffers, so that errors don't matter.
-      } finally {
-        expanded = null;
-      }
-    }
+    Decompression.close(expanded);
+    expanded = null;
     body = null;
     key = null;
     value = null;

@@ -109,15 +109,8 @@ final class RecordScanner implements AutoCloseable {
   @Override
   public void close() {
     window = null;
-    if (expanded != null) {
-      try {
-        expanded.close();
-      } catch (IOException | RuntimeException e) {
-        // Closing only returns the codec's buffers, so that errors don't matter.
-      } finally {
-        expanded = null;
-      }
-    }
+    Decompression.close(expanded);
+    expanded = null;
   }
 
   private long consumed() {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FilePartition;
-import milena.broker.throttle.ReplicationThrottle;
+import milena.broker.throttle.TestThrottles;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.data.FetchAnswer;
@@ -86,7 +86,7 @@ public class FetchBench {
     handler =
         new FetchHandler(
             topics.partitions(),
-            ReplicationThrottle.off(),
+            TestThrottles.off(),
             new ReadAhead(Runnable::run, System::nanoTime),
             50 << 20,
             10,

@@ -2,7 +2,7 @@ package milena.broker.partition;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import milena.log.compaction.CompactionLimits.Pace;
+import java.util.function.LongConsumer;
 
 /**
  * Limits all compactions of a node together to {@code log.cleaner.io.max.bytes.per.second}, by
@@ -20,7 +20,7 @@ final class CompactionPace {
   }
 
   /** The pace of one compaction, which doesn't hold it up once it is cancelled. */
-  Pace until(BooleanSupplier cancelled) {
+  LongConsumer until(BooleanSupplier cancelled) {
     return bytes -> moved(bytes, cancelled);
   }
 

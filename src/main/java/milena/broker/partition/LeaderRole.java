@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
-import milena.broker.partition.PartitionReplica.AppendResult.RecordError;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.InSyncAnswered;
@@ -18,6 +17,7 @@ import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCount;
 import milena.metrics.ReplicaCounter;
 import milena.record.BatchValidator;
+import milena.record.BatchValidator.InvalidRecord;
 import milena.replication.FollowerPosition;
 import milena.replication.LeaderState;
 import milena.replication.Members;
@@ -162,11 +162,7 @@ final class LeaderRole extends ReplicaRole {
       if (valid.flaw() != null) {
         counter.one(countOf(valid.flaw()));
       }
-      List<RecordError> errors =
-          valid.invalidRecords().stream()
-              .map(invalid -> new RecordError(invalid.index(), invalid.message()))
-              .toList();
-      refuse(append, valid.error(), valid.message(), errors);
+      refuse(append, valid.error(), valid.message(), valid.invalidRecords());
       return;
     }
     ByteBuffer records = valid.records();
@@ -349,7 +345,8 @@ final class LeaderRole extends ReplicaRole {
     refuse(append, error, message, List.of());
   }
 
-  private void refuse(Append append, Errors error, String message, List<RecordError> recordErrors) {
+  private void refuse(
+      Append append, Errors error, String message, List<InvalidRecord> recordErrors) {
     counter.refused(error, append.records().remaining());
     append.refuse(
         new AppendResult(error, message, -1, -1, log.get().logStartOffset(), recordErrors));

@@ -17,6 +17,7 @@ import milena.log.PartitionLog;
 import milena.log.compaction.Compaction;
 import milena.metadata.PartitionImage;
 import milena.record.AppendOrigin;
+import milena.record.BatchValidator.InvalidRecord;
 import milena.replication.FollowerPosition;
 import milena.replication.FollowerState;
 import org.apache.kafka.common.Uuid;
@@ -157,9 +158,7 @@ public final class PartitionReplica {
       long baseOffset,
       long logAppendTimeMs,
       long logStartOffset,
-      List<RecordError> recordErrors) {
-    /** A record's index in its batch, and the error (KIP-467). */
-    public record RecordError(int batchIndex, String message) {}
+      List<InvalidRecord> recordErrors) {
 
     public static AppendResult refused(Errors error, String message, long logStartOffset) {
       return new AppendResult(error, message, -1, -1, logStartOffset, List.of());

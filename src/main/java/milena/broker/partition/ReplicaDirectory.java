@@ -319,11 +319,6 @@ public final class ReplicaDirectory {
         : files.copyPath(name, UUID.randomUUID());
   }
 
-  /** The options for opening a copy: nothing is known of it, so all of it is checked. */
-  PartitionLog.OpenOptions openingCopy(int producerIdExpirationMs) {
-    return new PartitionLog.OpenOptions(0, 0, 0, false, producerIdExpirationMs);
-  }
-
   /** Turns a complete copy into the partition's log in this directory, and opens it. */
   PartitionLog adopt(PartitionLog copy, LogConfig config, int producerIdExpirationMs, long nowMs)
       throws IOException {

@@ -97,7 +97,6 @@ public final class ReplicaGauges implements Metrics.Source {
   /** As in Kafka, a transaction is late some time after its longest possible timeout. */
   private static final long LATE_MS = 300_000;
 
-  private final PartitionRegistry registry;
   private final ImageSource images;
   private final EffectiveSettings settings;
   private final ReplicaHost host;
@@ -106,7 +105,7 @@ public final class ReplicaGauges implements Metrics.Source {
   public ReplicaGauges(
       ReplicaHost host, ImageSource images, EffectiveSettings settings, Transactions transactions) {
     this.host = host;
-    this.registry = host.registry();
+
     this.images = images;
     this.settings = settings;
     this.transactionMaxMs = transactions.maxTimeoutMs();
@@ -169,7 +168,7 @@ public final class ReplicaGauges implements Metrics.Source {
     }
 
     void run() {
-      registry.all().forEach(this::read);
+      host.registry().all().forEach(this::read);
       samples.add(PARTITIONS, all);
       samples.add(LEADERS, leaders);
       samples.add(OFFLINE, offline);

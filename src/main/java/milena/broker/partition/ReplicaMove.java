@@ -125,13 +125,16 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
   private void open() throws IOException {
     PartitionView view = plan.source().view();
     directory = plan.target().copyPath(view.name(), view.id().topicId());
+    // Nothing is known of a copy, so all of it is checked.
+    PartitionLog.OpenOptions unknown =
+        new PartitionLog.OpenOptions(0, 0, 0, false, plan.host().producerIdExpirationMs());
     PartitionLog log =
         PartitionLog.open(
             directory,
             view.name(),
             view.id().topicId(),
             plan.config(),
-            plan.target().openingCopy(plan.host().producerIdExpirationMs()),
+            unknown,
             plan.host().nowMs());
     if (log.damagedFrom() >= 0) {
       log.truncateTo(log.damagedFrom());

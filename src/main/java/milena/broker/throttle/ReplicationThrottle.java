@@ -19,11 +19,6 @@ public final class ReplicationThrottle {
     this.limit = new RateLimit(windows, clockMs);
   }
 
-  /** A throttle without a limit. */
-  public static ReplicationThrottle off() {
-    return new ReplicationThrottle(new Windows(1, 1), () -> 0);
-  }
-
   void change(long bytesPerSecond, Map<Uuid, ThrottledReplicas> throttled) {
     limit.bound(bytesPerSecond);
     replicas = Map.copyOf(throttled);

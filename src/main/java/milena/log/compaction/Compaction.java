@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.function.LongConsumer;
 import milena.common.config.LogConfig;
 import milena.log.disk.LogFiles;
 import milena.log.producer.ProducerState;
@@ -43,6 +44,8 @@ public final class Compaction {
   private final List<Group> groups = new ArrayList<>();
   private long cleanedUpTo;
   private volatile boolean cancelled;
+
+  private LongConsumer pace;
 
   /** Bytes read and written that the pace has not been told of. */
   private long unpacedBytes;
@@ -100,9 +103,10 @@ public final class Compaction {
    * @throws DamagedLogException when a source is damaged, which then stays unchanged
    */
   public void run(CompactionLimits limits) throws IOException {
+    pace = limits.pace();
     boolean whole = false;
     try {
-      compact(limits);
+      compact(limits.maxKeys());
       whole = !cancelled;
     } catch (IOException | RuntimeException e) {
       // Whatever cancelled it may also have cut or deleted the files that it was reading.
@@ -110,17 +114,17 @@ public final class Compaction {
         throw e;
       }
     } finally {
-      segments.forEach(segment -> segment.file().release());
+      segments.forEach(segment -> segment.file().close());
       if (!whole) {
         discard();
       }
     }
   }
 
-  private void compact(CompactionLimits limits) throws IOException {
+  private void compact(int maxKeys) throws IOException {
     try {
-      KeyOffsets lastOffsets = new KeyOffsets(limits.maxKeys());
-      readKeys(lastOffsets, limits.pace());
+      KeyOffsets lastOffsets = new KeyOffsets(maxKeys);
+      readKeys(lastOffsets);
       TransactionFilter transactions = new TransactionFilter(aborted);
       try (BatchCompactor compactor =
           new BatchCompactor(
@@ -136,20 +140,20 @@ public final class Compaction {
           }
         }
         for (List<Segment> sources : grouped()) {
-          groups.add(new Group(sources, rewrite(sources, compactor, transactions, limits.pace())));
+          groups.add(new Group(sources, rewrite(sources, compactor, transactions)));
         }
       }
-      limits.pace().moved(unpacedBytes);
+      pace.accept(unpacedBytes);
     } catch (InvalidRecordException e) {
       throw new DamagedLogException("in " + directory + ": " + e.getMessage());
     }
   }
 
   /** Counts bytes for the throttle, and ends a cancelled compaction. */
-  private void moved(int bytes, CompactionLimits.Pace pace) {
+  private void moved(int bytes) {
     unpacedBytes += bytes;
     if (unpacedBytes >= WRITE_BYTES) {
-      pace.moved(unpacedBytes);
+      pace.accept(unpacedBytes);
       unpacedBytes = 0;
     }
     if (cancelled) {
@@ -158,7 +162,7 @@ public final class Compaction {
   }
 
   /** Reads the last offset of each key in the dirty part, until the map is full. */
-  private void readKeys(KeyOffsets lastOffsets, CompactionLimits.Pace pace) throws IOException {
+  private void readKeys(KeyOffsets lastOffsets) throws IOException {
     TransactionFilter transactions = new TransactionFilter(aborted);
     int first = segments.size() - 1;
     while (first > 0 && segments.get(first).baseOffset() > dirtyFrom) {
@@ -169,7 +173,7 @@ public final class Compaction {
         BatchHeaders headers = BatchHeaders.forScan(segment.file().channel(), 0, segment.size());
         while (headers.next()) {
           RecordBatch batch = headers.header();
-          moved(batch.sizeInBytes(), pace);
+          moved(batch.sizeInBytes());
           if (batch.lastOffset() < dirtyFrom || batch.isControl()) {
             continue;
           }
@@ -229,16 +233,13 @@ public final class Compaction {
   }
 
   private Segment rewrite(
-      List<Segment> sources,
-      BatchCompactor compactor,
-      TransactionFilter transactions,
-      CompactionLimits.Pace pace)
+      List<Segment> sources, BatchCompactor compactor, TransactionFilter transactions)
       throws IOException {
     Segment target = Segment.create(directory, sources.get(0).baseOffset(), LogFiles.CLEANED);
     boolean whole = false;
     try {
       for (Segment source : sources) {
-        copyKept(source, target, compactor, pace);
+        copyKept(source, target, compactor);
       }
       TransactionIndex.write(target.aborted().path(), transactions.takeKept());
       target = target.sealedWithAborted(directory);
@@ -252,8 +253,7 @@ public final class Compaction {
     }
   }
 
-  private void copyKept(
-      Segment source, Segment target, BatchCompactor compactor, CompactionLimits.Pace pace)
+  private void copyKept(Segment source, Segment target, BatchCompactor compactor)
       throws IOException {
     StagedBatches staged = new StagedBatches();
 
@@ -264,7 +264,7 @@ public final class Compaction {
         throw DamagedLogException.at(source, headers.position(), source.size());
       }
       ByteBuffer kept = compactor.compact(batch);
-      moved(batch.sizeInBytes() + (kept == null ? 0 : kept.remaining()), pace);
+      moved(batch.sizeInBytes() + (kept == null ? 0 : kept.remaining()));
       if (kept != null) {
         RecordBatch written = RecordBatch.at(kept, 0);
         target.stage(

@@ -2,6 +2,7 @@ package milena.log.producer;
 
 import org.apache.kafka.common.protocol.Errors;
 
+/** What became of the batches that a log was asked to append. */
 public sealed interface AppendOutcome {
 
   /**

@@ -28,28 +28,25 @@ public final class ProducerReplay {
     long from = Math.max(snapshots.newest(snapshotUpTo), segments.get(0).baseOffset());
     for (int i = 0; i < segments.size() && from < endOffset; i++) {
       if (i == segments.size() - 1 || segments.get(i + 1).baseOffset() > from) {
-        SegmentFile file = segments.get(i).file().retain();
-        try {
-          replay(producers, segments.get(i), from);
-        } finally {
-          file.release();
-        }
+        replay(producers, segments.get(i), from);
       }
     }
   }
 
   private static void replay(ProducerStates producers, Segment segment, long from)
       throws IOException {
-    int start = segment.indexes().floorPosition(from, Integer.MAX_VALUE);
-    BatchHeaders headers = new BatchHeaders(segment.file().channel(), start, segment.size());
-    while (headers.next()) {
-      RecordBatch batch = headers.header();
-      if (batch.hasProducerId() && batch.lastOffset() >= from) {
-        ControlRecord marker = batch.isControl() ? ControlRecord.of(headers.readWhole()) : null;
-        TransactionIndex.Entry aborted =
-            producers.apply(batch, batch.baseOffset(), marker, batch.maxTimestamp());
-        if (aborted != null) {
-          segment.aborted().append(aborted);
+    try (SegmentFile file = segment.file().retain()) {
+      int start = segment.indexes().floorPosition(from, Integer.MAX_VALUE);
+      BatchHeaders headers = new BatchHeaders(file.channel(), start, segment.size());
+      while (headers.next()) {
+        RecordBatch batch = headers.header();
+        if (batch.hasProducerId() && batch.lastOffset() >= from) {
+          ControlRecord marker = batch.isControl() ? ControlRecord.of(headers.readWhole()) : null;
+          TransactionIndex.Entry aborted =
+              producers.apply(batch, batch.baseOffset(), marker, batch.maxTimestamp());
+          if (aborted != null) {
+            segment.aborted().append(aborted);
+          }
         }
       }
     }

@@ -150,12 +150,13 @@ public final class ProducerSnapshots {
     if (offset >= 0) {
       batches.add(new ProducerState.Batch(sequence, offset, delta, timestamp));
     }
-    return ProducerState.restored(
+    return new ProducerState(
         producerId,
         epoch,
         bytes.getInt(),
         timestamp,
-        bytes.getLong(),
+        timestamp,
+        Math.max(-1, bytes.getLong()),
         batches.toArray(ProducerState.Batch[]::new));
   }
 

@@ -44,24 +44,6 @@ public record ProducerState(
     return new ProducerState(producerId, RecordBatch.NO_PRODUCER_EPOCH, -1, -1, -1, -1, NO_BATCHES);
   }
 
-  /** The state from a snapshot. */
-  static ProducerState restored(
-      long producerId,
-      short epoch,
-      int coordinatorEpoch,
-      long lastTimestampMs,
-      long txnStartOffset,
-      Batch[] batches) {
-    return new ProducerState(
-        producerId,
-        epoch,
-        coordinatorEpoch,
-        lastTimestampMs,
-        lastTimestampMs,
-        Math.max(-1, txnStartOffset),
-        batches);
-  }
-
   boolean isUnknown() {
     return epoch == RecordBatch.NO_PRODUCER_EPOCH;
   }

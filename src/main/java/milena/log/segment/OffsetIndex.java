@@ -14,11 +14,8 @@ import java.nio.file.Path;
 final class OffsetIndex extends SparseIndex {
   static final int ENTRY_SIZE = 8;
 
-  private final long baseOffset;
-
   OffsetIndex(Path path, long baseOffset) {
-    super(path, ENTRY_SIZE);
-    this.baseOffset = baseOffset;
+    super(path, baseOffset, ENTRY_SIZE);
   }
 
   void append(long lastOffset, int position) {

@@ -100,12 +100,9 @@ public final class Segment {
   /** Largest timestamp of the first batch, the start for {@code segment.ms}. */
   public long firstTimestampMs() throws IOException {
     if (firstTimestampMs < 0 && size > 0) {
-      file.retain();
-      try {
-        BatchHeaders headers = new BatchHeaders(file.channel(), 0, size);
+      try (SegmentFile used = file.retain()) {
+        BatchHeaders headers = new BatchHeaders(used.channel(), 0, size);
         firstTimestampMs = headers.next() ? Math.max(0, headers.header().maxTimestamp()) : -1;
-      } finally {
-        file.release();
       }
     }
     return firstTimestampMs;
@@ -129,9 +126,8 @@ public final class Segment {
 
   /** Writes the first {@code count} buffers, which are all staged batches of this segment. */
   void write(ByteBuffer[] staged, int count) throws IOException {
-    file.retain();
-    try {
-      FileChannel channel = file.channel();
+    try (SegmentFile used = file.retain()) {
+      FileChannel channel = used.channel();
       if (channel != positioned) {
         channel.position(size);
         positioned = channel;
@@ -144,8 +140,6 @@ public final class Segment {
           first++;
         }
       }
-    } finally {
-      file.release();
     }
     size = stagedSize;
     indexes.publishLargest();

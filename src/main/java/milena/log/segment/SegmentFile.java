@@ -14,7 +14,7 @@ import milena.log.disk.DurableFiles;
  *
  * <p>Thread-safe.
  */
-public final class SegmentFile {
+public final class SegmentFile implements AutoCloseable {
   private final OpenSegments openFiles;
   private Path path;
   private int users = 1;
@@ -46,7 +46,7 @@ public final class SegmentFile {
   }
 
   /**
-   * Adds a reference.
+   * Adds a reference, which {@link #close} releases.
    *
    * @throws OffsetOutOfLogException when the segment was deleted
    * @throws LogClosedException when the log was closed
@@ -66,7 +66,9 @@ public final class SegmentFile {
     }
   }
 
-  public synchronized void release() {
+  /** Releases one reference. */
+  @Override
+  public synchronized void close() {
     if (users == 0) {
       throw new IllegalStateException("Released more often than retained: " + path);
     }
@@ -86,7 +88,7 @@ public final class SegmentFile {
   /** Releases the log's reference. */
   public synchronized void releaseByLog() {
     inLog = false;
-    release();
+    close();
   }
 
   /**
@@ -119,11 +121,8 @@ public final class SegmentFile {
 
   /** Forces the file to disk. Throws as {@link #retain} does. */
   void force() throws IOException {
-    retain();
-    try {
-      channel().force(true);
-    } finally {
-      release();
+    try (SegmentFile used = retain()) {
+      used.channel().force(true);
     }
   }
 

@@ -21,7 +21,6 @@ public final class SegmentIndexes {
     public static final Largest NONE = new Largest(-1, -1);
   }
 
-  private final long baseOffset;
   private final SegmentFile file;
   private final OffsetIndex offsets;
   private final TimeIndex times;
@@ -34,7 +33,7 @@ public final class SegmentIndexes {
    * @param file the batches that they are of
    */
   SegmentIndexes(long baseOffset, SegmentFile file, Path offsets, Path times) {
-    this.baseOffset = baseOffset;
+
     this.file = file;
     this.offsets = new OffsetIndex(offsets, baseOffset);
     this.times = new TimeIndex(times, baseOffset);
@@ -160,13 +159,12 @@ public final class SegmentIndexes {
 
   /** Rebuilds a sealed segment's indexes from its batches. */
   public synchronized void rebuild() throws IOException {
-    file.retain();
-    try {
-      OffsetIndex newOffsets = new OffsetIndex(besides(offsets), baseOffset);
-      TimeIndex newTimes = new TimeIndex(besides(times), baseOffset);
+    try (SegmentFile used = file.retain()) {
+      OffsetIndex newOffsets = new OffsetIndex(besides(offsets), offsets.baseOffset);
+      TimeIndex newTimes = new TimeIndex(besides(times), times.baseOffset);
       SegmentIndexer anew = new SegmentIndexer(newOffsets, newTimes);
-      int size = (int) Math.min(Integer.MAX_VALUE, file.channel().size());
-      BatchHeaders headers = new BatchHeaders(file.channel(), 0, size);
+      int size = (int) Math.min(Integer.MAX_VALUE, used.channel().size());
+      BatchHeaders headers = new BatchHeaders(used.channel(), 0, size);
       while (headers.next()) {
         anew.add(
             headers.header().lastOffset(),
@@ -181,8 +179,6 @@ public final class SegmentIndexes {
       offsets.replaceBy(newOffsets);
       times.replaceBy(newTimes);
       largest = null;
-    } finally {
-      file.release();
     }
   }
 

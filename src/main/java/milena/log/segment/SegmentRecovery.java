@@ -62,18 +62,15 @@ public final class SegmentRecovery {
   }
 
   /**
-   * Scans from {@code trustedUpTo}, or the last index entry before it, to the first batch that ends
-   * past {@code upTo}, and truncates the file there.
+   * Scans from the last index entry before the offset to the first batch that ends past it, and
+   * truncates the file there.
    */
-  public void cut(long trustedUpTo, long upTo) throws IOException {
-    segment.file().retain();
-    try {
-      FileChannel file = segment.file().channel();
+  public void cut(long offset) throws IOException {
+    try (SegmentFile used = segment.file().retain()) {
+      FileChannel file = used.channel();
       int fileSize = sizeOf(file);
-      walk(file, startFromIndexes(file, fileSize, trustedUpTo), fileSize, trustedUpTo, upTo);
+      walk(file, startFromIndexes(file, fileSize, offset), fileSize, offset, offset);
       cutBehind(file);
-    } finally {
-      segment.file().release();
     }
   }
 
@@ -85,34 +82,27 @@ public final class SegmentRecovery {
    * @return the number of truncated bytes
    */
   public int recover(long trustedUpTo, long keptUpTo, boolean endIsKnown) throws IOException {
-    segment.file().retain();
-    try {
-      return recover(segment.file().channel(), trustedUpTo, keptUpTo, endIsKnown);
-    } finally {
-      segment.file().release();
-    }
-  }
-
-  private int recover(FileChannel file, long trustedUpTo, long keptUpTo, boolean endIsKnown)
-      throws IOException {
-    int fileSize = sizeOf(file);
-    int start = startFromIndexes(file, fileSize, trustedUpTo);
-    walk(file, start, fileSize, trustedUpTo, Long.MAX_VALUE);
-    while (validSize < fileSize && endOffset < keptUpTo) {
-      int sound = BatchFinder.first(file, validSize + 1, fileSize, endOffset, keptUpTo);
-      if (sound < 0 && !endIsKnown) {
-        break;
+    try (SegmentFile used = segment.file().retain()) {
+      FileChannel file = used.channel();
+      int fileSize = sizeOf(file);
+      int start = startFromIndexes(file, fileSize, trustedUpTo);
+      walk(file, start, fileSize, trustedUpTo, Long.MAX_VALUE);
+      while (validSize < fileSize && endOffset < keptUpTo) {
+        int sound = BatchFinder.first(file, validSize + 1, fileSize, endOffset, keptUpTo);
+        if (sound < 0 && !endIsKnown) {
+          break;
+        }
+        damagedFrom = damagedFrom < 0 ? endOffset : damagedFrom;
+        if (sound < 0) {
+          damagedToItsEnd = true;
+          validSize = fileSize;
+        } else {
+          afterDamage = true;
+          walk(file, sound, fileSize, trustedUpTo, Long.MAX_VALUE);
+        }
       }
-      damagedFrom = damagedFrom < 0 ? endOffset : damagedFrom;
-      if (sound < 0) {
-        damagedToItsEnd = true;
-        validSize = fileSize;
-      } else {
-        afterDamage = true;
-        walk(file, sound, fileSize, trustedUpTo, Long.MAX_VALUE);
-      }
+      return cutBehind(file);
     }
-    return cutBehind(file);
   }
 
   private static int sizeOf(FileChannel file) throws IOException {

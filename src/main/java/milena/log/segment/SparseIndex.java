@@ -21,6 +21,9 @@ import milena.log.disk.DurableFiles;
 public abstract class SparseIndex {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+  /** The segment's; entries have their offsets relative to it. */
+  final long baseOffset;
+
   private final int entrySize;
   private volatile Path path;
 
@@ -34,8 +37,9 @@ public abstract class SparseIndex {
   /** Whether the file has entries that memory lacks. */
   private boolean stale;
 
-  SparseIndex(Path path, int entrySize) {
+  SparseIndex(Path path, long baseOffset, int entrySize) {
     this.path = path;
+    this.baseOffset = baseOffset;
     this.entrySize = entrySize;
   }
 

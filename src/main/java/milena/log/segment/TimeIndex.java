@@ -15,11 +15,8 @@ import java.nio.file.Path;
 final class TimeIndex extends SparseIndex {
   static final int ENTRY_SIZE = 12;
 
-  private final long baseOffset;
-
   TimeIndex(Path path, long baseOffset) {
-    super(path, ENTRY_SIZE);
-    this.baseOffset = baseOffset;
+    super(path, baseOffset, ENTRY_SIZE);
   }
 
   /** Adds an entry if the timestamp is larger than the last one. */

@@ -161,7 +161,7 @@ public class PartitionReplicaTest extends JUnitSuite {
     AppendResult refused = node.append(leader, 1, late).await();
     assertEquals(Errors.INVALID_TIMESTAMP, refused.error());
     assertEquals(1, refused.recordErrors().size());
-    assertEquals(0, refused.recordErrors().get(0).batchIndex());
+    assertEquals(0, refused.recordErrors().get(0).index());
     Duration wait = Duration.ofSeconds(30);
     assertEquals(Errors.NONE, node.append(leader, 1, node.batch("0"), 0, wait).await().error());
     assertEquals(

@@ -33,7 +33,7 @@ public class OpenSegmentsTest extends JUnitSuite {
     assertFalse(channels.get(0).isOpen());
     SegmentFile first = idle.get(0).retain();
     assertTrue(first.channel().isOpen());
-    first.release();
+    first.close();
   }
 
   @Test
@@ -45,8 +45,8 @@ public class OpenSegmentsTest extends JUnitSuite {
     deleted.releaseErased();
     useOnce(2 * MAX);
     assertTrue(read.stream().allMatch(FileChannel::isOpen));
-    inLog.release();
-    deleted.release();
+    inLog.close();
+    deleted.close();
     useOnce(2 * MAX);
     assertTrue(read.stream().noneMatch(FileChannel::isOpen));
   }
@@ -56,7 +56,7 @@ public class OpenSegmentsTest extends JUnitSuite {
     for (int i = 0; i < files; i++) {
       SegmentFile file = newFile().retain();
       channels.add(file.channel());
-      file.release();
+      file.close();
       idle.add(file);
     }
     return channels;

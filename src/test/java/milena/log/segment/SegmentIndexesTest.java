@@ -30,7 +30,7 @@ public class SegmentIndexesTest extends JUnitSuite {
 
   @After
   public void tearDown() {
-    written.file().release();
+    written.file().close();
   }
 
   private SegmentIndexes found() {

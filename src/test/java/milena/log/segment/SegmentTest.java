@@ -31,7 +31,7 @@ public class SegmentTest extends JUnitSuite {
     Segment segment = TestSegments.sealed(directory, BASE, BATCHES);
     int size = segment.size();
     int batch = size / BATCHES;
-    segment.file().release();
+    segment.file().close();
     ExecutorService reader = Executors.newSingleThreadExecutor();
     try {
       for (int round = 0; round < 300; round++) {
@@ -45,7 +45,7 @@ public class SegmentTest extends JUnitSuite {
         renamed.rename(directory, LogFiles.DELETED);
         assertEquals(5 * batch, (int) found.get());
         renamed.rename(directory, "");
-        renamed.file().release();
+        renamed.file().close();
       }
     } finally {
       reader.shutdownNow();
@@ -56,11 +56,11 @@ public class SegmentTest extends JUnitSuite {
   public void openingADeletedSegmentFails() throws Exception {
     Segment written = TestSegments.sealed(directory, BASE, BATCHES);
     Segment segment = TestSegments.foundOnDisk(directory, BASE, written.size());
-    written.file().release();
+    written.file().close();
     SegmentFile reader = segment.file().retain();
     segment.erase();
     Assert.assertThrows(OffsetOutOfLogException.class, reader::channel);
-    reader.release();
+    reader.close();
     Assert.assertThrows(OffsetOutOfLogException.class, reader::retain);
   }
 }

@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
  * A client's fetch session (KIP-227): the server remembers the positions, so that requests name
@@ -87,7 +88,7 @@ final class FetchSession {
       active.addAll(positions.values());
     }
     size = positions.size();
-    epoch = epochAfter(epoch);
+    epoch = FetchMetadata.nextEpoch(epoch);
     return Errors.NONE;
   }
 
@@ -97,10 +98,6 @@ final class FetchSession {
       accessRules = rules;
       active.addAll(positions.values());
     }
-  }
-
-  private static int epochAfter(int epoch) {
-    return epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
   }
 
   private void add(FetchPosition position) {
@@ -127,7 +124,7 @@ final class FetchSession {
    */
   synchronized FetchAnswer read(
       FetchPass pass, List<FetchPosition> first, int requestEpoch, boolean now) {
-    if (epoch != epochAfter(requestEpoch)) {
+    if (epoch != FetchMetadata.nextEpoch(requestEpoch)) {
       return FetchAnswer.failed(Errors.INVALID_FETCH_SESSION_EPOCH, id);
     }
     FetchAnswer answer = first == null ? readActive(pass, now) : pass.read(first, now);

@@ -5,11 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.broker.partition.PartitionReplica.AppendResult;
-import milena.broker.partition.PartitionReplica.AppendResult.RecordError;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
+import milena.record.BatchValidator.InvalidRecord;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
@@ -139,12 +139,12 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
           .setBaseOffset(result.baseOffset())
           .setLogAppendTimeMs(result.logAppendTimeMs())
           .setLogStartOffset(result.logStartOffset());
-      for (RecordError error : result.recordErrors()) {
+      for (InvalidRecord error : result.recordErrors()) {
         answer
             .recordErrors()
             .add(
                 new BatchIndexAndErrorMessage()
-                    .setBatchIndex(error.batchIndex())
+                    .setBatchIndex(error.index())
                     .setBatchIndexErrorMessage(error.message()));
       }
       oneDone(result.error());

@@ -6,8 +6,8 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.Map;
 import milena.broker.partition.PartitionView;
-import milena.broker.throttle.ReplicationThrottle;
 import milena.broker.throttle.ReplicationThrottles;
+import milena.broker.throttle.TestThrottles;
 import milena.common.config.ConfigLayers;
 import milena.common.config.ThrottleConfig;
 import milena.common.config.ThrottledReplicas;
@@ -108,6 +108,6 @@ public class FetchClientTest extends JUnitSuite {
     assertFalse(isDelayed(BEHIND, view));
     throttle(100, "");
     assertFalse(isDelayed(BEHIND, view));
-    assertEquals(0, ReplicationThrottle.off().waitMs());
+    assertEquals(0, TestThrottles.off().waitMs());
   }
 }

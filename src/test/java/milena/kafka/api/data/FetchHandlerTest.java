@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica;
-import milena.broker.throttle.ReplicationThrottle;
+import milena.broker.throttle.TestThrottles;
 import milena.kafka.api.RequestContexts;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -44,12 +44,7 @@ public class FetchHandlerTest extends JUnitSuite {
   private final ReadAhead readAhead = new ReadAhead(disk::add, () -> nanos += 1_000_000);
   private final FetchHandler handler =
       new FetchHandler(
-          topics.partitions(),
-          ReplicationThrottle.off(),
-          readAhead,
-          10 * ONE_BATCH,
-          SESSIONS,
-          false);
+          topics.partitions(), TestThrottles.off(), readAhead, 10 * ONE_BATCH, SESSIONS, false);
   private final List<FetchAnswer> answers = new ArrayList<>();
   private FilePartition first;
   private FilePartition second;
@@ -428,7 +423,7 @@ public class FetchHandlerTest extends JUnitSuite {
       FetchHandler asked =
           new FetchHandler(
               topics.partitions(),
-              ReplicationThrottle.off(),
+              TestThrottles.off(),
               readAhead,
               10 * ONE_BATCH,
               SESSIONS,

@@ -9,7 +9,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import milena.broker.throttle.ReplicationThrottle;
+import milena.broker.throttle.TestThrottles;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -19,7 +19,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 public class FetchSessionsTest extends JUnitSuite {
   private static final FetchClient CLIENT =
-      new FetchClient(-1, false, false, false, "", ReplicationThrottle.off());
+      new FetchClient(-1, false, false, false, "", TestThrottles.off());
   private static final int BYTES_MAX = 100_000;
   private final FetchSessions sessions = new FetchSessions(2, BYTES_MAX);
 
@@ -84,8 +84,7 @@ public class FetchSessionsTest extends JUnitSuite {
   }
 
   private Optional<FetchSession> follow(int broker) {
-    FetchClient follower =
-        new FetchClient(broker, false, false, false, "", ReplicationThrottle.off());
+    FetchClient follower = new FetchClient(broker, false, false, false, "", TestThrottles.off());
     return sessions.create(true, follower, positions(1), 1);
   }
 

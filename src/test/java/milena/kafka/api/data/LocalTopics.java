@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionRegistry;
-import milena.broker.throttle.ReplicationThrottle;
+import milena.broker.throttle.TestThrottles;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.group.GroupProtocols;
@@ -72,7 +72,7 @@ public final class LocalTopics implements AutoCloseable {
   public FetchHandler fetchHandler(int sessions) {
     return new FetchHandler(
         partitions(),
-        ReplicationThrottle.off(),
+        TestThrottles.off(),
         new ReadAhead(Runnable::run, System::nanoTime),
         50 << 20,
         sessions,

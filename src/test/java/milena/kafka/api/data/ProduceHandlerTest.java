@@ -20,6 +20,7 @@ import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
 import milena.record.BatchBuilder;
+import milena.record.BatchValidator.InvalidRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -182,12 +183,7 @@ public class ProduceHandlerTest extends JUnitSuite {
         .listener()
         .completed(
             new AppendResult(
-                Errors.INVALID_RECORD,
-                "bad",
-                -1,
-                -1,
-                0,
-                List.of(new AppendResult.RecordError(3, "no key"))));
+                Errors.INVALID_RECORD, "bad", -1, -1, 0, List.of(new InvalidRecord(3, "no key"))));
     assertEquals("bad", part(answer, 0).errorMessage());
     assertEquals(3, part(answer, 0).recordErrors().get(0).batchIndex());
   }
