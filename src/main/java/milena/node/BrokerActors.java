@@ -8,7 +8,6 @@ import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +32,6 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
-import milena.metadata.PreviousStop;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -52,9 +50,6 @@ final class BrokerActors {
    */
   record Endpoints(Map<String, Endpoint> advertised, FetcherConnection.Dialer dialer) {}
 
-  /** The contents of the log directories. */
-  record LoadedDirectories(List<ReplicaDirectory> directories, PreviousStop previousStop) {}
-
   private final ActorContext<NodeGuardian.Command> context;
   private final NodeConfig config;
   private final Directories directories;
@@ -68,7 +63,7 @@ final class BrokerActors {
   private NodeCore core;
   private CoordinatorActors coordinators;
   private Endpoints endpoints;
-  private LoadedDirectories loaded;
+  private Directories.Loaded loaded;
   private ActorRef<BrokerLifecycle.Command> lifecycle;
   private ActorRef<ReplicaReconciler.Command> reconciler;
 
@@ -137,7 +132,7 @@ final class BrokerActors {
   }
 
   /** Called when the log directories belong to this cluster and are loaded. */
-  void open(LoadedDirectories read) {
+  void open(Directories.Loaded read) {
     BrokerConfig broker = config.broker();
     ActorRef<NodeGuardian.Command> self = context.getSelf();
     loaded = read;
@@ -221,22 +216,14 @@ final class BrokerActors {
   NodeParts unfenced(long brokerEpoch) {
     reconciler.tell(new ReplicaReconciler.Begin(brokerEpoch));
     return new NodeParts(
-        core.system(),
-        config.broker(),
-        core.images(),
-        core.settings(),
+        core,
         registry,
         throttles.leaders(),
         coordinators,
         loaded.directories(),
-        core.controller(),
         registration,
-        core.blocking(),
-        core.refusing(),
         lifecycle,
-        reconciler,
-        core.metrics(),
-        core.problems());
+        reconciler);
   }
 
   private void onDirectoryFailed(ReplicaDirectory directory) {

@@ -141,17 +141,18 @@ final class BrokerNetwork {
    * @return this broker for streams in this JVM, which need no permission
    */
   LocalBroker open(NodeParts parts) throws ExecutionException, InterruptedException {
+    NodeCore core = parts.core();
     acceptClients();
-    images.complete(parts.images());
-    OpenReplicas.of(config.nodeId(), parts.images().current(), parts.registry(), OPEN_TIMEOUT)
-        .get();
-    started = authorizer.start(parts, advertised, ownPrincipal());
+    images.complete(core.images());
+    OpenReplicas.of(config.nodeId(), core.images().current(), parts.registry(), OPEN_TIMEOUT).get();
+    ownPrincipal().ifPresent(self -> authorizer.requireReplication(core.images().current(), self));
+    started = authorizer.start(core, advertised, config.listeners().interBroker());
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
     apis = wiring.table(telemetry, new ServerCertificates(server.get()));
     wiring.startActors();
     ApiRegistry forClients = apis.forClients();
-    quotas.start(server.get(), parts.images());
-    server.get().show(parts.metrics());
+    quotas.start(server.get(), core.images());
+    server.get().show(core.metrics());
     server.get().serve(forClients);
     open.complete(forClients);
     DynamicListeners.follow(server.get(), parts, images);
@@ -167,7 +168,7 @@ final class BrokerNetwork {
         parts.registry(),
         (clientId, version, request) -> streams.send(handlers::find, clientId, version, request),
         config.network().fetchMaxBytes(),
-        parts.forRequests());
+        parts.core().forRequests());
   }
 
   /** A connection for requests from inside this JVM. */
@@ -186,12 +187,13 @@ final class BrokerNetwork {
    * @param link reaches all brokers
    */
   void showLag(NodeParts parts, BrokerLink link) {
+    NodeCore core = parts.core();
     RequestSender brokers =
         (broker, request, version) ->
             link.call(broker, request, version, LAG_TIMEOUT)
-                .thenApplyAsync(Function.identity(), parts.blocking());
-    parts.metrics().add(new LagMetrics(config.nodeId(), brokers, parts.images(), eventLoop()));
-    parts.metrics().add(new TopicMetrics(parts.images(), parts.registry()));
+                .thenApplyAsync(Function.identity(), core.blocking());
+    core.metrics().add(new LagMetrics(config.nodeId(), brokers, core.images(), eventLoop()));
+    core.metrics().add(new TopicMetrics(core.images(), parts.registry()));
   }
 
   /** Finds the brokers to which this one can't connect. */

@@ -11,8 +11,6 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import milena.broker.share.state.ShareStateUpkeep;
 import milena.common.config.BrokerConfig;
-import milena.kafka.api.ControllerClient;
-import milena.kafka.api.ImageWaits;
 import milena.kafka.api.InternalTopics;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.admin.cluster.ClusterWiring;
@@ -60,6 +58,7 @@ final class BrokerWiring {
   private static final int SHARE_STATE_CONNECTIONS = 4;
 
   private final NodeParts node;
+  private final NodeCore core;
   private final ApiParts parts;
   private final BrokerConnections connections;
   private final TransactionAccess transactions;
@@ -70,21 +69,12 @@ final class BrokerWiring {
    */
   BrokerWiring(NodeParts node, BrokerConnections connections, Optional<Authorizer> authorizer) {
     this.node = node;
+    this.core = node.core();
     this.connections = connections;
-    this.parts =
-        new ApiParts(
-            node.system(),
-            node.config(),
-            node.settings(),
-            node.images(),
-            new ImageWaits(node.images()),
-            new ControllerClient(node.controller(), node.system().scheduler()),
-            node.registry(),
-            authorizer,
-            node.forRequests());
+    this.parts = core.apiParts(node.registry(), authorizer, core.forRequests());
     ProducerIdStock ids =
         new ProducerIdStock(
-            node.controller(), parts.scheduler(), parts.nodeId(), node.registration()::epoch);
+            core.controller(), parts.scheduler(), parts.nodeId(), node.registration()::epoch);
     this.transactions = new TransactionAccess(node.coordinators().transactions(), ids::take);
     this.markers =
         new WriteTxnMarkersHandler(
@@ -115,7 +105,7 @@ final class BrokerWiring {
     GroupAccess groups = new GroupAccess(coordinators.groups());
     GroupProtocols protocols =
         new GroupProtocols(parts.images(), parts.config().groups().protocols());
-    Executor readAhead = NodeExecutors.dispatcher(parts.system(), READ_AHEAD);
+    Executor readAhead = core.dispatcher(READ_AHEAD);
     TransactionVerifier verifier = verifier();
     CoordinatorTopic stateTopic = coordinatorTopic(InternalTopics.shareState(parts.config()));
     ShareStateClient states =
@@ -132,7 +122,7 @@ final class BrokerWiring {
             coordinatorTopic(InternalTopics.offsets(parts.config())),
             coordinatorTopic(InternalTopics.transactions(parts.config())),
             stateTopic,
-            node.refusing()::contains);
+            core.refusing()::contains);
     return new ApiTable(
         announced(telemetry.isTaken()),
         List.of(
@@ -142,7 +132,7 @@ final class BrokerWiring {
             ConfigWiring.apis(parts, false, LogbackLevels.ofThisProcess(), certificates),
             ClusterWiring.apis(parts, new DescribeClusterHandler(parts.nodeId(), parts.images())),
             ClusterWiring.ofDirectories(
-                parts, node.directories(), node.reconciler(), node.problems()),
+                parts, node.directories(), node.reconciler(), core.problems()),
             GroupWiring.apis(
                 parts,
                 groups,
@@ -153,11 +143,11 @@ final class BrokerWiring {
             GroupWiring.ofOffsets(parts, groups, verifier),
             StreamsWiring.apis(parts, coordinators.groups(), protocols),
             ShareGroupWiring.apis(parts, groups, protocols, groupStates, brokers()),
-            ShareWiring.apis(parts, protocols, states, readAhead, node.metrics()),
+            ShareWiring.apis(parts, protocols, states, readAhead, core.metrics()),
             ShareStateWiring.apis(states),
             UserWiring.apis(parts),
             LoginWiring.apis(),
-            telemetry.start(parts, node.metrics())),
+            telemetry.start(parts, core.metrics())),
         parts);
   }
 

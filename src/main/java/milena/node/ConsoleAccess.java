@@ -32,7 +32,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
 final class ConsoleAccess implements ClusterAccess {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final NodeParts parts;
+  private final NodeCore core;
   private final ReachableImage images;
   private final BrokerLink link;
   private final ApiTable apis;
@@ -46,7 +46,7 @@ final class ConsoleAccess implements ClusterAccess {
    * @param listener the one whose clients the console lets in
    */
   ConsoleAccess(
-      NodeParts parts,
+      NodeCore core,
       ReachableImage images,
       BrokerLink link,
       ApiTable apis,
@@ -54,7 +54,7 @@ final class ConsoleAccess implements ClusterAccess {
       InProcessConnection connection,
       String listener) {
     this.listener = listener;
-    this.parts = parts;
+    this.core = core;
     this.images = images;
     this.link = link;
     this.apis = apis;
@@ -69,12 +69,12 @@ final class ConsoleAccess implements ClusterAccess {
 
   @Override
   public List<Problem> problems() {
-    return parts.problems().all();
+    return core.problems().all();
   }
 
   @Override
   public LogConfig settingsOf(String topic) {
-    return parts.settings().topic(image(), topic);
+    return core.settings().topic(image(), topic);
   }
 
   @Override

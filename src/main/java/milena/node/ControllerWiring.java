@@ -1,6 +1,5 @@
 package milena.node;
 
-import akka.cluster.typed.Cluster;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -8,14 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import milena.broker.membership.ClusterMember;
 import milena.broker.partition.PartitionRegistry;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.QuorumConfig.Address;
 import milena.kafka.api.ApiRegistry;
-import milena.kafka.api.ControllerClient;
-import milena.kafka.api.ImageWaits;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.cluster.DescribeControllersHandler;
@@ -74,17 +70,7 @@ final class ControllerWiring {
    */
   static ApiRegistry of(
       NodeCore core, QuorumPeers peers, NodePort port, Optional<Authorizer> authorizer) {
-    ApiParts parts =
-        new ApiParts(
-            core.system(),
-            core.config(),
-            core.settings(),
-            core.images(),
-            new ImageWaits(core.images()),
-            new ControllerClient(core.controller(), core.system().scheduler()),
-            new PartitionRegistry(),
-            authorizer,
-            core.blocking());
+    ApiParts parts = core.apiParts(new PartitionRegistry(), authorizer, core.blocking());
     DescribeControllersHandler controllers =
         new DescribeControllersHandler(
             core.images(), authorizer, listener -> controllers(core, peers, port, listener));
@@ -104,13 +90,8 @@ final class ControllerWiring {
   private static Controllers controllers(
       NodeCore core, QuorumPeers peers, NodePort port, String listener) {
     BrokerConfig config = core.config();
-    if (!listener.equals(config.listeners().controllers().get(0))) {
-      Listener told =
-          config.listeners().advertised().stream()
-              .filter(each -> each.name().equals(listener))
-              .findFirst()
-              .or(() -> config.listeners().named(listener))
-              .orElseThrow();
+    if (!listener.equals(config.listeners().controller())) {
+      Listener told = config.listeners().told(listener);
       Address own =
           new Address(
               Remoting.reachable(told.host()),
@@ -122,7 +103,7 @@ final class ControllerWiring {
         .voters()
         .keySet()
         .forEach(id -> peers.address(id).ifPresent(at -> addresses.put(id, at)));
-    MemberNode self = ClusterMember.runOf(config.nodeId(), Cluster.get(core.system()));
+    MemberNode self = core.run();
     addresses.put(self.id(), new Address(self.host(), self.port()));
     return new Controllers(addresses, core.log().quorum().leader());
   }

@@ -53,7 +53,7 @@ final class CredentialsCheck {
   }
 
   private void controller() {
-    String listener = config.listeners().controllers().get(0);
+    String listener = config.listeners().controller();
     node.voters().stream()
         .filter(voter -> voter.id() == config.nodeId())
         .forEach(

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import milena.broker.partition.ReplicaDirectory;
@@ -45,6 +46,9 @@ final class Directories implements Closeable {
     this.nodeId = nodeId;
   }
 
+  /** The contents of the log directories. */
+  record Loaded(List<ReplicaDirectory> directories, PreviousStop previousStop) {}
+
   /** A locked directory and its identity; the cluster is null until {@link #join}. */
   private static final class Owned {
     final LogDirectory directory;
@@ -57,16 +61,8 @@ final class Directories implements Closeable {
   }
 
   /**
-   * Locks the directories and creates missing ones.
-   *
-   * @throws CannotStart when one is locked, can't be used or belongs to another node
-   */
-  static Directories open(int nodeId, List<Path> paths) {
-    return open(nodeId, paths, null);
-  }
-
-  /**
-   * Locks the log directories of a broker and the metadata directory of a controller.
+   * Locks the log directories of a broker and the metadata directory of a controller, and creates
+   * missing ones.
    *
    * @throws CannotStart when one is locked, can't be used or belongs to another node
    */
@@ -79,7 +75,7 @@ final class Directories implements Closeable {
   /**
    * @param metadata the directory of the metadata log, or null
    */
-  private static Directories open(int nodeId, List<Path> logs, Path metadata) {
+  static Directories open(int nodeId, List<Path> logs, Path metadata) {
     Directories directories = new Directories(nodeId);
     try {
       for (Path path : logs) {
@@ -218,7 +214,7 @@ final class Directories implements Closeable {
   Optional<String> clusterId() {
     return each().stream()
         .map(entry -> entry.identity.clusterId())
-        .filter(java.util.Objects::nonNull)
+        .filter(Objects::nonNull)
         .findFirst();
   }
 
@@ -285,7 +281,7 @@ final class Directories implements Closeable {
    * Loads the directories after {@link #join}, and removes the marks of a clean stop. The worst
    * directory decides how the previous run ended.
    */
-  BrokerActors.LoadedDirectories read() {
+  Loaded read() {
     List<ReplicaDirectory> read = new ArrayList<>();
     boolean sameBoot = true;
     for (Owned entry : List.copyOf(owned)) {
@@ -298,7 +294,7 @@ final class Directories implements Closeable {
     }
     boolean isClean = read.stream().allMatch(each -> each.cleanStopEpoch().isPresent());
     read.addAll(failed);
-    return new BrokerActors.LoadedDirectories(
+    return new Loaded(
         read,
         isClean ? PreviousStop.CLEAN : sameBoot ? PreviousStop.PROCESS_CRASH : PreviousStop.LOSSY);
   }

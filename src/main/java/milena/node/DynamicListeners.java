@@ -36,11 +36,12 @@ final class DynamicListeners {
   static void follow(KafkaServer server, NodeParts parts, CompletableFuture<ImageSource> images) {
     DynamicListeners listeners = new DynamicListeners(server, parts, images);
     parts
+        .core()
         .images()
         .subscribe(
             (old, now) -> {
               if (old.configs() != now.configs()) {
-                parts.forRequests().execute(listeners::apply);
+                parts.core().forRequests().execute(listeners::apply);
               }
               if (old.security().quotas() != now.security().quotas()) {
                 server.limitClients(now.security().quotas());
@@ -49,7 +50,7 @@ final class DynamicListeners {
   }
 
   private synchronized void apply() {
-    BrokerConfig config = parts.settings().broker();
+    BrokerConfig config = parts.core().settings().broker();
     Set<String> open = server.addresses().keySet();
     if (open.isEmpty()) {
       return; // the node is stopping

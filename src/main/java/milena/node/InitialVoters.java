@@ -74,11 +74,7 @@ final class InitialVoters {
   }
 
   private static Listener advertised(BrokerConfig config) {
-    Listener bound = config.listeners().forControllers().get(0);
-    return config.listeners().advertised().stream()
-        .filter(each -> each.name().equals(bound.name()))
-        .findFirst()
-        .orElse(bound);
+    return config.listeners().told(config.listeners().forControllers().get(0).name());
   }
 
   /**

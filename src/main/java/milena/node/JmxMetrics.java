@@ -10,7 +10,6 @@ import org.slf4j.LoggerFactory;
 
 /** Shows a node's metrics by JMX until its actor system ends. */
 final class JmxMetrics {
-  static final String SETTING = "milena.jmx";
   private static final Duration REFRESH_EVERY = Duration.ofSeconds(2);
 
   /** An MBean takes 1.5 KB with an exporter's notes on it, so all take a fifth of the heap. */

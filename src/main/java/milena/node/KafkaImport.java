@@ -38,9 +38,9 @@ public final class KafkaImport implements AutoCloseable {
     KafkaNode node = null;
     try {
       Settings settings = Settings.read(configFile, overrides);
-      node = KafkaNode.open(NodeConfig.parse(settings).config());
+      node = KafkaNode.open(settings.parse().config());
       Review review = Review.of(node);
-      List<String> obstacles = new ArrayList<>(NodeConfig.check(settings).problems());
+      List<String> obstacles = new ArrayList<>(SettingsCheck.of(settings).problems());
       obstacles.addAll(review.obstacles());
       return new KafkaImport(node, obstacles, review.losses());
     } catch (IOException e) {

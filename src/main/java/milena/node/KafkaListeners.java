@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -75,27 +74,8 @@ final class KafkaListeners {
         config.network().sockets());
   }
 
-  /**
-   * Tries the certificates and logins of all listeners.
-   *
-   * @throws CannotStart when a listener can't be secured as configured
-   */
-  static void requireSecure(BrokerConfig config) {
-    try {
-      for (Listener listener : config.listeners().forClients()) {
-        SecureListener security =
-            serverListener(config, listener, new CompletableFuture<>()).security();
-        if (security != null) {
-          security.close();
-        }
-      }
-      new NodeSecurity(config, List.of(), new CompletableFuture<>()).close();
-    } catch (SettingsException e) {
-      throw refusal(config, e);
-    }
-  }
-
-  private static CannotStart refusal(BrokerConfig config, SettingsException cause) {
+  /** The line about a listener that can't be secured, with its likely cause. */
+  static CannotStart refusal(BrokerConfig config, SettingsException cause) {
     String hint = SimilarNames.ofStrayPrefix(config);
     return hint.isEmpty()
         ? new CannotStart(cause.getMessage(), cause)

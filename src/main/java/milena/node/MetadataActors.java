@@ -4,7 +4,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.cluster.typed.Cluster;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import milena.broker.controller.Controller;
 import milena.broker.controller.ControllerCounts;
 import milena.broker.controller.ControllerFactory;
@@ -20,7 +18,6 @@ import milena.broker.controller.ControllerGateway;
 import milena.broker.controller.ControllerGauges;
 import milena.broker.controller.ControllerSettings;
 import milena.broker.controller.MetadataSubscriber;
-import milena.broker.membership.ClusterMember;
 import milena.broker.membership.PortProbe;
 import milena.broker.membership.QuorumJoin;
 import milena.broker.membership.VoterAdmission;
@@ -44,7 +41,6 @@ import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.ElectionRules;
-import milena.metadata.decision.Policies;
 import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import milena.metrics.Metrics;
 
@@ -54,25 +50,18 @@ import milena.metrics.Metrics;
  */
 final class MetadataActors {
   private final ActorContext<NodeGuardian.Command> context;
-  private final NodeConfig config;
+  private final NodeGuardian.Setup setup;
+  private final BrokerConfig config;
   private final QuorumPeers peers;
-  private final Directories directories;
-  private final Policies policies;
   private final Executor blocking;
   private final ControllerCounts counts = new ControllerCounts();
 
   MetadataActors(
-      ActorContext<NodeGuardian.Command> context,
-      NodeConfig config,
-      QuorumPeers peers,
-      Directories directories,
-      Policies policies,
-      Executor blocking) {
+      ActorContext<NodeGuardian.Command> context, NodeGuardian.Setup setup, Executor blocking) {
     this.context = context;
-    this.config = config;
-    this.peers = peers;
-    this.directories = directories;
-    this.policies = policies;
+    this.setup = setup;
+    this.config = setup.config().broker();
+    this.peers = setup.peers();
     this.blocking = blocking;
   }
 
@@ -86,16 +75,16 @@ final class MetadataActors {
     ImageSource images =
         MetadataSubscriber.start(log, behavior -> spawn(behavior, "metadata-subscriber"));
     peers.learnFrom(log);
-    EffectiveSettings settings = new EffectiveSettings(config.broker(), images);
+    EffectiveSettings settings = new EffectiveSettings(config, images);
     images.subscribe(
         (old, now) -> {
           if (old.configs() != now.configs()) {
-            config.remarks().tell(settings.read(now));
+            setup.config().remarks().tell(settings.read(now));
           }
         });
     return new NodeCore(
         context.getSystem(),
-        config.broker(),
+        config,
         log,
         images,
         settings,
@@ -103,7 +92,7 @@ final class MetadataActors {
         blocking,
         ConcurrentHashMap.newKeySet(),
         metrics(log),
-        config.problems());
+        setup.config().problems());
   }
 
   private Metrics metrics(MetadataLog log) {
@@ -111,103 +100,89 @@ final class MetadataActors {
     metrics.add(new DiskTraffic());
     metrics.add(QuorumTraffic.of(context.getSystem()));
     metrics.add(new NodeGauges(log, System.currentTimeMillis()));
-    int nodeId = config.broker().nodeId();
+    int nodeId = config.nodeId();
     metrics.add(new QuorumGauges(nodeId, log, System::currentTimeMillis, counts.commitTimes()));
-    if (config.broker().isController()) {
+    if (config.isController()) {
       metrics.add(new ControllerGauges(nodeId, log, counts));
     }
     return metrics;
   }
 
-  /**
-   * Starts replication: voters take part and serve others, other nodes read.
-   *
-   * @param onRefused called from an actor's thread when another node has this id
-   */
-  void replicate(NodeCore core, Consumer<String> onRefused) {
+  /** Starts replication: voters take part and serve others, other nodes read. */
+  void replicate(NodeCore core) {
     if (core.log() instanceof RatisMetadataLog voter) {
-      vote(voter, core.images(), onRefused);
+      vote(voter, core);
     } else if (core.log() instanceof FollowedMetadataLog followed) {
       follow(followed);
     } else if (core.log() instanceof JoiningMetadataLog joining) {
-      vote(joining.voter(), core.images(), onRefused);
+      vote(joining.voter(), core);
       follow(joining.followed());
-      MemberNode run =
-          ClusterMember.runOf(config.broker().nodeId(), Cluster.get(context.getSystem()));
       spawn(
-          QuorumJoin.create(joining, run, core.controller(), config.broker().quorum().autoJoin()),
+          QuorumJoin.create(joining, core.run(), core.controller(), config.quorum().autoJoin()),
           "quorum-join");
     }
   }
 
-  private void vote(RatisMetadataLog voter, ImageSource images, Consumer<String> onRefused) {
-    spawn(admission(voter, images, onRefused), VoterAdmission.NAME);
-    spawn(RaftEndpoint.create(voter, directories::clusterId), RaftEndpoint.NAME);
+  private void vote(RatisMetadataLog voter, NodeCore core) {
+    spawn(admission(voter, core), VoterAdmission.NAME);
+    spawn(RaftEndpoint.create(voter, setup.directories()::clusterId), RaftEndpoint.NAME);
     spawn(MetadataFeed.create(voter, blocking), MetadataFeed.NAME);
   }
 
   private void follow(FollowedMetadataLog followed) {
     spawn(
         MetadataFollower.create(
-            followed,
-            turn -> peers.feed(context.getSystem(), turn),
-            config.broker().nodeId(),
-            blocking),
+            followed, turn -> peers.feed(context.getSystem(), turn), config.nodeId(), blocking),
         MetadataFollower.NAME);
   }
 
   private Behavior<Controller.Command> gateway(MetadataLog log, List<MetadataEvent> founding) {
-    BrokerConfig settings = config.broker();
-    LogConfig topicDefaults = settings.logConfig(Map.of());
+    LogConfig topicDefaults = config.logConfig(Map.of());
     ControllerSettings controllerSettings =
         new ControllerSettings(
-            directories.clusterId(),
+            setup.directories().clusterId(),
             founding,
-            new TopicDefaults(
-                settings.topics().partitions(), settings.topics().replicationFactor()),
-            Duration.ofMillis(settings.liveness().sessionMs()),
+            new TopicDefaults(config.topics().partitions(), config.topics().replicationFactor()),
+            Duration.ofMillis(config.liveness().sessionMs()),
             new ElectionRules(
                 topicDefaults.minInSyncReplicas(), topicDefaults.uncleanLeaderElection()),
-            policies,
-            settings.leaderBalance(),
-            ThrottleConfig.of(settings.layers()).ofMutations(),
-            SharedSettings.of(settings),
-            Duration.ofMillis(settings.tokens().checkMs()));
+            setup.policies(),
+            config.leaderBalance(),
+            ThrottleConfig.of(config.layers()).ofMutations(),
+            SharedSettings.of(config),
+            Duration.ofMillis(config.tokens().checkMs()));
     PortProbe probe = new PortProbe(blocking);
     return ControllerGateway.create(
         log,
         ControllerFactory.of(
             controllerSettings,
-            new SettingsRules(settings),
+            new SettingsRules(config),
             () -> System.nanoTime() / 1_000_000,
             new SecureRandom(),
             probe,
             counts),
-        Duration.ofMillis(settings.quorum().requestTimeoutMs()),
+        Duration.ofMillis(config.quorum().requestTimeoutMs()),
         voter -> peers.gateway(context.getSystem(), voter),
         probe);
   }
 
-  private Behavior<VoterAdmission.Ask> admission(
-      RatisMetadataLog log, ImageSource images, Consumer<String> onRefused) {
+  private Behavior<VoterAdmission.Ask> admission(RatisMetadataLog log, NodeCore core) {
     ActorSystem<?> system = context.getSystem();
     return VoterAdmission.create(
         log,
-        ClusterMember.runOf(config.broker().nodeId(), Cluster.get(system)),
+        core.run(),
         peers.others(system),
         voter -> peers.remoteCommands(system, voter),
-        images,
-        !directories.holdPartitions(),
+        core.images(),
+        !setup.directories().holdPartitions(),
         new VoterAdmission.Listener() {
           @Override
           public void onWaiting(String why) {
             if (why == null) {
-              config.problems().end("voter", null);
+              core.problems().end("voter", null);
             } else {
-              config
-                  .problems()
-                  .report(
-                      "voter", new Problem(Problem.Kind.STARTING, config.broker().nodeId(), why));
+              core.problems()
+                  .report("voter", new Problem(Problem.Kind.STARTING, config.nodeId(), why));
             }
           }
 
@@ -217,16 +192,16 @@ final class MetadataActors {
             blocking.execute(
                 () -> {
                   try {
-                    directories.join(clusterId);
+                    setup.directories().join(clusterId);
                   } catch (CannotStart e) {
-                    onRefused.accept(e.getMessage());
+                    setup.refuse(e.getMessage());
                   }
                 });
           }
 
           @Override
           public void onRefused(String why) {
-            onRefused.accept(why);
+            setup.refuse(why);
           }
         });
   }
@@ -235,17 +210,17 @@ final class MetadataActors {
    * Completes with the cluster's id when the metadata contains this run. Before that the cluster
    * may refuse the node, which must not change its directories yet.
    */
-  CompletableFuture<String> clusterJoined(ImageSource images) {
-    MemberNode run =
-        ClusterMember.runOf(config.broker().nodeId(), Cluster.get(context.getSystem()));
+  static CompletableFuture<String> clusterJoined(NodeCore core) {
+    MemberNode run = core.run();
     CompletableFuture<String> joined = new CompletableFuture<>();
     ImageSource.Subscription untilJoined =
-        images.subscribe(
-            (old, now) -> {
-              if (now.membership().isPresent(run.id(), run.uid())) {
-                now.clusterId().ifPresent(joined::complete);
-              }
-            });
+        core.images()
+            .subscribe(
+                (old, now) -> {
+                  if (now.membership().isPresent(run.id(), run.uid())) {
+                    now.clusterId().ifPresent(joined::complete);
+                  }
+                });
     joined.thenRun(untilJoined::cancel);
     return joined;
   }

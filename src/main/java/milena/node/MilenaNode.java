@@ -187,7 +187,7 @@ public final class MilenaNode implements AutoCloseable {
      * @throws CannotStart when they can't be read
      */
     public SettingsReport check() {
-      return NodeConfig.check(settings());
+      return SettingsCheck.of(settings());
     }
 
     private Settings settings() {

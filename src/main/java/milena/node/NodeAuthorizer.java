@@ -9,7 +9,6 @@ import java.util.function.Function;
 import milena.access.AclDecisions;
 import milena.access.AclRules;
 import milena.common.config.BrokerConfig;
-import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.user.AclAuthorizer;
 import milena.kafka.api.user.PluginAuthorizer;
@@ -70,35 +69,15 @@ final class NodeAuthorizer implements AutoCloseable {
   /**
    * Starts the authorizer when the metadata is there; empty if everybody may do everything.
    *
-   * @param self this broker's name for other brokers; empty if it is unknown
-   * @throws CannotStart when the plug-in doesn't start, or when other brokers can't replicate
+   * @param advertised the node's listeners, by name
+   * @param ofNodes the one among them for other nodes
+   * @throws CannotStart when the plug-in doesn't start
    */
   Optional<Authorizer> start(
-      NodeParts parts,
-      Map<String, BrokerImage.Endpoint> advertised,
-      Optional<KafkaPrincipal> self) {
-    if (own.isPresent()) {
-      self.ifPresent(name -> requireReplication(parts, name));
-    }
-    ControllerClient controller =
-        new ControllerClient(parts.controller(), parts.system().scheduler());
-    return start(parts.images(), controller, advertised, config.listeners().interBroker());
-  }
-
-  /** The same on a node that is only a controller, which has this one listener. */
-  Optional<Authorizer> start(NodeCore core, String listener, BrokerImage.Endpoint endpoint) {
-    ControllerClient controller =
-        new ControllerClient(core.controller(), core.system().scheduler());
-    return start(core.images(), controller, Map.of(listener, endpoint), listener);
-  }
-
-  private Optional<Authorizer> start(
-      ImageSource images,
-      ControllerClient controller,
-      Map<String, BrokerImage.Endpoint> advertised,
-      String ofNodes) {
+      NodeCore core, Map<String, BrokerImage.Endpoint> advertised, String ofNodes) {
+    ImageSource images = core.images();
     Function<AclDecisions, AclAuthorizer> builtIn =
-        rules -> new AclAuthorizer(rules, images, new ImageWaits(images), controller);
+        rules -> new AclAuthorizer(rules, images, new ImageWaits(images), core.controllerClient());
     if (plugin.isEmpty()) {
       return own.map(builtIn);
     }
@@ -115,17 +94,19 @@ final class NodeAuthorizer implements AutoCloseable {
     }
   }
 
-  /** Without the right to replicate, followers would fall out of sync and acks=all would stop. */
-  private void requireReplication(NodeParts parts, KafkaPrincipal self) {
-    boolean isAlone = parts.images().current().brokers().size() < 2;
-    if (isAlone) {
+  /**
+   * Without the right to replicate, followers would fall out of sync and acks=all would stop.
+   *
+   * @param self this broker's name for other brokers
+   * @throws CannotStart when Milena's own authorizer would refuse it
+   */
+  void requireReplication(ClusterImage image, KafkaPrincipal self) {
+    if (own.isEmpty() || image.brokers().size() < 2) {
       return;
     }
-    BrokerImage broker = parts.images().current().brokers().get(config.nodeId());
-    String listener = config.listeners().interBroker();
-    Optional<String> refusal =
-        whyNoReplication(
-            config, parts.images().current(), self, broker.listeners().get(listener).host());
+    BrokerImage broker = image.brokers().get(config.nodeId());
+    String host = broker.listeners().get(config.listeners().interBroker()).host();
+    Optional<String> refusal = whyNoReplication(config, image, self, host);
     if (refusal.isPresent()) {
       throw new CannotStart(refusal.get());
     }

@@ -5,12 +5,10 @@ import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Voter;
-import milena.common.config.SettingsException;
 import milena.metadata.SecurityEvent.ScramKeysSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +34,7 @@ record NodeConfig(
     Duration stopTimeout,
     SettingsRemarks remarks,
     Problems problems) {
+  private static final String JMX = "milena.jmx";
   private static final String REMOTE_PORT = "milena.remote.port";
   private static final Logger LOG = LoggerFactory.getLogger(NodeConfig.class);
 
@@ -43,7 +42,7 @@ record NodeConfig(
    * @throws CannotStart when the settings are wrong, contradict each other or aren't supported
    */
   static NodeConfig of(Settings settings) {
-    BrokerConfig.Parsed parsed = parse(settings);
+    BrokerConfig.Parsed parsed = settings.parse();
     try {
       NodeConfig config = of(parsed.config(), settings.config());
       config.remarks().tell(parsed);
@@ -54,45 +53,16 @@ record NodeConfig(
     }
   }
 
-  /** Checks whether a node can start with these settings. */
-  static SettingsReport check(Settings settings) {
-    try {
-      BrokerConfig.Parsed parsed = parse(settings);
-      NodeConfig config = of(parsed.config(), settings.config());
-      KafkaListeners.requireSecure(parsed.config());
-      AclSettings.of(parsed.config());
-      NodeSystem.check(config.own(), config.remoting());
-      SettingsReport credentials = CredentialsCheck.of(config);
-      List<String> warnings = new ArrayList<>(credentials.warnings());
-      warnings.addAll(parsed.warnings());
-      warnings.addAll(settings.warnings());
-      warnings.addAll(SettingsRemarks.idle(parsed));
-      return new SettingsReport(credentials.problems(), warnings);
-    } catch (CannotStart e) {
-      List<String> problems =
-          e.getCause() instanceof SettingsException wrong
-              ? wrong.problems()
-              : List.of(e.getMessage());
-      return new SettingsReport(
-          problems.stream().map(settings::withoutSecrets).toList(), List.of());
-    }
-  }
-
-  /** Kafka's settings alone. */
-  static BrokerConfig.Parsed parse(Settings settings) {
-    try {
-      return BrokerConfig.parse(settings.kafkas());
-    } catch (SettingsException e) {
-      List<String> problems = e.problems().stream().map(settings::withoutSecrets).toList();
-      throw new CannotStart(String.join("; ", problems), new SettingsException(problems));
-    }
-  }
-
-  private static NodeConfig of(BrokerConfig broker, Config own) {
+  /**
+   * The same without a line in the log.
+   *
+   * @throws CannotStart when Milena's own settings are wrong, or nothing says who votes
+   */
+  static NodeConfig of(BrokerConfig broker, Config own) {
     List<Voter> voters = InitialVoters.of(broker);
-    NodeHttp.address(own);
+    HttpSettings.of(own);
     try {
-      own.getBoolean(JmxMetrics.SETTING);
+      own.getBoolean(JMX);
       int remotePort = own.getInt(REMOTE_PORT);
       if (remotePort < 0 || remotePort > 65535) {
         throw new CannotStart(REMOTE_PORT + ": there is no port " + remotePort + ".");
@@ -109,6 +79,11 @@ record NodeConfig(
     } catch (ConfigException e) {
       throw new CannotStart(e.getMessage(), e);
     }
+  }
+
+  /** Whether JMX shows the node's metrics. */
+  boolean showsJmx() {
+    return own.getBoolean(JMX);
   }
 
   /** This machine's host name. */

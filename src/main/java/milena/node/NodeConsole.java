@@ -16,15 +16,13 @@ import org.apache.kafka.server.authorizer.Authorizer;
 
 /** Sets up the web console of a broker, for whoever its listeners would let in. */
 final class NodeConsole {
-  static final String WRITE = "milena.http.write";
-
   private NodeConsole() {}
 
-  static HttpHandler of(NodeParts parts, BrokerNetwork network, BrokerLink link, boolean mayWrite) {
+  static HttpHandler of(NodeCore core, BrokerNetwork network, BrokerLink link, boolean mayWrite) {
     List<ListenerSecurity> secured =
-        parts.config().listeners().forClients().stream()
+        core.config().listeners().forClients().stream()
             .map(Listener::name)
-            .map(parts.config().security()::get)
+            .map(core.config().security()::get)
             .filter(NodeConsole::asksWho)
             .toList();
     Optional<ListenerSecurity> withPasswords =
@@ -41,12 +39,12 @@ final class NodeConsole {
     String listener =
         withPasswords
             .map(ListenerSecurity::listener)
-            .orElseGet(() -> forClients(parts.config().listeners()));
-    ReachableImage images = new ReachableImage(parts.images()::current, parts.problems()::isDown);
+            .orElseGet(() -> forClients(core.config().listeners()));
+    ReachableImage images = new ReachableImage(core.images()::current, core.problems()::isDown);
     BiFunction<Optional<Authorizer>, Requester, ConsoleAccess> access =
         (rules, user) ->
             new ConsoleAccess(
-                parts,
+                core,
                 images,
                 link,
                 network.apis(),
@@ -54,7 +52,7 @@ final class NodeConsole {
                 network.connection("console", user),
                 listener);
     return new Console(
-        parts.config().nodeId(),
+        core.config().nodeId(),
         mayWrite,
         access.apply(Optional.empty(), null),
         user -> access.apply(authorizer, user),

@@ -2,15 +2,27 @@ package milena.node;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.cluster.typed.Cluster;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import milena.broker.controller.Controller;
+import milena.broker.membership.ClusterMember;
+import milena.broker.partition.PartitionRegistry;
 import milena.broker.raft.MetadataLog;
 import milena.common.Problems;
 import milena.common.config.BrokerConfig;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.ImageWaits;
+import milena.kafka.api.RateLimitedLog;
+import milena.kafka.api.wiring.ApiParts;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
+import milena.metadata.MemberNode;
 import milena.metrics.Metrics;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.slf4j.LoggerFactory;
 
 /**
  * The parts that every node has, whatever its roles.
@@ -30,4 +42,56 @@ record NodeCore(
     Executor blocking,
     Set<Integer> refusing,
     Metrics metrics,
-    Problems problems) {}
+    Problems problems) {
+  /** The dispatcher of slow work that clients cause. */
+  static final String REQUESTS = "milena.request-dispatcher";
+
+  private static final RateLimitedLog FAILURES =
+      new RateLimitedLog(LoggerFactory.getLogger("milena.node"));
+
+  /** This run as the cluster knows it. */
+  MemberNode run() {
+    return ClusterMember.runOf(config.nodeId(), Cluster.get(system));
+  }
+
+  ControllerClient controllerClient() {
+    return new ControllerClient(controller, system.scheduler());
+  }
+
+  /**
+   * What the handlers of APIs share.
+   *
+   * @param authorizer empty if everybody may do everything
+   * @param slow runs the slow parts of requests
+   */
+  ApiParts apiParts(PartitionRegistry replicas, Optional<Authorizer> authorizer, Executor slow) {
+    return new ApiParts(
+        system,
+        config,
+        settings,
+        images,
+        new ImageWaits(images),
+        controllerClient(),
+        replicas,
+        authorizer,
+        slow);
+  }
+
+  /** Runs slow work that clients cause. An Error ends only its task; Akka would end the node. */
+  Executor forRequests() {
+    Executor threads = dispatcher(REQUESTS);
+    return task ->
+        threads.execute(
+            () -> {
+              try {
+                task.run();
+              } catch (Throwable e) {
+                FAILURES.error("Work for a client has failed", e);
+              }
+            });
+  }
+
+  Executor dispatcher(String name) {
+    return system.dispatchers().lookup(DispatcherSelector.fromConfig(name));
+  }
+}

@@ -1,15 +1,11 @@
 package milena.node;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 import akka.dispatch.ExecutionContexts;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import milena.kafka.api.RateLimitedLog;
-import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 
 /**
@@ -25,7 +21,6 @@ import scala.concurrent.ExecutionContext;
 public record NodeExecutors(
     List<Executor> network, List<Executor> inner, List<InetSocketAddress> ports) {
   private static final String REMOTING = "akka.remote.default-remote-dispatcher";
-  private static final String REQUESTS = "milena.request-dispatcher";
   private static final List<String> ACTORS =
       List.of(
           "akka.actor.default-dispatcher",
@@ -33,43 +28,21 @@ public record NodeExecutors(
           "milena.partition-dispatcher",
           "milena.coordinator-dispatcher",
           "milena.blocking-dispatcher",
-          REQUESTS,
+          NodeCore.REQUESTS,
           "milena.read-ahead-dispatcher",
           "milena.raft-dispatcher");
 
   private static final ExecutionContext AT_ONCE = ExecutionContexts.fromExecutor(Runnable::run);
 
-  private static final RateLimitedLog FAILURES =
-      new RateLimitedLog(LoggerFactory.getLogger("milena.node"));
-
   /** One tick of the timer. */
   private static final Duration SOON = Duration.ofMillis(1);
 
-  static NodeExecutors of(
-      ActorSystem<?> system, List<Executor> eventLoops, List<InetSocketAddress> ports) {
+  static NodeExecutors of(NodeCore core, List<Executor> eventLoops, List<InetSocketAddress> ports) {
     List<Executor> network = new ArrayList<>(eventLoops);
-    network.add(dispatcher(system, REMOTING));
+    network.add(core.dispatcher(REMOTING));
     List<Executor> inner = new ArrayList<>();
-    inner.add(command -> system.scheduler().scheduleOnce(SOON, command, AT_ONCE));
-    ACTORS.forEach(name -> inner.add(dispatcher(system, name)));
+    inner.add(command -> core.system().scheduler().scheduleOnce(SOON, command, AT_ONCE));
+    ACTORS.forEach(name -> inner.add(core.dispatcher(name)));
     return new NodeExecutors(List.copyOf(network), List.copyOf(inner), List.copyOf(ports));
-  }
-
-  /** Runs slow work that clients cause. An Error ends only its task; Akka would end the node. */
-  static Executor forRequests(ActorSystem<?> system) {
-    Executor threads = dispatcher(system, REQUESTS);
-    return task ->
-        threads.execute(
-            () -> {
-              try {
-                task.run();
-              } catch (Throwable e) {
-                FAILURES.error("Work for a client has failed", e);
-              }
-            });
-  }
-
-  static Executor dispatcher(ActorSystem<?> system, String name) {
-    return system.dispatchers().lookup(DispatcherSelector.fromConfig(name));
   }
 }

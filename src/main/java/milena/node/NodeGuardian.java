@@ -1,6 +1,7 @@
 package milena.node;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
@@ -22,6 +23,7 @@ import milena.broker.membership.ClusterMember;
 import milena.broker.membership.FastGossip;
 import milena.broker.membership.PeerWatch;
 import milena.broker.raft.MetadataLog;
+import milena.common.config.BrokerConfig;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PreviousStop;
 import milena.metadata.decision.Policies;
@@ -67,7 +69,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private record ClusterKnown(String clusterId) implements Command {}
 
-  private record DirectoriesRead(BrokerActors.LoadedDirectories found) implements Command {}
+  private record DirectoriesRead(Directories.Loaded found) implements Command {}
 
   private enum Joined implements Command {
     INSTANCE
@@ -107,11 +109,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     INSTANCE
   }
 
-  private final NodeConfig config;
+  private final Setup setup;
+  private final BrokerConfig config;
   private final MetadataActors metadata;
-  private final EndListener endListener;
-  private final Directories directories;
-  private final CompletableFuture<Up> ready;
   private final Executor blocking;
   private final Optional<BrokerActors> broker;
   private NodeCore core;
@@ -122,40 +122,50 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private boolean directoriesRead;
 
   /**
+   * What a run gives its actors.
+   *
    * @param policies the controller's policies
    * @param endListener called when this run ends on its own
    * @param ready completed when the node is up or its start fails
    */
-  static Behavior<Command> create(
+  record Setup(
       NodeConfig config,
       QuorumPeers peers,
       Directories directories,
       Policies policies,
       EndListener endListener,
       CompletableFuture<Up> ready) {
-    return Behaviors.setup(
-        context ->
-            new NodeGuardian(context, config, peers, directories, policies, endListener, ready));
+
+    /** Fails the start with this line. Called from any thread. */
+    void refuse(String why) {
+      ready.completeExceptionally(new CannotStart(why));
+    }
   }
 
-  private NodeGuardian(
-      ActorContext<Command> context,
-      NodeConfig config,
-      QuorumPeers peers,
-      Directories directories,
-      Policies policies,
-      EndListener endListener,
-      CompletableFuture<Up> ready) {
+  /**
+   * Starts a node's actor system with its guardian.
+   *
+   * @param port as in {@link NodeSystem#start}
+   */
+  static ActorSystem<Command> start(Setup setup, Optional<NodePort> port) {
+    NodeConfig node = setup.config();
+    List<String> roles =
+        node.broker().isBroker()
+            ? List.of(NodeSystem.BROKER_ROLE, PinnedShards.role(node.broker().nodeId()))
+            : List.of();
+    Behavior<Command> guardian = Behaviors.setup(context -> new NodeGuardian(context, setup));
+    return NodeSystem.start(guardian, node.own(), node.remoting(), roles, port);
+  }
+
+  private NodeGuardian(ActorContext<Command> context, Setup setup) {
     super(context);
-    this.endListener = endListener;
-    this.config = config;
-    this.directories = directories;
-    this.ready = ready;
+    this.setup = setup;
+    this.config = setup.config().broker();
     this.blocking = context.getSystem().dispatchers().lookup(BLOCKING);
-    this.metadata = new MetadataActors(context, config, peers, directories, policies, blocking);
+    this.metadata = new MetadataActors(context, setup, blocking);
     this.broker =
-        config.broker().isBroker()
-            ? Optional.of(new BrokerActors(context, config, directories, blocking))
+        config.isBroker()
+            ? Optional.of(new BrokerActors(context, setup.config(), setup.directories(), blocking))
             : Optional.empty();
     context
         .getSystem()
@@ -188,28 +198,28 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<Command> onBegin(Begin begin) {
     core = metadata.begin(begin.log(), begin.founding());
     begin.endpoints().ifPresent(endpoints -> broker.orElseThrow().begin(core, endpoints));
-    metadata.replicate(core, this::refused);
+    metadata.replicate(core);
     spawn(ProblemExchange.create(core), ProblemExchange.NAME);
     member = spawn(clusterMember(), "member");
     Adapter.actorOf(
         getContext(),
         PeerWatch.props(
-            config.broker().nodeId(),
-            config.broker().listeners().interBroker(),
+            config.nodeId(),
+            config.listeners().interBroker(),
             core.controller(),
             core.images(),
             core.refusing()),
         "peer-watch");
     Adapter.actorOf(getContext(), FastGossip.props(), "membership-pace");
     ActorRef<Command> self = getContext().getSelf();
-    metadata.clusterJoined(core.images()).thenAccept(id -> self.tell(new ClusterKnown(id)));
+    MetadataActors.clusterJoined(core).thenAccept(id -> self.tell(new ClusterKnown(id)));
     return this;
   }
 
   private Behavior<ClusterMember.Command> clusterMember() {
     ActorRef<Command> self = getContext().getSelf();
     return ClusterMember.create(
-        config.broker().nodeId(),
+        config.nodeId(),
         MEMBER_TIMING,
         core.controller(),
         core.images(),
@@ -221,19 +231,14 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
           @Override
           public void onRemoved() {
-            endListener.removed();
+            setup.endListener().removed();
           }
 
           @Override
           public void onRefused(String why) {
-            refused(why);
+            setup.refuse(why);
           }
         });
-  }
-
-  /** Fails the start, since another node has this id. Called from any thread. */
-  private void refused(String why) {
-    ready.completeExceptionally(new CannotStart(why));
   }
 
   private Behavior<Command> onClusterKnown(ClusterKnown known) {
@@ -245,11 +250,11 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private DirectoriesRead readDirectories(String clusterId) {
-    directories.join(clusterId);
+    setup.directories().join(clusterId);
     return new DirectoriesRead(
         broker.isEmpty()
-            ? new BrokerActors.LoadedDirectories(List.of(), PreviousStop.CLEAN)
-            : directories.read());
+            ? new Directories.Loaded(List.of(), PreviousStop.CLEAN)
+            : setup.directories().read());
   }
 
   private Behavior<Command> onDirectoriesRead(DirectoriesRead read) {
@@ -266,13 +271,13 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<Command> registerWhenReady() {
     if (joined && directoriesRead) {
       broker.ifPresentOrElse(
-          BrokerActors::register, () -> ready.complete(new Up(core, Optional.empty())));
+          BrokerActors::register, () -> setup.ready().complete(new Up(core, Optional.empty())));
     }
     return this;
   }
 
   private Behavior<Command> onUnfenced(Unfenced unfenced) {
-    ready.complete(new Up(core, broker.map(side -> side.unfenced(unfenced.brokerEpoch()))));
+    setup.ready().complete(new Up(core, broker.map(side -> side.unfenced(unfenced.brokerEpoch()))));
     return this;
   }
 
@@ -282,15 +287,14 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     ActorRef<StreamLink.Command> others = spawn(StreamLink.create(answers), StreamLink.NAME);
     serve
         .link()
-        .complete(
-            new MemberLink(others, answers, serve.broker(), "node-" + config.broker().nodeId()));
+        .complete(new MemberLink(others, answers, serve.broker(), "node-" + config.nodeId()));
     return this;
   }
 
   private Behavior<Command> onFailed(Failed failed) {
     Throwable cause =
         failed.cause().getCause() == null ? failed.cause() : failed.cause().getCause();
-    ready.completeExceptionally(cause);
+    setup.ready().completeExceptionally(cause);
     return this;
   }
 
@@ -302,7 +306,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (!isEnding && quarantinedBy.add(quarantined.by())) {
       getContext().getLog().warn("The node at {} has quarantined this one", quarantined.by());
     }
-    endListener.removed();
+    setup.endListener().removed();
     return this;
   }
 
@@ -317,7 +321,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private Behavior<Command> onNoDirectoryLeft() {
     getContext().getLog().error("No log directory is left; this node stops.");
-    endListener.broken();
+    setup.endListener().broken();
     return Behaviors.stopped();
   }
 
@@ -326,7 +330,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     getContext()
         .getLog()
         .error("The part {} has ended; this node stops.", terminated.getRef().path().name());
-    endListener.broken();
+    setup.endListener().broken();
     return Behaviors.stopped();
   }
 

@@ -1,10 +1,7 @@
 package milena.node;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,13 +10,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpRequest;
 import milena.http.HttpServer;
-import milena.http.Proxies;
 import milena.http.metrics.MetricsPage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +24,6 @@ import org.slf4j.LoggerFactory;
  * cluster removes. Thread-safe.
  */
 final class NodeHttp implements AutoCloseable {
-  static final String LISTENER = "milena.http.listener";
   private static final String METRICS = "/metrics";
   private static final String CONSOLE = "/";
 
@@ -60,58 +54,25 @@ final class NodeHttp implements AutoCloseable {
   }
 
   /**
-   * Binds the port if the settings name one.
-   *
-   * @throws CannotStart when it can't be bound
+   * @throws CannotStart when the port can't be bound
    */
-  static Optional<NodeHttp> open(Config own) {
-    Optional<InetSocketAddress> address = address(own);
-    if (address.isEmpty()) {
-      return Optional.empty();
-    }
+  static NodeHttp open(HttpSettings settings) {
     try {
-      NodeHttp http =
-          new NodeHttp(
-              HttpServer.bind(address.get(), names(own, address.get()), proxies(own)),
-              own.getBoolean(NodeConsole.WRITE));
+      HttpServer server = HttpServer.bind(settings.address(), names(settings), settings.proxies());
+      NodeHttp http = new NodeHttp(server, settings.mayWrite());
       LOG.info(
           "Health checks, metrics and the console are on http://{}:{}.",
-          address.get().getHostString(),
+          settings.address().getHostString(),
           http.address().getPort());
-      return Optional.of(http);
+      return http;
     } catch (IOException e) {
-      throw new CannotStart(LISTENER + ": " + e.getMessage(), e);
+      throw new CannotStart(HttpSettings.LISTENER + ": " + e.getMessage(), e);
     }
   }
 
-  /**
-   * The address in the settings; empty if there is none.
-   *
-   * @throws CannotStart when it is none, or another setting of the port is wrong
-   */
-  static Optional<InetSocketAddress> address(Config own) {
-    try {
-      String listener = own.getString(LISTENER);
-      if (listener.isEmpty()) {
-        return Optional.empty();
-      }
-      proxies(own);
-      own.getBoolean(NodeConsole.WRITE);
-      URI parsed = URI.create("http://" + listener);
-      if (parsed.getHost() == null || parsed.getPort() < 0 || !parsed.getPath().isEmpty()) {
-        throw new IllegalArgumentException();
-      }
-      return Optional.of(new InetSocketAddress(parsed.getHost(), parsed.getPort()));
-    } catch (ConfigException e) {
-      throw new CannotStart(e.getMessage(), e);
-    } catch (IllegalArgumentException e) {
-      throw new CannotStart(LISTENER + ": write host:port, such as 127.0.0.1:9404.", e);
-    }
-  }
-
-  private static HostNames names(Config own, InetSocketAddress listener) {
-    List<String> names = new ArrayList<>(list(own, HostNames.SETTING));
-    names.add(listener.getHostString());
+  private static HostNames names(HttpSettings settings) {
+    List<String> names = new ArrayList<>(settings.names());
+    names.add(settings.address().getHostString());
     try {
       // InetAddress would ask a name server, which can hold up the start.
       String machine = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
@@ -120,24 +81,6 @@ final class NodeHttp implements AutoCloseable {
       // Only Linux tells its name this way.
     }
     return new HostNames(names);
-  }
-
-  private static Proxies proxies(Config own) {
-    try {
-      return new Proxies(list(own, Proxies.SETTING));
-    } catch (IllegalArgumentException e) {
-      throw new CannotStart(Proxies.SETTING + ": " + e.getMessage() + ".", e);
-    }
-  }
-
-  private static List<String> list(Config own, String setting) {
-    try {
-      return Stream.of(own.getString(setting).split("[,\\s]+"))
-          .filter(each -> !each.isEmpty())
-          .toList();
-    } catch (ConfigException e) {
-      throw new CannotStart(e.getMessage(), e);
-    }
   }
 
   /** A run begins to start. */

@@ -1,11 +1,14 @@
 package milena.node;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import milena.broker.raft.MetadataLog;
 import milena.common.config.BrokerConfig;
-import milena.metadata.BrokerImage;
+import milena.kafka.api.ApiRegistry;
+import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.MetadataEvent;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
@@ -20,6 +23,7 @@ final class NodeNetwork implements AutoCloseable {
   private final NodeConfig config;
   private final NodeSecurity security;
   private final Optional<NodePort> port;
+  private final CompletableFuture<ApiRegistry> tools = new CompletableFuture<>();
 
   /** That of a node that is only a controller, once it is loaded. */
   private final CompletableFuture<NodeAuthorizer> authorizer = new CompletableFuture<>();
@@ -31,10 +35,12 @@ final class NodeNetwork implements AutoCloseable {
   NodeNetwork(NodeConfig config, CompletableFuture<MetadataLog> log) {
     this.config = config;
     this.security = new NodeSecurity(config.broker(), config.voters(), log);
+    Supplier<ApiRegistry> atStart = () -> ControllerWiring.atStart(config.broker(), tools);
     try {
       boolean needsPort =
           config.broker().isController() || security.isSecure() || config.voters().isEmpty();
-      this.port = needsPort ? Optional.of(new NodePort(config, security)) : Optional.empty();
+      this.port =
+          needsPort ? Optional.of(new NodePort(config, security, atStart)) : Optional.empty();
     } catch (RuntimeException e) {
       security.close();
       throw e;
@@ -66,8 +72,9 @@ final class NodeNetwork implements AutoCloseable {
             () -> {
               Optional<Authorizer> judge =
                   broker.isPresent() ? broker.get().authorizer() : startAuthorizer(core);
-              port.orElseThrow().serve(ControllerWiring.of(core, peers, port.orElseThrow(), judge));
-              return null;
+              ApiRegistry apis = ControllerWiring.of(core, peers, port.orElseThrow(), judge);
+              port.orElseThrow().serve(apis);
+              return tools.complete(apis);
             })
         .whenComplete(
             (done, failure) -> {
@@ -80,15 +87,11 @@ final class NodeNetwork implements AutoCloseable {
   private Optional<Authorizer> startAuthorizer(NodeCore core) {
     BrokerConfig settings = config.broker();
     authorizer.complete(NodeAuthorizer.load(settings));
-    return authorizer
-        .join()
-        .start(
-            core,
-            settings.listeners().controllers().get(0),
-            new BrokerImage.Endpoint(
-                config.remoting().host(),
-                config.remoting().port(),
-                settings.listeners().controllerProtocol().name));
+    String listener = settings.listeners().controller();
+    Remoting at = config.remoting();
+    Endpoint own =
+        new Endpoint(at.host(), at.port(), settings.listeners().controllerProtocol().name);
+    return authorizer.join().start(core, Map.of(listener, own), listener);
   }
 
   @Override

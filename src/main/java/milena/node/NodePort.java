@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Address;
@@ -45,7 +46,6 @@ final class NodePort implements NodeConnections, AutoCloseable {
   private final String listenerName;
   private final RefusedLinks refused;
   private final CompletableFuture<KafkaServer> server;
-  private final CompletableFuture<ApiRegistry> tools = new CompletableFuture<>();
   private final CompletableFuture<Consumer<RemotingChannel>> remoting = new CompletableFuture<>();
 
   /** Each connection has one step at a time. */
@@ -55,16 +55,17 @@ final class NodePort implements NodeConnections, AutoCloseable {
   /**
    * Starts to bind the port on another thread.
    *
+   * @param atStart what tools are served until {@link #serve}
    * @throws CannotStart when the port is taken, or a further controller listener can't be secured
    */
-  NodePort(NodeConfig config, NodeSecurity security) {
+  NodePort(NodeConfig config, NodeSecurity security, Supplier<ApiRegistry> atStart) {
     this.config = config;
     this.security = security;
-    this.listenerName = config.broker().listeners().controllers().get(0);
+    this.listenerName = config.broker().listeners().controller();
     this.refused = new RefusedLinks(config.problems());
     config.remoting().requireFreePort();
     ServerConfig settings = settings();
-    this.server = StartupThread.run("node-port", () -> bind(settings));
+    this.server = StartupThread.run("node-port", () -> bind(settings, atStart));
   }
 
   private ServerConfig settings() {
@@ -92,9 +93,10 @@ final class NodePort implements NodeConnections, AutoCloseable {
         new BrokerConfig.Sockets(-1, -1, BACKLOG, broker.network().sockets().maxIdleMs()));
   }
 
-  private KafkaServer bind(ServerConfig settings) throws IOException {
+  private KafkaServer bind(ServerConfig settings, Supplier<ApiRegistry> atStart)
+      throws IOException {
     KafkaServer bound = KafkaServer.bind(settings);
-    bound.serve(ControllerWiring.atStart(config.broker(), tools));
+    bound.serve(atStart.get());
     return bound;
   }
 
@@ -165,10 +167,9 @@ final class NodePort implements NodeConnections, AutoCloseable {
     return new NodeDialer(loop(bound), security.client(), security, dialling);
   }
 
-  /** Serves Kafka's tools, which have waited until now. */
+  /** Serves Kafka's tools from now on. */
   void serve(ApiRegistry apis) {
     server.join().serve(apis);
-    tools.complete(apis);
   }
 
   /** The counts of tools and nodes that fail at this port. */

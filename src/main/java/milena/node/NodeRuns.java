@@ -25,7 +25,7 @@ final class NodeRuns {
   private NodeRuns(Settings settings, Runnable onEnd) {
     this.settings = settings;
     this.onEnd = onEnd;
-    this.http = NodeHttp.open(settings.config());
+    this.http = HttpSettings.of(settings.config()).map(NodeHttp::open);
   }
 
   /**

@@ -58,7 +58,7 @@ final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
    * @throws CannotStart when the certificates or the login can't be used
    */
   NodeSecurity(BrokerConfig config, List<Voter> voters, CompletableFuture<MetadataLog> log) {
-    ListenerSecurity given = config.security().get(config.listeners().controllers().get(0));
+    ListenerSecurity given = config.security().get(config.listeners().controller());
     this.settings =
         config.isController() || !given.usesSasl()
             ? given

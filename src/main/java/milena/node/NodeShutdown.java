@@ -5,7 +5,6 @@ import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.cluster.typed.Cluster;
 import akka.io.TcpMessage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.Controller;
-import milena.broker.membership.ClusterMember;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.metadata.MemberNode;
 
@@ -33,17 +31,15 @@ record NodeShutdown(Duration timeout) {
   void deregister(NodeParts parts) throws Exception {
     await(
         AskPattern.<BrokerLifecycle.Command, Done>ask(
-            parts.lifecycle(), BrokerLifecycle.Stop::new, timeout, parts.system().scheduler()));
+            parts.lifecycle(),
+            BrokerLifecycle.Stop::new,
+            timeout,
+            parts.core().system().scheduler()));
   }
 
   /** Closes all replicas. */
   void closeReplicas(NodeParts parts) throws Exception {
-    await(
-        AskPattern.<ReplicaReconciler.Command, ReplicaReconciler.AllStopped>ask(
-            parts.reconciler(),
-            replyTo -> new ReplicaReconciler.StopAll(true, replyTo),
-            timeout,
-            parts.system().scheduler()));
+    await(stopAll(parts, timeout));
   }
 
   /**
@@ -51,21 +47,24 @@ record NodeShutdown(Duration timeout) {
    * meanwhile. The replicas then close as after a crash, and the next run recovers them.
    */
   void closeReplicasIfPossible(NodeParts parts) throws Exception {
-    CompletionStage<ReplicaReconciler.AllStopped> stopped =
-        AskPattern.ask(
-            parts.reconciler(),
-            replyTo -> new ReplicaReconciler.StopAll(true, replyTo),
-            WITHDRAW_TIMEOUT,
-            parts.system().scheduler());
     await(
         CompletableFuture.anyOf(
-            stopped.handle((all, late) -> all).toCompletableFuture(),
-            parts.system().getWhenTerminated().toCompletableFuture()));
+            stopAll(parts, WITHDRAW_TIMEOUT).handle((all, late) -> all).toCompletableFuture(),
+            parts.core().system().getWhenTerminated().toCompletableFuture()));
+  }
+
+  private static CompletionStage<ReplicaReconciler.AllStopped> stopAll(
+      NodeParts parts, Duration timeout) {
+    return AskPattern.ask(
+        parts.reconciler(),
+        replyTo -> new ReplicaReconciler.StopAll(true, replyTo),
+        timeout,
+        parts.core().system().scheduler());
   }
 
   /** Tells the controller that this run ends, so that it needs no probes. */
   void leave(NodeCore core) throws Exception {
-    MemberNode run = ClusterMember.runOf(core.config().nodeId(), Cluster.get(core.system()));
+    MemberNode run = core.run();
     if (core.images().current().membership().nodes().size() > 1) {
       await(
           AskPattern.<Controller.Command, Controller.NodeEnded>ask(

@@ -48,13 +48,7 @@ record Remoting(String host, int port, String bindHost, int bindPort) {
   private static Remoting ofBroker(BrokerConfig config, int ownPort) {
     String name = config.listeners().interBroker();
     Listener bound = config.listeners().named(name).orElseThrow();
-    String advertised =
-        config.listeners().advertised().stream()
-            .filter(each -> each.name().equals(name))
-            .map(Listener::host)
-            .findFirst()
-            .orElse(bound.host());
-    return create(advertised, ownPort, bound.host(), ownPort);
+    return create(config.listeners().told(name).host(), ownPort, bound.host(), ownPort);
   }
 
   private static Remoting create(String advertised, int port, String bound, int bindPort) {

@@ -57,7 +57,7 @@ public final class Restore {
   public static ClusterImage run(
       Path backup, Path configFile, Map<String, String> overrides, List<Integer> brokers) {
     LogbackLevels.quietRatis();
-    BrokerConfig config = NodeConfig.parse(Settings.read(configFile, overrides)).config();
+    BrokerConfig config = Settings.read(configFile, overrides).parse().config();
     List<Integer> all =
         brokers.isEmpty() ? List.of(config.nodeId()) : brokers.stream().distinct().toList();
     if (!config.isBroker() || !config.isController() || !all.contains(config.nodeId())) {

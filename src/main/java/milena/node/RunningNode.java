@@ -7,7 +7,6 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +19,6 @@ import milena.broker.raft.RaftSettings;
 import milena.common.Problem;
 import milena.common.config.BrokerConfig;
 import milena.http.HttpHandler;
-import milena.kafka.api.ControllerClient;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
@@ -36,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * metadata log, actor system. It closes them in reverse. The last three don't depend on each other,
  * so they start in parallel.
  */
-final class RunningNode {
+final class RunningNode implements NodeGuardian.EndListener {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
   private static final Family BROKER_STATE =
@@ -107,8 +105,7 @@ final class RunningNode {
     long began = System.nanoTime();
     BrokerConfig settings = config.broker();
     if (settings.isBroker()) {
-      network =
-          Optional.of(new BrokerNetwork(settings, NodeHttp.address(config.own()).isPresent()));
+      network = Optional.of(new BrokerNetwork(settings, HttpSettings.of(config.own()).isPresent()));
     }
     directories = Directories.of(settings);
     if (settings.isController() && !config.voters().isEmpty() && config.voters().size() <= 2) {
@@ -127,25 +124,17 @@ final class RunningNode {
           logFactory.giveUp(failure);
           return null;
         });
+    NodeGuardian.Setup setup =
+        new NodeGuardian.Setup(config, peers, directories, policies, this, up);
     // On a thread of its own: if Akka is interrupted while it starts, it prints a stack trace.
-    system =
-        StartupThread.run(
-                "actors",
-                () ->
-                    NodeSystem.start(
-                        NodeGuardian.create(
-                            config, peers, directories, policies, endListener(), up),
-                        config.own(),
-                        config.remoting(),
-                        roles(),
-                        nodes.port()))
-            .join();
+    system = StartupThread.run("actors", () -> NodeGuardian.start(setup, nodes.port())).join();
     logFactory.connect(system);
     system.getWhenTerminated().thenRun(this::onSystemStopped);
     Optional<BrokerActors.Endpoints> endpoints =
         network.isPresent() ? Optional.of(network.get().endpoints()) : Optional.empty();
     MetadataLog log = metadataLog.get();
-    system.tell(new NodeGuardian.Begin(log, founding(log), endpoints));
+    List<MetadataEvent> founding = Founding.events(config, log.image(), nodes.founding());
+    system.tell(new NodeGuardian.Begin(log, founding, endpoints));
     NodeGuardian.Up parts =
         new StartupWait(settings, this::controllerId, config.problems()).await(up);
     core = parts.core();
@@ -157,15 +146,14 @@ final class RunningNode {
     }
     nodes.serveTools(core, peers, network);
     core.metrics().gauge(BROKER_STATE, state::number);
-    if (config.own().getBoolean(JmxMetrics.SETTING)) {
+    if (config.showsJmx()) {
       JmxMetrics.show(core);
     }
     if (!state.started()) {
       throw removedException(); // after it had joined
     }
     ProblemWatch.start(core, state, network, nodes.port());
-    SharedSettings.compare(
-        settings, new ControllerClient(core.controller(), core.system().scheduler()));
+    SharedSettings.compare(settings, core.controllerClient());
     LOG.info(
         "Node {} of cluster {} is up after {} ms: {}; data in {}.",
         settings.nodeId(),
@@ -173,37 +161,6 @@ final class RunningNode {
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began),
         network.map(BrokerNetwork::description).orElse("controller only"),
         settings.isBroker() ? settings.directories().logs() : settings.directories().metadata());
-  }
-
-  /**
-   * What a new cluster begins with: what Kafka's format tool left, and the users of the settings.
-   */
-  private List<MetadataEvent> founding(MetadataLog log) {
-    if (config.broker().isController() && log.image().clusterId().isEmpty()) {
-      List<MetadataEvent> events = new ArrayList<>(nodes.founding());
-      FormattedDirectory.read(config.broker().directories().metadata())
-          .ifPresent(
-              formatted -> {
-                events.addAll(formatted.founding());
-                if (!config.voters().isEmpty()) {
-                  formatted.otherLevels().ifPresent(LOG::warn);
-                }
-              });
-      events.addAll(config.initialUsers());
-      return events;
-    } else if (config.broker().isController() && !config.initialUsers().isEmpty()) {
-      LOG.info("{} has no effect: the cluster exists.", InitialUsers.SETTING);
-    }
-    return List.of();
-  }
-
-  private List<String> roles() {
-    List<String> roles = new ArrayList<>();
-    if (config.broker().isBroker()) {
-      roles.add(NodeSystem.BROKER_ROLE);
-      roles.add(PinnedShards.role(config.broker().nodeId()));
-    }
-    return roles;
   }
 
   /** The leader of the metadata log, as far as this node knows; -1 if unknown. */
@@ -219,7 +176,7 @@ final class RunningNode {
 
   NodeExecutors executors() {
     return NodeExecutors.of(
-        system,
+        core,
         network.map(BrokerNetwork::eventLoops).orElse(List.of()),
         network.map(BrokerNetwork::ports).orElse(List.of()));
   }
@@ -231,7 +188,7 @@ final class RunningNode {
 
   /** The web console; never completed on a node that is only a controller. */
   CompletionStage<HttpHandler> console(boolean mayWrite) {
-    return streams.thenApply(link -> NodeConsole.of(parts(), network.get(), link, mayWrite));
+    return streams.thenApply(link -> NodeConsole.of(core, network.get(), link, mayWrite));
   }
 
   /** Why this node should get no clients yet; empty if it should. */
@@ -242,7 +199,7 @@ final class RunningNode {
     return broker.flatMap(
         parts ->
             readiness.obstacle(
-                parts.images().current(), parts.registration().fenced(), System.nanoTime()));
+                core.images().current(), parts.registration().fenced(), System.nanoTime()));
   }
 
   /** What a start waits for, if it has said so. */
@@ -273,10 +230,7 @@ final class RunningNode {
     }
     LOG.info("Node {} is stopping.", config.broker().nodeId());
     system.tell(NodeGuardian.Ending.INSTANCE);
-    ShutdownSequence sequence = new ShutdownSequence();
-    sequence.add("lock of the log directories", directories::close);
-    network.ifPresent(each -> sequence.add("connections to other brokers", each::closeLinks));
-    sequence.add("actor system", this::terminate);
+    ShutdownSequence sequence = lastSteps();
     sequence.add("metadata log", () -> metadataLog.get().close());
     sequence.add("membership", () -> shutdown.leave(core));
     sequence.add("leadership of the metadata log", () -> metadataLog.get().handOver());
@@ -297,10 +251,7 @@ final class RunningNode {
       state.awaitEnd();
       return;
     }
-    ShutdownSequence sequence = new ShutdownSequence();
-    sequence.add("lock of the log directories", this::unlock);
-    network.ifPresent(each -> sequence.add("connections to other brokers", each::closeLinks));
-    sequence.add("actor system", this::terminate);
+    ShutdownSequence sequence = lastSteps();
     network.ifPresent(each -> sequence.add("listeners", each::closeServer));
     sequence.add("metadata log", this::abandonLog);
     sequence.run();
@@ -313,10 +264,7 @@ final class RunningNode {
       state.awaitEnd();
       return;
     }
-    ShutdownSequence sequence = new ShutdownSequence();
-    sequence.add("lock of the log directories", this::unlock);
-    network.ifPresent(each -> sequence.add("connections to other brokers", each::closeLinks));
-    sequence.add("actor system", this::terminate);
+    ShutdownSequence sequence = lastSteps();
     sequence.add("metadata log", () -> metadataLog.get().close());
     if (!system.getWhenTerminated().toCompletableFuture().isDone()) {
       system.tell(NodeGuardian.Ending.INSTANCE);
@@ -325,6 +273,15 @@ final class RunningNode {
     }
     network.ifPresent(each -> sequence.add("listeners", each::closeServer));
     state.ended(sequence.run());
+  }
+
+  /** What every end closes last. */
+  private ShutdownSequence lastSteps() {
+    ShutdownSequence sequence = new ShutdownSequence();
+    sequence.add("lock of the log directories", this::unlock);
+    network.ifPresent(each -> sequence.add("connections to other brokers", each::closeLinks));
+    sequence.add("actor system", this::terminate);
+    return sequence;
   }
 
   private void terminate() throws Exception {
@@ -356,20 +313,6 @@ final class RunningNode {
     }
   }
 
-  private NodeGuardian.EndListener endListener() {
-    return new NodeGuardian.EndListener() {
-      @Override
-      public void removed() {
-        RunningNode.this.removed();
-      }
-
-      @Override
-      public void broken() {
-        hasFailed = true;
-      }
-    };
-  }
-
   /** Akka stops the actor system of a downed node; any other end is a failure. */
   private void onSystemStopped() {
     boolean downed =
@@ -398,7 +341,13 @@ final class RunningNode {
     return new CannotStart("The cluster removed the node while it was starting.");
   }
 
-  void removed() {
+  @Override
+  public void broken() {
+    hasFailed = true;
+  }
+
+  @Override
+  public void removed() {
     RunState.Removal removal = state.removed();
     if (removal == RunState.Removal.IGNORED) {
       return;

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.common.config.BrokerConfig;
 import milena.common.config.ConfigProviders;
 import milena.common.config.SettingsException;
 import milena.common.config.SimilarNames;
@@ -65,6 +66,20 @@ record Settings(
     Map<String, String> names = new TreeMap<>(broker);
     names.keySet().removeIf(name -> name.startsWith(OWN));
     return names;
+  }
+
+  /**
+   * Kafka's settings, parsed and checked.
+   *
+   * @throws CannotStart with the {@link SettingsException} that lists what is wrong
+   */
+  BrokerConfig.Parsed parse() {
+    try {
+      return BrokerConfig.parse(kafkas());
+    } catch (SettingsException e) {
+      List<String> problems = e.problems().stream().map(this::withoutSecrets).toList();
+      throw new CannotStart(String.join("; ", problems), new SettingsException(problems));
+    }
   }
 
   /** A warning for each of these names that is no setting of Milena's. Akka's aren't checked. */

@@ -27,7 +27,7 @@ public final class StoredUsers {
    * @throws CannotStart when they can't be read
    */
   public static List<MetadataEvent> read(Path configFile, String clusterId) {
-    BrokerConfig config = NodeConfig.parse(Settings.read(configFile, Map.of())).config();
+    BrokerConfig config = Settings.read(configFile, Map.of()).parse().config();
     if (!config.isController()) {
       throw new CannotStart(configFile + " is not a controller's: only these have the users.");
     }

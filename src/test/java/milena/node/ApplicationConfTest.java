@@ -117,7 +117,7 @@ public class ApplicationConfTest extends JUnitSuite {
             "milena.broker.message.max.bytes = many",
             "akka.cluster.gossip-interval = often")) {
       Files.writeString(conf, wrong);
-      List<String> problems = NodeConfig.check(Settings.read(conf, installed)).problems();
+      List<String> problems = SettingsCheck.of(Settings.read(conf, installed)).problems();
       assertEquals(wrong, 1, problems.size());
       assertEquals(wrong, 1, problems.get(0).lines().count());
     }

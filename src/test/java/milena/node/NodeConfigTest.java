@@ -112,24 +112,24 @@ public class NodeConfigTest extends JUnitSuite {
   /** What it shows names topics and groups. */
   @Test
   public void theHttpPortIsClosedUntilItsAddressIsGiven() {
-    assertEquals(Optional.empty(), NodeHttp.address(Settings.of(Map.of()).config()));
-    Settings withoutHost = Settings.of(Map.of(NodeHttp.LISTENER, ":9404"));
-    Assert.assertThrows(CannotStart.class, () -> NodeHttp.address(withoutHost.config()));
+    assertEquals(Optional.empty(), HttpSettings.of(Settings.of(Map.of()).config()));
+    Settings withoutHost = Settings.of(Map.of(HttpSettings.LISTENER, ":9404"));
+    Assert.assertThrows(CannotStart.class, () -> HttpSettings.of(withoutHost.config()));
   }
 
   @Test
   public void checksSettingsWithoutStarting() {
-    SettingsReport good = NodeConfig.check(Settings.of(with("log.retention.hour", "1")));
+    SettingsReport good = SettingsCheck.of(Settings.of(with("log.retention.hour", "1")));
     assertEquals(List.of(), good.problems());
     assertTrue(good.warnings().get(0).contains("Did you mean log.retention.hours?"));
     assertEquals(
         List.of("milena.http.listenr is unknown and ignored. Did you mean milena.http.listener?"),
-        NodeConfig.check(Settings.of(with("milena.http.listenr", "127.0.0.1:9404"))).warnings());
+        SettingsCheck.of(Settings.of(with("milena.http.listenr", "127.0.0.1:9404"))).warnings());
     Map<String, String> wrong = with("num.partitions", "0");
     wrong.put("log.dirs", "");
-    assertEquals(2, NodeConfig.check(Settings.of(wrong)).problems().size());
+    assertEquals(2, SettingsCheck.of(Settings.of(wrong)).problems().size());
     assertEquals(
-        1, NodeConfig.check(Settings.of(with("milena.remote.port", "70000"))).problems().size());
+        1, SettingsCheck.of(Settings.of(with("milena.remote.port", "70000"))).problems().size());
   }
 
   private static Map<String, String> brokerOnly() {
@@ -164,7 +164,7 @@ public class NodeConfigTest extends JUnitSuite {
     for (String mechanism : List.of("GSSAPI", "SCRAM-SHA-256", "OAUTHBEARER", "DIGEST-MD5")) {
       settings.put("sasl.mechanism.controller.protocol", mechanism);
       settings.put("sasl.enabled.mechanisms", mechanism);
-      String problem = NodeConfig.check(Settings.of(settings)).problems().get(0);
+      String problem = SettingsCheck.of(Settings.of(settings)).problems().get(0);
       assertTrue(problem, problem.contains(mechanism));
       assertTrue(problem, problem.contains("sasl.mechanism.controller.protocol=PLAIN"));
     }
@@ -176,7 +176,7 @@ public class NodeConfigTest extends JUnitSuite {
         List.of(
             "Listener PLAINTEXT has no certificate: set ssl.keystore.location or"
                 + " ssl.keystore.key"),
-        NodeConfig.check(
+        SettingsCheck.of(
                 Settings.of(
                     with("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:SSL")))
             .problems());

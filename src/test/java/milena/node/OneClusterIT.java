@@ -160,7 +160,7 @@ public class OneClusterIT extends JUnitSuite {
   }
 
   private static Set<String> members(MilenaNode node) {
-    Iterable<Member> members = Cluster.get(node.run().parts().system()).state().getMembers();
+    Iterable<Member> members = Cluster.get(node.run().core().system()).state().getMembers();
     return StreamSupport.stream(members.spliterator(), false)
         .map(member -> member.status() + " " + member.uniqueAddress())
         .collect(Collectors.toSet());

@@ -30,7 +30,7 @@ public class PartFailureIT extends JUnitSuite {
                 "log.dirs", folder.getRoot().toString()));
     RunningNode node = RunningNode.of(settings, ended::countDown, () -> {});
     node.start();
-    node.parts().lifecycle().tell(new BrokerLifecycle.Stop(node.parts().system().deadLetters()));
+    node.parts().lifecycle().tell(new BrokerLifecycle.Stop(node.core().system().deadLetters()));
     assertTrue(ended.await(180, TimeUnit.SECONDS));
     assertFalse(node.stop());
     MilenaNode.builder().dataDir(folder.getRoot().toPath()).start().stop();

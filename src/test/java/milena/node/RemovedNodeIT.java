@@ -28,9 +28,9 @@ public class RemovedNodeIT extends JUnitSuite {
   @Test
   public void itBeginsAnew() throws Exception {
     try (MilenaCluster cluster = MilenaCluster.builder().nodes(3).start()) {
-      NodeParts witness = cluster.node(1).run().parts();
+      NodeCore witness = cluster.node(1).run().core();
       RunningNode before = cluster.node(2).run();
-      MemberNode run = ClusterMember.runOf(2, Cluster.get(before.parts().system()));
+      MemberNode run = ClusterMember.runOf(2, Cluster.get(before.core().system()));
       long epoch = witness.images().current().brokers().get(2).epoch();
       witness
           .controller()
@@ -50,10 +50,10 @@ public class RemovedNodeIT extends JUnitSuite {
   @Test
   public void itBeginsAnewWhenAnotherWillNotListenToItAnyMore() throws Exception {
     try (MilenaCluster cluster = MilenaCluster.builder().nodes(3).start()) {
-      NodeParts witness = cluster.node(1).run().parts();
-      MemberNode run = ClusterMember.runOf(2, Cluster.get(cluster.node(2).run().parts().system()));
+      NodeCore witness = cluster.node(1).run().core();
+      MemberNode run = ClusterMember.runOf(2, Cluster.get(cluster.node(2).run().core().system()));
       long epoch = witness.images().current().brokers().get(2).epoch();
-      quarantine(cluster.node(3).run().parts().system(), run);
+      quarantine(cluster.node(3).run().core().system(), run);
       ClusterImage image =
           ImageWait.until(
               witness.images(),

@@ -62,7 +62,7 @@ public class SecretsTest extends JUnitSuite {
       given.put("sasl.mechanism.inter.broker.protocol", "PLAIN");
       given.put(jaas, module + " required username=b password=c;");
       given.put(each.getValue(), each.getKey());
-      List<String> problems = NodeConfig.check(Settings.of(given)).problems();
+      List<String> problems = SettingsCheck.of(Settings.of(given)).problems();
       assertEquals(problems.toString(), 1, problems.size());
       assertFalse(problems.toString(), problems.get(0).contains("hush"));
     }
@@ -84,7 +84,7 @@ public class SecretsTest extends JUnitSuite {
       given.put("config.providers.file.class", FileConfigProvider.class.getName());
       given.put(name, reference);
       Settings settings = Settings.of(given);
-      String problem = NodeConfig.check(settings).problems().get(0);
+      String problem = SettingsCheck.of(settings).problems().get(0);
       assertTrue(problem, problem.contains(name) && problem.contains(reference));
       assertFalse(problem, problem.contains("hush"));
       CannotStart refusal = Assert.assertThrows(CannotStart.class, () -> NodeConfig.of(settings));

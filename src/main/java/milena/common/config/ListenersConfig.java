@@ -53,6 +53,20 @@ public record ListenersConfig(
     return controllers.stream().distinct().flatMap(name -> named(name).stream()).toList();
   }
 
+  /** The name of the listener by which nodes reach the controllers. */
+  public String controller() {
+    return controllers.get(0);
+  }
+
+  /** A listener of this node as others are told to dial it: as advertised, or else as bound. */
+  public Listener told(String name) {
+    return advertised.stream()
+        .filter(each -> each.name().equals(name))
+        .findFirst()
+        .or(() -> named(name))
+        .orElseThrow();
+  }
+
   boolean isAdvertised(String name) {
     return advertised.isEmpty() || advertised.stream().anyMatch(each -> each.name().equals(name));
   }
