@@ -4,10 +4,12 @@ import com.typesafe.config.ConfigException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import milena.common.StartFailure;
 import milena.metadata.LaterReleaseException;
 
 /** A node can't start. The message tells an operator in one line why and what to do. */
-public final class CannotStart extends RuntimeException {
+public final class CannotStart extends StartFailure {
   public CannotStart(String message) {
     super(message);
   }
@@ -16,12 +18,25 @@ public final class CannotStart extends RuntimeException {
     super(message, cause);
   }
 
+  /** Runs a step for a program, which expects this class and not that of the node's parts. */
+  static <T> T around(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (StartFailure e) {
+      throw because(e);
+    }
+  }
+
   /**
    * Unwraps the exceptions of futures, and a wrong setting or later metadata from all that wrap it.
    */
   static CannotStart because(Throwable failure) {
     if (failure instanceof CannotStart known) {
       return known;
+    } else if (failure instanceof StartFailure ofPart) {
+      CannotStart same = new CannotStart(ofPart.getMessage(), ofPart.getCause());
+      same.setStackTrace(ofPart.getStackTrace());
+      return same;
     }
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LaterReleaseException) {

@@ -20,6 +20,9 @@ import milena.kafka.authentication.SaslOutcome;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.authentication.TlsEngines;
 import milena.metadata.ClusterImage;
+import milena.node.network.KafkaListeners;
+import milena.node.plugins.NodeAuthorizer;
+import milena.node.settings.NodeConfig;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**

@@ -5,6 +5,7 @@ import java.time.Duration;
 import javax.management.InstanceAlreadyExistsException;
 import javax.management.JMException;
 import milena.metrics.jmx.MetricBeans;
+import milena.node.actors.NodeCore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

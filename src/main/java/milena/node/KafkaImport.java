@@ -6,10 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import milena.common.FileErrors;
+import milena.common.StartFailure;
 import milena.metadata.ClusterImage;
 import milena.node.kafka.KafkaNode;
 import milena.node.kafka.Review;
 import milena.node.kafka.Takeover;
+import milena.node.logging.LogbackLevels;
+import milena.node.settings.Settings;
 
 /**
  * Takes over the log directories of a node of Apache Kafka, which must be stopped. They are locked
@@ -43,6 +46,8 @@ public final class KafkaImport implements AutoCloseable {
       List<String> obstacles = new ArrayList<>(SettingsCheck.of(settings).problems());
       obstacles.addAll(review.obstacles());
       return new KafkaImport(node, obstacles, review.losses());
+    } catch (StartFailure e) {
+      throw CannotStart.because(e);
     } catch (IOException e) {
       close(node);
       throw new CannotStart(FileErrors.reason(e) + ".", e);

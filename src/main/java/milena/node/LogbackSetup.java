@@ -11,6 +11,8 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import milena.node.logging.LogLine;
+import milena.node.logging.LogbackLevels;
 import org.slf4j.Logger;
 
 /**

@@ -7,6 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.node.logging.LogbackLevels;
+import milena.node.network.KafkaListeners;
+import milena.node.network.NodeSystem;
+import milena.node.network.StartupThread;
+import milena.node.settings.Settings;
 import milena.streams.Brokers;
 import milena.streams.link.CurrentLink;
 
@@ -178,7 +183,7 @@ public final class MilenaNode implements AutoCloseable {
       LogbackLevels.quietRatis();
       // Read in parallel with this node's settings.
       StartupThread.run("defaults", NodeSystem::libraryDefaults);
-      return new MilenaNode(NodeRuns.start(settings(), onEnd));
+      return CannotStart.around(() -> new MilenaNode(NodeRuns.start(settings(), onEnd)));
     }
 
     /**
@@ -187,7 +192,7 @@ public final class MilenaNode implements AutoCloseable {
      * @throws CannotStart when they can't be read
      */
     public SettingsReport check() {
-      return SettingsCheck.of(settings());
+      return SettingsCheck.of(CannotStart.around(this::settings));
     }
 
     private Settings settings() {

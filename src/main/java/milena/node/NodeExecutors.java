@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import milena.node.actors.NodeCore;
 import scala.concurrent.ExecutionContext;
 
 /**

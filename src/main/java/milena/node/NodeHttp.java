@@ -16,6 +16,7 @@ import milena.http.HttpHandler;
 import milena.http.HttpRequest;
 import milena.http.HttpServer;
 import milena.http.metrics.MetricsPage;
+import milena.node.settings.HttpSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

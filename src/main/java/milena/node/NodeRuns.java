@@ -2,6 +2,9 @@ package milena.node;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import milena.common.StartFailure;
+import milena.node.settings.HttpSettings;
+import milena.node.settings.Settings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +80,7 @@ final class NodeRuns {
           next.start();
           http.ifPresent(port -> port.up(next));
           return next;
-        } catch (CannotStart e) {
+        } catch (StartFailure e) {
           if (ended || !next.isRemoved()) {
             throw e;
           }
@@ -133,7 +136,7 @@ final class NodeRuns {
     current.withdraw();
     try {
       current = startNext();
-    } catch (CannotStart e) {
+    } catch (StartFailure e) {
       if (!ended) {
         LOG.error("The node can't restart: {}", e.getMessage(), e.getCause());
         ended();

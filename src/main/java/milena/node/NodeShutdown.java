@@ -15,6 +15,8 @@ import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.Controller;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.metadata.MemberNode;
+import milena.node.actors.BrokerParts;
+import milena.node.actors.NodeCore;
 
 /**
  * The steps of a node's stop that involve other actors or nodes.
@@ -28,7 +30,7 @@ record NodeShutdown(Duration timeout) {
   private static final Duration MARGIN = Duration.ofSeconds(1);
 
   /** Hands over leadership of all partitions and ends the registration. */
-  void deregister(NodeParts parts) throws Exception {
+  void deregister(BrokerParts parts) throws Exception {
     await(
         AskPattern.<BrokerLifecycle.Command, Done>ask(
             parts.lifecycle(),
@@ -38,7 +40,7 @@ record NodeShutdown(Duration timeout) {
   }
 
   /** Closes all replicas. */
-  void closeReplicas(NodeParts parts) throws Exception {
+  void closeReplicas(BrokerParts parts) throws Exception {
     await(stopAll(parts, timeout));
   }
 
@@ -46,7 +48,7 @@ record NodeShutdown(Duration timeout) {
    * Closes the replicas of a run that the cluster has removed. Akka may stop the actor system
    * meanwhile. The replicas then close as after a crash, and the next run recovers them.
    */
-  void closeReplicasIfPossible(NodeParts parts) throws Exception {
+  void closeReplicasIfPossible(BrokerParts parts) throws Exception {
     await(
         CompletableFuture.anyOf(
             stopAll(parts, WITHDRAW_TIMEOUT).handle((all, late) -> all).toCompletableFuture(),
@@ -54,7 +56,7 @@ record NodeShutdown(Duration timeout) {
   }
 
   private static CompletionStage<ReplicaReconciler.AllStopped> stopAll(
-      NodeParts parts, Duration timeout) {
+      BrokerParts parts, Duration timeout) {
     return AskPattern.ask(
         parts.reconciler(),
         replyTo -> new ReplicaReconciler.StopAll(true, replyTo),

@@ -15,6 +15,10 @@ import milena.kafka.client.LinkCheck;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
+import milena.node.actors.NodeCore;
+import milena.node.network.NodePort;
+import milena.node.serving.BrokerNetwork;
+import milena.node.storage.DiskWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.RaftSettings;
 import milena.common.FileErrors;
+import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
@@ -21,6 +22,9 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.format.ImageCodec;
+import milena.node.logging.LogbackLevels;
+import milena.node.settings.Settings;
+import milena.node.storage.Directories;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -57,7 +61,8 @@ public final class Restore {
   public static ClusterImage run(
       Path backup, Path configFile, Map<String, String> overrides, List<Integer> brokers) {
     LogbackLevels.quietRatis();
-    BrokerConfig config = Settings.read(configFile, overrides).parse().config();
+    BrokerConfig config =
+        CannotStart.around(() -> Settings.read(configFile, overrides).parse().config());
     List<Integer> all =
         brokers.isEmpty() ? List.of(config.nodeId()) : brokers.stream().distinct().toList();
     if (!config.isBroker() || !config.isController() || !all.contains(config.nodeId())) {
@@ -70,6 +75,8 @@ public final class Restore {
     try (LogDirectory source = LogDirectory.open(backup);
         Directories directories = Directories.of(config)) {
       return new Restore(source, all, config, directories).run();
+    } catch (StartFailure e) {
+      throw CannotStart.because(e);
     } catch (LogDirectory.InUseException e) {
       throw new CannotStart("Another command is using " + backup + ".", e);
     } catch (IOException e) {

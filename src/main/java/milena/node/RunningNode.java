@@ -24,6 +24,24 @@ import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.Policies;
 import milena.metrics.Family;
+import milena.node.actors.BrokerActors;
+import milena.node.actors.BrokerParts;
+import milena.node.actors.MetadataLogFactory;
+import milena.node.actors.NodeCore;
+import milena.node.actors.NodeGuardian;
+import milena.node.network.QuorumPeers;
+import milena.node.network.StartupThread;
+import milena.node.plugins.PolicyPlugins;
+import milena.node.serving.BrokerNetwork;
+import milena.node.serving.NodeConsole;
+import milena.node.serving.NodeNetwork;
+import milena.node.settings.Founding;
+import milena.node.settings.HttpSettings;
+import milena.node.settings.NodeConfig;
+import milena.node.settings.Settings;
+import milena.node.settings.SharedSettings;
+import milena.node.storage.Directories;
+import milena.node.storage.DiskWatch;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import org.slf4j.Logger;
@@ -60,7 +78,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private CompletableFuture<MetadataLog> metadataLog;
   private volatile ActorSystem<NodeGuardian.Command> system;
   private NodeCore core;
-  private Optional<NodeParts> broker = Optional.empty();
+  private Optional<BrokerParts> broker = Optional.empty();
 
   private RunningNode(NodeConfig config, Runnable onEnd, Runnable onRemoved) {
     this.config = config;
@@ -214,7 +232,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     return core;
   }
 
-  NodeParts parts() {
+  BrokerParts parts() {
     return broker.orElseThrow();
   }
 

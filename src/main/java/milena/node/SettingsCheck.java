@@ -3,10 +3,18 @@ package milena.node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.SettingsException;
 import milena.kafka.authentication.SecureListener;
+import milena.node.network.KafkaListeners;
+import milena.node.network.NodeSecurity;
+import milena.node.network.NodeSystem;
+import milena.node.settings.AclSettings;
+import milena.node.settings.NodeConfig;
+import milena.node.settings.Settings;
+import milena.node.settings.SettingsRemarks;
 
 /** Foresees whether a node can start with its settings, without starting anything. */
 final class SettingsCheck {
@@ -25,7 +33,7 @@ final class SettingsCheck {
       warnings.addAll(settings.warnings());
       warnings.addAll(SettingsRemarks.idle(parsed));
       return new SettingsReport(credentials.problems(), warnings);
-    } catch (CannotStart e) {
+    } catch (StartFailure e) {
       List<String> problems =
           e.getCause() instanceof SettingsException wrong
               ? wrong.problems()
@@ -38,7 +46,7 @@ final class SettingsCheck {
   /**
    * Tries the certificates and logins of all listeners.
    *
-   * @throws CannotStart when a listener can't be secured as configured
+   * @throws StartFailure when a listener can't be secured as configured
    */
   private static void requireSecure(BrokerConfig config) {
     try {

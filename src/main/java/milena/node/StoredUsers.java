@@ -13,6 +13,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.SecurityEvent.TokenSet;
 import milena.metadata.format.ImageCodec;
+import milena.node.settings.Settings;
 
 /**
  * The users and delegation tokens of a cluster, from the files of a controller on this machine. No
@@ -27,7 +28,8 @@ public final class StoredUsers {
    * @throws CannotStart when they can't be read
    */
   public static List<MetadataEvent> read(Path configFile, String clusterId) {
-    BrokerConfig config = Settings.read(configFile, Map.of()).parse().config();
+    BrokerConfig config =
+        CannotStart.around(() -> Settings.read(configFile, Map.of()).parse().config());
     if (!config.isController()) {
       throw new CannotStart(configFile + " is not a controller's: only these have the users.");
     }

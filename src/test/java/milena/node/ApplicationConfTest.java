@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import milena.common.StartFailure;
 import milena.common.config.BrokerSettings;
+import milena.node.settings.Settings;
 import org.junit.Assert;
 import org.junit.Before;
 import org.junit.Rule;
@@ -18,6 +20,8 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** An installation's application.conf, and its place among the other sources of settings. */
 public class ApplicationConfTest extends JUnitSuite {
+  private static final String PATH = "milena.application-conf";
+
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   private Path conf;
@@ -30,7 +34,7 @@ public class ApplicationConfTest extends JUnitSuite {
     Files.copy(Path.of("config/server.properties"), properties);
     conf = folder.getRoot().toPath().resolve("application.conf");
     Files.copy(Path.of("application.conf"), conf);
-    installed = Map.of(ApplicationConf.PATH, conf.toString());
+    installed = Map.of(PATH, conf.toString());
   }
 
   @Test
@@ -66,8 +70,7 @@ public class ApplicationConfTest extends JUnitSuite {
         """);
     Files.writeString(properties, "node.id=1\nnum.partitions=2\nmilena.remote.port=2");
     Settings settings =
-        Settings.read(
-            properties, Map.of(ApplicationConf.PATH, conf.toString(), "milena.http.names", "set"));
+        Settings.read(properties, Map.of(PATH, conf.toString(), "milena.http.names", "set"));
     assertEquals(
         Map.of("node.id", "1", "num.partitions", "2", "broker.rack", "conf"), settings.kafkas());
     assertEquals(2, settings.config().getInt("milena.remote.port"));
@@ -106,7 +109,8 @@ public class ApplicationConfTest extends JUnitSuite {
             "akka.loglevel = LOUD")) {
       Files.writeString(conf, "# The first line.\n" + wrong);
       String refusal =
-          Assert.assertThrows(CannotStart.class, () -> Settings.read(conf, installed)).getMessage();
+          Assert.assertThrows(StartFailure.class, () -> Settings.read(conf, installed))
+              .getMessage();
       assertTrue(refusal, refusal.matches(".*application.conf: 2: .*"));
     }
     for (String wrong :
@@ -132,6 +136,6 @@ public class ApplicationConfTest extends JUnitSuite {
   }
 
   private static Map<String, Object> own(Settings settings) {
-    return settings.config().withoutPath(ApplicationConf.PATH).getObject("milena").unwrapped();
+    return settings.config().withoutPath(PATH).getObject("milena").unwrapped();
   }
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import milena.node.settings.Settings;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;

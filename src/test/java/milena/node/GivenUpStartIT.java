@@ -12,6 +12,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import milena.it.Await;
+import milena.node.network.NodeSystem;
+import milena.node.settings.Settings;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;

@@ -11,6 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.broker.raft.RaftSettings;
+import milena.common.StartFailure;
+import milena.node.settings.HttpSettings;
+import milena.node.settings.NodeConfig;
+import milena.node.settings.Remoting;
+import milena.node.settings.Settings;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
@@ -114,7 +119,7 @@ public class NodeConfigTest extends JUnitSuite {
   public void theHttpPortIsClosedUntilItsAddressIsGiven() {
     assertEquals(Optional.empty(), HttpSettings.of(Settings.of(Map.of()).config()));
     Settings withoutHost = Settings.of(Map.of(HttpSettings.LISTENER, ":9404"));
-    Assert.assertThrows(CannotStart.class, () -> HttpSettings.of(withoutHost.config()));
+    Assert.assertThrows(StartFailure.class, () -> HttpSettings.of(withoutHost.config()));
   }
 
   @Test
@@ -142,8 +147,8 @@ public class NodeConfigTest extends JUnitSuite {
   }
 
   private static void refuses(Map<String, String> settings, String because) {
-    CannotStart refusal =
-        Assert.assertThrows(CannotStart.class, () -> NodeConfig.of(Settings.of(settings)));
+    StartFailure refusal =
+        Assert.assertThrows(StartFailure.class, () -> NodeConfig.of(Settings.of(settings)));
     assertTrue(refusal.getMessage(), refusal.getMessage().contains(because));
     assertTrue(refusal.getMessage(), !refusal.getMessage().contains("\n"));
   }

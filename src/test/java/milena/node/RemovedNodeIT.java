@@ -15,6 +15,7 @@ import milena.broker.controller.Controller;
 import milena.broker.membership.ClusterMember;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
+import milena.node.actors.NodeCore;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;

@@ -9,9 +9,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import milena.common.StartFailure;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
+import milena.node.settings.InitialUsers;
+import milena.node.settings.NodeConfig;
+import milena.node.settings.Settings;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.junit.Assert;
@@ -87,7 +91,7 @@ public class SecretsTest extends JUnitSuite {
       String problem = SettingsCheck.of(settings).problems().get(0);
       assertTrue(problem, problem.contains(name) && problem.contains(reference));
       assertFalse(problem, problem.contains("hush"));
-      CannotStart refusal = Assert.assertThrows(CannotStart.class, () -> NodeConfig.of(settings));
+      StartFailure refusal = Assert.assertThrows(StartFailure.class, () -> NodeConfig.of(settings));
       assertFalse(refusal.getMessage(), refusal.getMessage().contains("hush"));
     }
   }

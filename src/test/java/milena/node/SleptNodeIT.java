@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 import milena.broker.membership.ClusterMember;
 import milena.metadata.MemberNode;
+import milena.node.actors.NodeCore;
 import milena.testkit.MilenaCluster;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;

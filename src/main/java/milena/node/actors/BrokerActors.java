@@ -1,0 +1,248 @@
+package milena.node.actors;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.cluster.sharding.typed.ShardingEnvelope;
+import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import akka.cluster.sharding.typed.javadsl.Entity;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import milena.broker.controller.BrokerLifecycle;
+import milena.broker.controller.RegistrationState;
+import milena.broker.fetcher.FetcherConnection;
+import milena.broker.fetcher.ReplicaFetchers;
+import milena.broker.partition.DirectoryGauges;
+import milena.broker.partition.LateAppends;
+import milena.broker.partition.LeaderProposals;
+import milena.broker.partition.PartitionRegistry;
+import milena.broker.partition.PartitionReplica;
+import milena.broker.partition.ReplicaDirectory;
+import milena.broker.partition.ReplicaGauges;
+import milena.broker.partition.ReplicaHost;
+import milena.broker.partition.ReplicationServices;
+import milena.broker.partition.UpkeepSettings;
+import milena.broker.reconciler.DirectoryAssignments;
+import milena.broker.reconciler.ReplicaReconciler;
+import milena.broker.throttle.ReplicationThrottles;
+import milena.common.config.BrokerConfig;
+import milena.common.config.ThrottleConfig;
+import milena.metadata.BrokerIdentity;
+import milena.metadata.BrokerImage.Endpoint;
+import milena.node.network.NodeSystem;
+import milena.node.settings.NodeConfig;
+import milena.node.storage.Directories;
+import milena.node.storage.DiskWatch;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Starts a broker's actors: replicas, coordinators and registration. They are children of the
+ * {@link NodeGuardian}, which alone calls this class.
+ */
+public final class BrokerActors {
+  private static final DispatcherSelector PARTITIONS =
+      DispatcherSelector.fromConfig("milena.partition-dispatcher");
+
+  /**
+   * A broker's connections with others.
+   *
+   * @param advertised the endpoints for clients, by listener name
+   * @param dialer connects to the leaders of replicas that this broker follows
+   */
+  public record Endpoints(Map<String, Endpoint> advertised, FetcherConnection.Dialer dialer) {}
+
+  private final ActorContext<NodeGuardian.Command> context;
+  private final NodeConfig config;
+  private final Directories directories;
+  private final PartitionRegistry registry = new PartitionRegistry();
+  private final ReplicationServices replication;
+  private final UpkeepSettings upkeep;
+  private final ReplicationThrottles throttles;
+  private final ReplicaHost host;
+  private final ActorRef<ShardingEnvelope<PartitionReplica.Command>> replicas;
+  private final RegistrationState registration = new RegistrationState();
+  private NodeCore core;
+  private CoordinatorActors coordinators;
+  private Endpoints endpoints;
+  private Directories.Loaded loaded;
+  private ActorRef<BrokerLifecycle.Command> lifecycle;
+  private ActorRef<ReplicaReconciler.Command> reconciler;
+
+  /** Starts sharding, which needs only the actor system. */
+  BrokerActors(
+      ActorContext<NodeGuardian.Command> context,
+      NodeConfig config,
+      Directories directories,
+      Executor blocking) {
+    this.context = context;
+    this.config = config;
+    this.directories = directories;
+    BrokerConfig broker = config.broker();
+    this.replication = new ReplicationServices(broker.replication().maxLagMs());
+    this.upkeep = new UpkeepSettings(broker.upkeep());
+    this.throttles =
+        new ReplicationThrottles(
+            broker.nodeId(),
+            ThrottleConfig.of(broker.layers()),
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    this.host =
+        new ReplicaHost(
+            broker.nodeId(),
+            registry,
+            System::currentTimeMillis,
+            blocking,
+            upkeep,
+            this::onDirectoryFailed,
+            replication);
+    this.replicas =
+        ClusterSharding.get(context.getSystem())
+            .init(
+                Entity.of(
+                        PartitionReplica.ENTITY_TYPE_KEY,
+                        entity ->
+                            PartitionReplica.create(
+                                PartitionReplica.idOf(entity.getEntityId()), host))
+                    .withEntityProps(PARTITIONS)
+                    .withRole(NodeSystem.BROKER_ROLE)
+                    .withMessageExtractor(PinnedShards.extractor())
+                    .withAllocationStrategy(PinnedShards.of(context.getSystem())));
+  }
+
+  /** Called when the controller's gateway, the images and the listeners exist. */
+  void begin(NodeCore present, Endpoints shown) {
+    core = present;
+    coordinators =
+        new CoordinatorActors(config.broker(), present.images(), present.settings(), registry);
+    coordinators.metrics().forEach(present.metrics()::add);
+    present.metrics().add(host.counters());
+    present
+        .metrics()
+        .add(
+            new ReplicaGauges(
+                host, present.images(), present.settings(), config.broker().transactions()));
+    endpoints = shown;
+    present
+        .images()
+        .subscribe(
+            (old, now) -> {
+              if (old.configs() != now.configs()) {
+                upkeep.change(present.settings().broker(now).upkeep());
+                throttles.change(now, ThrottleConfig.of(present.settings().broker(now).layers()));
+              }
+            });
+  }
+
+  /** Called when the log directories belong to this cluster and are loaded. */
+  void open(Directories.Loaded read) {
+    BrokerConfig broker = config.broker();
+    ActorRef<NodeGuardian.Command> self = context.getSelf();
+    loaded = read;
+    read.directories().forEach(new DiskWatch(config.problems())::failed);
+    core.metrics().add(new DirectoryGauges(read.directories()));
+    replication.connect(
+        // Fetchers share the replicas' dispatcher, which saves thread switches.
+        spawn(ReplicaFetchers.create(fetching()), "fetchers", PARTITIONS),
+        spawn(
+            LeaderProposals.create(broker.nodeId(), registration::epoch, core.controller()),
+            "in-sync-requests"),
+        core.images()::current);
+    ActorRef<DirectoryAssignments.Command> assignments =
+        spawn(
+            DirectoryAssignments.create(broker.nodeId(), registration::epoch, core.controller()),
+            "directory-assignments");
+    spawn(LateAppends.create(), "late-appends");
+    // Allocates this node's shard now, before the shard coordinator can fail.
+    replicas.tell(PartitionReplica.startOfShard(broker.nodeId(), context.getSystem()));
+    reconciler =
+        spawn(
+            ReplicaReconciler.create(
+                new ReplicaReconciler.Setup(
+                    host,
+                    read.directories(),
+                    core.images(),
+                    (id, command) ->
+                        replicas.tell(
+                            new ShardingEnvelope<>(
+                                PartitionReplica.entityId(broker.nodeId(), id), command)),
+                    core.settings()::topic,
+                    broker.upkeep(),
+                    throttles,
+                    (id, directory) ->
+                        assignments.tell(new DirectoryAssignments.Assign(id, directory)),
+                    () -> self.tell(NodeGuardian.NoDirectoryLeft.INSTANCE))),
+            "replicas");
+    coordinators.start(this::spawn);
+    GroupShards.serveEarlierReleases(context.getSystem(), core.images(), core.blocking());
+  }
+
+  private ReplicaFetchers.Setup fetching() {
+    BrokerConfig broker = config.broker();
+    return new ReplicaFetchers.Setup(
+        broker.nodeId(),
+        registration::epoch,
+        core.images(),
+        broker.listeners().interBroker(),
+        endpoints.dialer(),
+        broker.replication().fetching(),
+        throttles);
+  }
+
+  /** Registers the broker. Call {@link #open} before: its replicas may be used at once. */
+  void register() {
+    BrokerConfig broker = config.broker();
+    ActorRef<NodeGuardian.Command> self = context.getSelf();
+    lifecycle =
+        spawn(
+            BrokerLifecycle.create(
+                new BrokerIdentity(
+                    broker.nodeId(),
+                    Uuid.randomUuid(),
+                    directories.clusterId(),
+                    endpoints.advertised(),
+                    broker.rack(),
+                    directories.ids(),
+                    loaded.previousStop()),
+                new BrokerLifecycle.Timing(
+                    Duration.ofMillis(broker.liveness().heartbeatMs()),
+                    Duration.ofMillis(broker.liveness().sessionMs()),
+                    config.stopTimeout().dividedBy(2)),
+                core.controller(),
+                core.images(),
+                registration),
+            "lifecycle");
+    registration.whenActive().thenAccept(epoch -> self.tell(new NodeGuardian.Unfenced(epoch)));
+  }
+
+  /** Called when the controller has unfenced this broker: replicas now follow the image. */
+  BrokerParts unfenced(long brokerEpoch) {
+    reconciler.tell(new ReplicaReconciler.Begin(brokerEpoch));
+    return new BrokerParts(
+        core,
+        registry,
+        throttles.leaders(),
+        coordinators,
+        loaded.directories(),
+        registration,
+        lifecycle,
+        reconciler);
+  }
+
+  private void onDirectoryFailed(ReplicaDirectory directory) {
+    new DiskWatch(config.problems()).failed(directory);
+    reconciler.tell(new ReplicaReconciler.DirectoryFailed(directory));
+    lifecycle.tell(new BrokerLifecycle.DirectoryFailed(directory.id()));
+  }
+
+  private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+    return spawn(behavior, name, DispatcherSelector.defaultDispatcher());
+  }
+
+  private <T> ActorRef<T> spawn(Behavior<T> behavior, String name, DispatcherSelector dispatcher) {
+    ActorRef<T> part = context.spawn(behavior, name, dispatcher);
+    context.watch(part);
+    return part;
+  }
+}

@@ -1,0 +1,48 @@
+package milena.node.actors;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import akka.cluster.sharding.typed.javadsl.Entity;
+import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import milena.metadata.ImageSource;
+import milena.metadata.decision.ReadableMetadata;
+import milena.node.network.NodeSystem;
+
+/**
+ * Lets brokers of the first release work in the same cluster. They run the coordinators of their
+ * groups with Cluster Sharding, and its shard coordinator is on the oldest broker. So this broker
+ * takes part in that, as soon as such a broker is there, but runs no group in this way.
+ */
+final class GroupShards {
+  private static final EntityTypeKey<Object> GROUP = EntityTypeKey.create(Object.class, "group");
+
+  private GroupShards() {}
+
+  /**
+   * @param blocking starts sharding, which may take a while
+   */
+  static void serveEarlierReleases(ActorSystem<?> system, ImageSource images, Executor blocking) {
+    AtomicBoolean isServed = new AtomicBoolean();
+    images.subscribe(
+        (old, now) -> {
+          if (old.membership() != now.membership()
+              && !isServed.get()
+              && !ReadableMetadata.check(now, ReadableMetadata.WITH_SECURITY).ok()
+              && isServed.compareAndSet(false, true)) {
+            blocking.execute(() -> start(system));
+          }
+        });
+  }
+
+  private static void start(ActorSystem<?> system) {
+    ClusterSharding.get(system)
+        .init(
+            Entity.of(GROUP, entity -> Behaviors.stopped())
+                .withRole(NodeSystem.BROKER_ROLE)
+                .withMessageExtractor(PinnedShards.extractor())
+                .withAllocationStrategy(PinnedShards.of(system)));
+  }
+}

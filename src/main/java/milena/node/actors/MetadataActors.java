@@ -1,0 +1,237 @@
+package milena.node.actors;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import milena.broker.controller.Controller;
+import milena.broker.controller.ControllerCounts;
+import milena.broker.controller.ControllerFactory;
+import milena.broker.controller.ControllerGateway;
+import milena.broker.controller.ControllerGauges;
+import milena.broker.controller.ControllerSettings;
+import milena.broker.controller.MetadataSubscriber;
+import milena.broker.membership.PortProbe;
+import milena.broker.membership.QuorumJoin;
+import milena.broker.membership.VoterAdmission;
+import milena.broker.raft.FollowedMetadataLog;
+import milena.broker.raft.JoiningMetadataLog;
+import milena.broker.raft.MetadataFeed;
+import milena.broker.raft.MetadataFollower;
+import milena.broker.raft.MetadataLog;
+import milena.broker.raft.MetadataLogs;
+import milena.broker.raft.QuorumGauges;
+import milena.broker.raft.QuorumTraffic;
+import milena.broker.raft.RaftEndpoint;
+import milena.broker.raft.RatisMetadataLog;
+import milena.common.Problem;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.common.config.LogConfig;
+import milena.common.config.SettingsRules;
+import milena.common.config.ThrottleConfig;
+import milena.metadata.EffectiveSettings;
+import milena.metadata.ImageSource;
+import milena.metadata.MemberNode;
+import milena.metadata.MetadataEvent;
+import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.TopicDecisions.TopicDefaults;
+import milena.metrics.Metrics;
+import milena.node.network.QuorumPeers;
+import milena.node.settings.SharedSettings;
+import milena.node.storage.DiskTraffic;
+
+/**
+ * Starts the actors around the metadata log: images, controller gateway, and replication of the
+ * log. They are children of the {@link NodeGuardian}, which alone calls this class.
+ */
+final class MetadataActors {
+  private final ActorContext<NodeGuardian.Command> context;
+  private final NodeGuardian.Setup setup;
+  private final BrokerConfig config;
+  private final QuorumPeers peers;
+  private final Executor blocking;
+  private final ControllerCounts counts = new ControllerCounts();
+
+  MetadataActors(
+      ActorContext<NodeGuardian.Command> context, NodeGuardian.Setup setup, Executor blocking) {
+    this.context = context;
+    this.setup = setup;
+    this.config = setup.config().broker();
+    this.peers = setup.peers();
+    this.blocking = blocking;
+  }
+
+  /**
+   * Called when the metadata log is open: starts the images and the gateway.
+   *
+   * @param founding the events that give a new cluster its users and feature levels
+   */
+  NodeCore begin(MetadataLog log, List<MetadataEvent> founding) {
+    MetadataLogs.provide(context.getSystem(), log);
+    ImageSource images =
+        MetadataSubscriber.start(log, behavior -> spawn(behavior, "metadata-subscriber"));
+    peers.learnFrom(log);
+    EffectiveSettings settings = new EffectiveSettings(config, images);
+    images.subscribe(
+        (old, now) -> {
+          if (old.configs() != now.configs()) {
+            setup.config().remarks().tell(settings.read(now));
+          }
+        });
+    return new NodeCore(
+        context.getSystem(),
+        config,
+        log,
+        images,
+        settings,
+        spawn(gateway(log, founding), ControllerGateway.NAME),
+        blocking,
+        ConcurrentHashMap.newKeySet(),
+        metrics(log),
+        setup.config().problems());
+  }
+
+  private Metrics metrics(MetadataLog log) {
+    Metrics metrics = new Metrics();
+    metrics.add(new DiskTraffic());
+    metrics.add(QuorumTraffic.of(context.getSystem()));
+    metrics.add(new NodeGauges(log, System.currentTimeMillis()));
+    int nodeId = config.nodeId();
+    metrics.add(new QuorumGauges(nodeId, log, System::currentTimeMillis, counts.commitTimes()));
+    if (config.isController()) {
+      metrics.add(new ControllerGauges(nodeId, log, counts));
+    }
+    return metrics;
+  }
+
+  /** Starts replication: voters take part and serve others, other nodes read. */
+  void replicate(NodeCore core) {
+    if (core.log() instanceof RatisMetadataLog voter) {
+      vote(voter, core);
+    } else if (core.log() instanceof FollowedMetadataLog followed) {
+      follow(followed);
+    } else if (core.log() instanceof JoiningMetadataLog joining) {
+      vote(joining.voter(), core);
+      follow(joining.followed());
+      spawn(
+          QuorumJoin.create(joining, core.run(), core.controller(), config.quorum().autoJoin()),
+          "quorum-join");
+    }
+  }
+
+  private void vote(RatisMetadataLog voter, NodeCore core) {
+    spawn(admission(voter, core), VoterAdmission.NAME);
+    spawn(RaftEndpoint.create(voter, setup.directories()::clusterId), RaftEndpoint.NAME);
+    spawn(MetadataFeed.create(voter, blocking), MetadataFeed.NAME);
+  }
+
+  private void follow(FollowedMetadataLog followed) {
+    spawn(
+        MetadataFollower.create(
+            followed, turn -> peers.feed(context.getSystem(), turn), config.nodeId(), blocking),
+        MetadataFollower.NAME);
+  }
+
+  private Behavior<Controller.Command> gateway(MetadataLog log, List<MetadataEvent> founding) {
+    LogConfig topicDefaults = config.logConfig(Map.of());
+    ControllerSettings controllerSettings =
+        new ControllerSettings(
+            setup.directories().clusterId(),
+            founding,
+            new TopicDefaults(config.topics().partitions(), config.topics().replicationFactor()),
+            Duration.ofMillis(config.liveness().sessionMs()),
+            new ElectionRules(
+                topicDefaults.minInSyncReplicas(), topicDefaults.uncleanLeaderElection()),
+            setup.policies(),
+            config.leaderBalance(),
+            ThrottleConfig.of(config.layers()).ofMutations(),
+            SharedSettings.of(config),
+            Duration.ofMillis(config.tokens().checkMs()));
+    PortProbe probe = new PortProbe(blocking);
+    return ControllerGateway.create(
+        log,
+        ControllerFactory.of(
+            controllerSettings,
+            new SettingsRules(config),
+            () -> System.nanoTime() / 1_000_000,
+            new SecureRandom(),
+            probe,
+            counts),
+        Duration.ofMillis(config.quorum().requestTimeoutMs()),
+        voter -> peers.gateway(context.getSystem(), voter),
+        probe);
+  }
+
+  private Behavior<VoterAdmission.Ask> admission(RatisMetadataLog log, NodeCore core) {
+    ActorSystem<?> system = context.getSystem();
+    return VoterAdmission.create(
+        log,
+        core.run(),
+        peers.others(system),
+        voter -> peers.remoteCommands(system, voter),
+        core.images(),
+        !setup.directories().holdPartitions(),
+        new VoterAdmission.Listener() {
+          @Override
+          public void onWaiting(String why) {
+            if (why == null) {
+              core.problems().end("voter", null);
+            } else {
+              core.problems()
+                  .report("voter", new Problem(Problem.Kind.STARTING, config.nodeId(), why));
+            }
+          }
+
+          /** Kafka's add-controller reads the cluster's id from the waiting node's directory. */
+          @Override
+          public void onAccepted(String clusterId) {
+            blocking.execute(
+                () -> {
+                  try {
+                    setup.directories().join(clusterId);
+                  } catch (StartFailure e) {
+                    setup.refuse(e.getMessage());
+                  }
+                });
+          }
+
+          @Override
+          public void onRefused(String why) {
+            setup.refuse(why);
+          }
+        });
+  }
+
+  /**
+   * Completes with the cluster's id when the metadata contains this run. Before that the cluster
+   * may refuse the node, which must not change its directories yet.
+   */
+  static CompletableFuture<String> clusterJoined(NodeCore core) {
+    MemberNode run = core.run();
+    CompletableFuture<String> joined = new CompletableFuture<>();
+    ImageSource.Subscription untilJoined =
+        core.images()
+            .subscribe(
+                (old, now) -> {
+                  if (now.membership().isPresent(run.id(), run.uid())) {
+                    now.clusterId().ifPresent(joined::complete);
+                  }
+                });
+    joined.thenRun(untilJoined::cancel);
+    return joined;
+  }
+
+  private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+    ActorRef<T> part = context.spawn(behavior, name);
+    context.watch(part);
+    return part;
+  }
+}

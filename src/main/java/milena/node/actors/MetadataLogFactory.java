@@ -1,0 +1,115 @@
+package milena.node.actors;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Props;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import milena.broker.membership.FounderChoice;
+import milena.broker.raft.ActorTransport;
+import milena.broker.raft.FollowedMetadataLog;
+import milena.broker.raft.ImportedLog;
+import milena.broker.raft.JoiningMetadataLog;
+import milena.broker.raft.MetadataLog;
+import milena.broker.raft.RaftRpc;
+import milena.broker.raft.RaftSettings;
+import milena.broker.raft.RatisMetadataLog;
+import milena.common.config.BrokerConfig;
+import milena.node.network.QuorumPeers;
+
+/** Opens a node's metadata log: a voter's on controllers, a follower's on other nodes. */
+public final class MetadataLogFactory {
+  private final BrokerConfig config;
+  private final QuorumPeers peers;
+  private final Supplier<Optional<String>> clusterId;
+  private final Optional<ImportedLog> imported;
+  private final CompletableFuture<ActorSystem<?>> system = new CompletableFuture<>();
+  private final CompletableFuture<Integer> founder = new CompletableFuture<>();
+
+  /**
+   * @param clusterId the cluster of this node's directories, if any
+   */
+  public MetadataLogFactory(
+      BrokerConfig config, QuorumPeers peers, Supplier<Optional<String>> clusterId)
+      throws IOException {
+    this.config = config;
+    this.peers = peers;
+    this.clusterId = clusterId;
+    this.imported =
+        config.isController()
+            ? ImportedLog.find(config.directories().metadata())
+            : Optional.empty();
+  }
+
+  /**
+   * @param onFailure called when this node can't continue
+   */
+  public MetadataLog open(Consumer<Throwable> onFailure) throws IOException {
+    if (!config.isController()) {
+      return new FollowedMetadataLog(onFailure);
+    }
+    if (imported.isPresent() && imported.get().founder() == ImportedLog.UNKNOWN) {
+      imported.get().settle(await(founder), config.nodeId());
+    }
+    RaftSettings settings =
+        new RaftSettings(
+            config.nodeId(),
+            peers.ids(),
+            config.directories().metadata(),
+            config.quorum().electionTimeoutMs());
+    CompletableFuture<RaftRpc.Transport> transport =
+        system.thenApply(
+            actorSystem ->
+                new ActorTransport(
+                    actorSystem,
+                    peer -> peers.raft(actorSystem, peer),
+                    clusterId,
+                    settings.requestTimeout()));
+    RatisMetadataLog voter =
+        RatisMetadataLog.start(
+            settings,
+            (peer, kind, request) -> await(transport).call(peer, kind, request),
+            onFailure);
+    return peers.ids().isEmpty()
+        ? new JoiningMetadataLog(voter, new FollowedMetadataLog(onFailure))
+        : voter;
+  }
+
+  /** Provides the actor system; until then, requests to other voters wait. */
+  public void connect(ActorSystem<?> actorSystem) {
+    system.complete(actorSystem);
+    imported.ifPresent(
+        log ->
+            actorSystem.systemActorOf(
+                FounderChoice.create(
+                    new FounderChoice.Claim(
+                        config.nodeId(),
+                        clusterId.get().orElseThrow(),
+                        log.end().leaderEpoch(),
+                        log.end().offset(),
+                        log.founder()),
+                    peers.founderChoices(actorSystem),
+                    founder),
+                FounderChoice.NAME,
+                Props.empty()));
+  }
+
+  /** Ends {@link #open} if it waits for other controllers. */
+  public void giveUp(Throwable why) {
+    founder.completeExceptionally(why);
+  }
+
+  private static <T> T await(CompletableFuture<T> future) throws IOException {
+    try {
+      return future.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("Interrupted while the metadata log was being opened", e);
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package milena.node.actors;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.cluster.typed.Cluster;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import milena.broker.controller.Controller;
+import milena.broker.membership.ClusterMember;
+import milena.broker.partition.PartitionRegistry;
+import milena.broker.raft.MetadataLog;
+import milena.common.Problems;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.ImageWaits;
+import milena.kafka.api.RateLimitedLog;
+import milena.kafka.api.wiring.ApiParts;
+import milena.metadata.EffectiveSettings;
+import milena.metadata.ImageSource;
+import milena.metadata.MemberNode;
+import milena.metrics.Metrics;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts that every node has, whatever its roles.
+ *
+ * @param controller the gateway to the controller
+ * @param blocking runs blocking tasks
+ * @param refusing the ids of the brokers whose port refuses connections
+ * @param metrics where each part adds what it knows
+ */
+public record NodeCore(
+    ActorSystem<?> system,
+    BrokerConfig config,
+    MetadataLog log,
+    ImageSource images,
+    EffectiveSettings settings,
+    ActorRef<Controller.Command> controller,
+    Executor blocking,
+    Set<Integer> refusing,
+    Metrics metrics,
+    Problems problems) {
+  /** The dispatcher of slow work that clients cause. */
+  public static final String REQUESTS = "milena.request-dispatcher";
+
+  private static final RateLimitedLog FAILURES =
+      new RateLimitedLog(LoggerFactory.getLogger("milena.node"));
+
+  /** This run as the cluster knows it. */
+  public MemberNode run() {
+    return ClusterMember.runOf(config.nodeId(), Cluster.get(system));
+  }
+
+  public ControllerClient controllerClient() {
+    return new ControllerClient(controller, system.scheduler());
+  }
+
+  /**
+   * What the handlers of APIs share.
+   *
+   * @param authorizer empty if everybody may do everything
+   * @param slow runs the slow parts of requests
+   */
+  public ApiParts apiParts(
+      PartitionRegistry replicas, Optional<Authorizer> authorizer, Executor slow) {
+    return new ApiParts(
+        system,
+        config,
+        settings,
+        images,
+        new ImageWaits(images),
+        controllerClient(),
+        replicas,
+        authorizer,
+        slow);
+  }
+
+  /** Runs slow work that clients cause. An Error ends only its task; Akka would end the node. */
+  public Executor forRequests() {
+    Executor threads = dispatcher(REQUESTS);
+    return task ->
+        threads.execute(
+            () -> {
+              try {
+                task.run();
+              } catch (Throwable e) {
+                FAILURES.error("Work for a client has failed", e);
+              }
+            });
+  }
+
+  public Executor dispatcher(String name) {
+    return system.dispatchers().lookup(DispatcherSelector.fromConfig(name));
+  }
+}

@@ -1,0 +1,103 @@
+package milena.node.actors;
+
+import akka.actor.ActorRef;
+import akka.actor.Address;
+import akka.actor.typed.ActorSystem;
+import akka.cluster.Cluster;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
+import akka.cluster.sharding.typed.ShardingEnvelope;
+import akka.cluster.sharding.typed.ShardingMessageExtractor;
+import akka.dispatch.Futures;
+import java.util.Map;
+import java.util.Set;
+import scala.collection.immutable.IndexedSeq;
+import scala.concurrent.Future;
+
+/**
+ * Allocates each shard to the broker with the same id, permanently: replicas need that broker's log
+ * directories.
+ *
+ * <p>Entity ids begin with the broker id and a slash ({@code 3/topic-0}); the part before the slash
+ * is the shard. Brokers are found by their role ({@link #role}), which stays the same when the
+ * address changes.
+ */
+public final class PinnedShards extends AbstractShardAllocationStrategy {
+  private final Cluster cluster;
+
+  private PinnedShards(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Each entity type needs its own, since Akka stops it with its shard coordinator. */
+  static PinnedShards of(ActorSystem<?> system) {
+    return new PinnedShards(Cluster.get(system.classicSystem()));
+  }
+
+  /** The role that identifies a broker among the cluster's members. */
+  static String role(int brokerId) {
+    return "broker-" + brokerId;
+  }
+
+  /** Extracts shard and entity ids for all pinned entity types. */
+  static <M> ShardingMessageExtractor<ShardingEnvelope<M>, M> extractor() {
+    return new ShardingMessageExtractor<>() {
+      @Override
+      public String entityId(ShardingEnvelope<M> envelope) {
+        return envelope.entityId();
+      }
+
+      @Override
+      public String shardId(String entityId) {
+        int slash = entityId.indexOf('/');
+        return slash < 0 ? entityId : entityId.substring(0, slash);
+      }
+
+      @Override
+      public M unwrapMessage(ShardingEnvelope<M> envelope) {
+        return envelope.message();
+      }
+    };
+  }
+
+  /**
+   * Allocates the shard on its broker. While that broker is absent the allocation fails, and the
+   * requesting region retries. Messages wait there, in bounded number.
+   */
+  @Override
+  public Future<ActorRef> allocateShard(
+      ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> regions) {
+    Address broker = addressOf("broker-" + shardId);
+    for (ActorRef region : regions.keySet()) {
+      Address address = region.path().address();
+      if (broker != null
+          && (address.hasLocalScope() ? cluster.selfAddress() : address).equals(broker)) {
+        return Futures.successful(region);
+      }
+    }
+    return Futures.failed(new BrokerAbsent("Broker " + shardId + " is not in the cluster now."));
+  }
+
+  /** Shards never move. */
+  @Override
+  public Future<Set<String>> rebalance(
+      Map<ActorRef, IndexedSeq<String>> regions, Set<String> inProgress) {
+    return Futures.successful(Set.of());
+  }
+
+  private Address addressOf(String role) {
+    for (Member member : cluster.state().getMembers()) {
+      if (member.status() == MemberStatus.up() && member.hasRole(role)) {
+        return member.address();
+      }
+    }
+    return null;
+  }
+
+  private static final class BrokerAbsent extends RuntimeException {
+    BrokerAbsent(String message) {
+      super(message, null, false, false);
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package milena.node.network;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.common.config.QuorumConfig.Address;
+import milena.common.config.SettingsException;
+import milena.common.config.ThrottleConfig;
+import milena.kafka.api.ApiRegistry;
+import milena.kafka.client.NodeDialer;
+import milena.kafka.server.KafkaServer;
+import milena.kafka.server.NodeConnections;
+import milena.kafka.server.ServerConfig;
+import milena.kafka.server.limits.FailingClients;
+import milena.node.settings.NodeConfig;
+import milena.node.settings.Remoting;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * The port at which other nodes reach this one. On a controller it is the controller listener,
+ * which Kafka's tools use, too. The port secures all connections between nodes, and Akka's remoting
+ * runs inside them ({@link RemotingMailbox}). Thread-safe.
+ */
+public final class NodePort implements NodeConnections, AutoCloseable {
+  /** Tools send small requests; those to the controller have at most 4 MiB. */
+  private static final int REQUEST_BYTES_MAX = 8 << 20;
+
+  private static final int REQUESTS_PER_CONNECTION = 16;
+  private static final int BACKLOG = 100;
+
+  private final NodeConfig config;
+  private final NodeSecurity security;
+  private final String listenerName;
+  private final RefusedLinks refused;
+  private final CompletableFuture<KafkaServer> server;
+  private final CompletableFuture<Consumer<RemotingChannel>> remoting = new CompletableFuture<>();
+
+  /** Each connection has one step at a time. */
+  private final ExecutorService dialling =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("milena-dial", true));
+
+  /**
+   * Starts to bind the port on another thread.
+   *
+   * @param atStart what tools are served until {@link #serve}
+   * @throws StartFailure when the port is taken, or a further controller listener can't be secured
+   */
+  public NodePort(NodeConfig config, NodeSecurity security, Supplier<ApiRegistry> atStart) {
+    this.config = config;
+    this.security = security;
+    this.listenerName = config.broker().listeners().controller();
+    this.refused = new RefusedLinks(config.problems());
+    config.remoting().requireFreePort();
+    ServerConfig settings = settings();
+    this.server = StartupThread.run("node-port", () -> bind(settings, atStart));
+  }
+
+  private ServerConfig settings() {
+    BrokerConfig broker = config.broker();
+    Remoting at = config.remoting();
+    List<ServerConfig.Listener> listeners = new ArrayList<>();
+    listeners.add(
+        new ServerConfig.Listener(
+            listenerName, at.bindHost(), at.bindPort(), security.listener(), this));
+    try {
+      broker.listeners().forControllers().stream()
+          .skip(1)
+          .forEach(
+              each -> listeners.add(KafkaListeners.serverListener(broker, each, security.users())));
+    } catch (SettingsException e) {
+      throw new StartFailure(e.getMessage(), e);
+    }
+    return new ServerConfig(
+        listeners,
+        1,
+        new ServerConfig.RequestBounds(
+            REQUEST_BYTES_MAX, 2L * REQUEST_BYTES_MAX, REQUESTS_PER_CONNECTION),
+        ServerConfig.Limits.NONE,
+        ThrottleConfig.of(broker.layers()).ofClients(),
+        new BrokerConfig.Sockets(-1, -1, BACKLOG, broker.network().sockets().maxIdleMs()));
+  }
+
+  private KafkaServer bind(ServerConfig settings, Supplier<ApiRegistry> atStart)
+      throws IOException {
+    KafkaServer bound = KafkaServer.bind(settings);
+    bound.serve(atStart.get());
+    return bound;
+  }
+
+  /** Whether connections between nodes use TLS or a login. */
+  boolean isSecure() {
+    return security.isSecure();
+  }
+
+  /** Gives remoting the connections of other nodes; completes with the bound address. */
+  CompletionStage<InetSocketAddress> carry(Consumer<RemotingChannel> arrivals) {
+    remoting.complete(arrivals);
+    return server.thenApply(bound -> bound.addresses().get(listenerName));
+  }
+
+  /** Whether remoting has asked for this port, and so has none of its own. */
+  boolean carriesRemoting() {
+    return remoting.isDone();
+  }
+
+  @Override
+  public Optional<String> refusal(KafkaPrincipal user, SSLSession session) {
+    return security.refusal(user, session);
+  }
+
+  @Override
+  public void refused(InetAddress peer, String why) {
+    if (!why.equals(NodeSecurity.UNDECIDED)) { // that is usual during an upgrade
+      server.thenAccept(bound -> refused.keptOut(peer, why, loop(bound)));
+    }
+  }
+
+  @Override
+  public String name() {
+    Remoting at = config.remoting();
+    return config.broker().nodeId() + "@" + new Address(at.host(), at.port());
+  }
+
+  @Override
+  public void accept(Channel channel) {
+    RemotingChannel accepted = RemotingChannel.on(channel);
+    remoting.thenAccept(arrivals -> arrivals.accept(accepted));
+  }
+
+  /** Opens a connection to another node. A refusal by either side goes to the board of problems. */
+  CompletionStage<RemotingChannel> connect(Address address) {
+    return server.thenCompose(
+        bound -> {
+          NodeDialer dialer = dialer(bound);
+          return dialer
+              .connect(address)
+              .whenCompleteAsync(
+                  (channel, failure) -> refused.dialled(address, failure, dialer.loop()),
+                  dialer.loop())
+              .thenApplyAsync(RemotingChannel::on, dialer.loop());
+        });
+  }
+
+  /** Asks who listens at an address; the answer is as {@link #name}. */
+  CompletionStage<String> identify(Address address) {
+    return server.thenCompose(bound -> dialer(bound).identify(address));
+  }
+
+  private static EventLoop loop(KafkaServer bound) {
+    return (EventLoop) bound.eventLoops().iterator().next();
+  }
+
+  private NodeDialer dialer(KafkaServer bound) {
+    return new NodeDialer(loop(bound), security.client(), security, dialling);
+  }
+
+  /** Serves Kafka's tools from now on. */
+  public void serve(ApiRegistry apis) {
+    server.join().serve(apis);
+  }
+
+  /** The counts of tools and nodes that fail at this port. */
+  public FailingClients failingClients() {
+    return server.join().failingClients();
+  }
+
+  /** The bound address of each listener, by name. */
+  public Map<String, InetSocketAddress> addresses() {
+    return server.join().addresses();
+  }
+
+  /** Refuses new connections, which tells other nodes that this run has ended. */
+  void refuse() {
+    server.join().pause();
+  }
+
+  /** Closes the port, even if it is still being bound. */
+  @Override
+  public void close() {
+    KafkaServer bound = server.handle((value, failure) -> value).join();
+    if (bound != null) {
+      bound.close();
+    }
+    dialling.shutdownNow();
+  }
+}

@@ -1,0 +1,190 @@
+package milena.node.network;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLSession;
+import milena.broker.membership.NodeCertificates;
+import milena.broker.raft.MetadataLog;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.common.config.ListenerSecurity;
+import milena.common.config.QuorumConfig.Voter;
+import milena.common.config.SettingsException;
+import milena.kafka.authentication.ClientSecurity;
+import milena.kafka.authentication.OwnAccountCallbacks;
+import milena.kafka.authentication.SecureListener;
+import milena.kafka.client.NodeDialer;
+import milena.metadata.ClusterEvent;
+import milena.metadata.ClusterImage;
+import milena.metadata.ImageSource;
+import milena.metadata.MetadataEvent;
+import milena.node.settings.AclSettings;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * Secures the connections between nodes by the settings of the controller listener, and decides who
+ * is a node. Thread-safe.
+ */
+public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
+  /** The refusal of a peer without a login, by a node that can't tell how its cluster began. */
+  static final String UNDECIDED =
+      "a node must log in at this port until this node has its metadata";
+
+  /** Marks a cluster that began with logins. In others, nodes of earlier releases have none. */
+  private static final ConfigResource LOGIN =
+      new ConfigResource(ConfigResource.Type.UNKNOWN, "node-login");
+
+  private final ListenerSecurity settings;
+  private final Set<String> superUsers;
+  private final boolean hasAuthorizer;
+
+  /** Null on a plain listener. */
+  private final SecureListener listener;
+
+  /** Null without TLS. */
+  private final NodeCertificates certificates;
+
+  private final CompletableFuture<MetadataLog> log;
+
+  /** Before the metadata, only this shows that the cluster began without logins. */
+  private volatile boolean hasMetEarlierRelease;
+
+  /**
+   * @param voters those that the node knows at its start
+   * @param log completed when the metadata log is open
+   * @throws StartFailure when the certificates or the login can't be used
+   */
+  public NodeSecurity(BrokerConfig config, List<Voter> voters, CompletableFuture<MetadataLog> log) {
+    ListenerSecurity given = config.security().get(config.listeners().controller());
+    this.settings =
+        config.isController() || !given.usesSasl()
+            ? given
+            : given.withDefault(
+                "plain.sasl.server.callback.handler.class", OwnAccountCallbacks.class.getName());
+    this.log = log;
+    this.superUsers = AclSettings.superUsers(config);
+    this.hasAuthorizer = config.layers().optional(AclSettings.CLASS_NAME).isPresent();
+    try {
+      this.listener =
+          SecureListener.isNeeded(settings) ? new SecureListener(settings, true, users()) : null;
+    } catch (SettingsException e) {
+      throw new StartFailure(
+          e.getMessage().replace("is for brokers", "is for nodes") + advice(settings));
+    }
+    List<String> hosts = new ArrayList<>();
+    voters.forEach(voter -> hosts.add(voter.address().host()));
+    config.quorum().bootstrap().forEach(address -> hosts.add(address.host()));
+    this.certificates =
+        settings.usesTls()
+            ? new NodeCertificates(
+                hosts, superUsers, settings.text("ssl.principal.mapping.rules").orElseThrow())
+            : null;
+  }
+
+  private static String advice(ListenerSecurity settings) {
+    String mechanism = settings.text(ListenerSecurity.TO_CONTROLLERS).orElse("");
+    return settings.usesSasl() && !mechanism.equals("PLAIN")
+        ? ". Nodes log in with %s; for a password, write %s=PLAIN."
+            .formatted(mechanism, ListenerSecurity.TO_CONTROLLERS)
+        : "";
+  }
+
+  /**
+   * The SCRAM users of tools. A login doesn't wait for them, since the metadata wait for logins.
+   */
+  CompletableFuture<ImageSource> users() {
+    return CompletableFuture.completedFuture(
+        new ImageSource() {
+          @Override
+          public ClusterImage current() {
+            return image();
+          }
+
+          @Override
+          public Subscription subscribe(Listener changes) {
+            throw new UnsupportedOperationException("Logins only read the present image");
+          }
+        });
+  }
+
+  private boolean isLogOpen() {
+    return log.isDone() && !log.isCompletedExceptionally();
+  }
+
+  private ClusterImage image() {
+    return isLogOpen() ? log.join().image() : ClusterImage.EMPTY;
+  }
+
+  /** Whether connections between nodes use TLS or a login. */
+  public boolean isSecure() {
+    return settings.usesTls() || settings.usesSasl();
+  }
+
+  /** Null if the listener is open to all. */
+  SecureListener listener() {
+    return listener;
+  }
+
+  /** Secures this node's connections to others; null if they are plain. */
+  ClientSecurity client() {
+    return isSecure() ? listener.client() : null;
+  }
+
+  /** What a new cluster stores about its nodes' logins. */
+  public List<MetadataEvent> founding() {
+    return settings.usesSasl() && settings.usesTls()
+        ? List.of(new ClusterEvent.ConfigsReplaced(LOGIN, Map.of("required", "true")))
+        : List.of();
+  }
+
+  /** As {@link milena.kafka.server.NodeConnections#refusal}. */
+  Optional<String> refusal(KafkaPrincipal user, SSLSession session) {
+    if (user != null) {
+      boolean isNode =
+          !hasAuthorizer
+              || superUsers.contains(user.toString())
+              || listener.ownPrincipal().filter(user::equals).isPresent();
+      return isNode
+          ? Optional.empty()
+          : Optional.of("%s is no node's account: super.users doesn't name it".formatted(user));
+    }
+    boolean isUndecided =
+        settings.usesSasl()
+            && session != null
+            && !hasMetEarlierRelease
+            && image().clusterId().isEmpty();
+    return isUndecided ? Optional.of(UNDECIDED) : refusal(session);
+  }
+
+  @Override
+  public Optional<String> refusal(SSLSession session) {
+    if (!isSecure()) {
+      return Optional.empty();
+    }
+    if (session == null || settings.usesSasl() && isLoginRequired()) {
+      return Optional.of("a node must use " + settings.protocol() + " at this port");
+    }
+    return certificates.refusal(session);
+  }
+
+  @Override
+  public void metEarlierRelease() {
+    hasMetEarlierRelease = true;
+  }
+
+  private boolean isLoginRequired() {
+    return !isLogOpen() || !image().config(LOGIN).isEmpty();
+  }
+
+  @Override
+  public void close() {
+    if (listener != null) {
+      listener.close();
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package milena.node.network;
+
+import akka.actor.BootstrapSetup;
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.cluster.ClusterSettings;
+import akka.remote.RemoteSettings;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import milena.common.StartFailure;
+import milena.node.actors.PinnedShards;
+import milena.node.settings.Remoting;
+
+/** Starts a node's actor system, named {@code milena}. */
+public final class NodeSystem {
+  public static final String NAME = "milena";
+
+  /** The role of all brokers; see also {@link PinnedShards#role}. */
+  public static final String BROKER_ROLE = "broker";
+
+  private static final ClassLoader CLASS_PATH = NodeSystem.class.getClassLoader();
+
+  private NodeSystem() {}
+
+  /** The libraries' default settings. They are read once; concurrent callers wait. */
+  public static Config libraryDefaults() {
+    return ConfigFactory.defaultReference(CLASS_PATH);
+  }
+
+  /**
+   * Lets Akka read its main settings, without starting anything.
+   *
+   * @throws StartFailure when it refuses one
+   */
+  public static void check(Config config, Remoting remoting) {
+    try {
+      Config whole = forAkka(config, remoting, List.of()).resolve();
+      new akka.actor.ActorSystem.Settings(CLASS_PATH, whole, NAME);
+      new RemoteSettings(whole);
+      new ClusterSettings(whole, NAME);
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw new StartFailure(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * @param config the settings under {@code milena}, with defaults
+   * @param remoting the addresses of Akka's remoting
+   * @param roles the node's roles in the Akka cluster
+   * @param port carries remoting; without one, Akka opens a plain port itself
+   * @throws StartFailure when the port is taken
+   */
+  public static <T> ActorSystem<T> start(
+      Behavior<T> guardian,
+      Config config,
+      Remoting remoting,
+      List<String> roles,
+      Optional<NodePort> port) {
+    if (port.isEmpty()) {
+      remoting.requireFreePort();
+    }
+    Config whole =
+        ConfigFactory.parseMap(port.isPresent() ? RemotingMailbox.SETTINGS : Map.of())
+            .withFallback(forAkka(config, remoting, roles))
+            .resolve();
+    ActorSystemSetup setup =
+        ActorSystemSetup.create(
+            BootstrapSetup.create(Serializers.onlyUsed(whole)).withClassloader(CLASS_PATH));
+    ActorSystem<T> system =
+        ActorSystem.create(
+            guardian,
+            NAME,
+            port.map(RemotingMailbox.PortSetup::new).map(setup::withSetup).orElse(setup));
+    if (port.isPresent() && !port.get().carriesRemoting()) {
+      system.terminate();
+      throw new StartFailure(
+          "This version of Akka opens a port of its own, which Milena can't secure.");
+    }
+    return system;
+  }
+
+  private static Config forAkka(Config config, Remoting remoting, List<String> roles) {
+    return ConfigFactory.parseMap(
+            Map.of(
+                "akka.remote.artery.canonical.hostname", remoting.host(),
+                "akka.remote.artery.canonical.port", remoting.port(),
+                "akka.remote.artery.bind.hostname", remoting.bindHost(),
+                "akka.remote.artery.bind.port", remoting.bindPort(),
+                "akka.remote.artery.transport", "tcp",
+                "akka.cluster.roles", roles),
+            "this node's place")
+        .withFallback(config.getConfig("milena").withOnlyPath("akka"))
+        .withFallback(config.withOnlyPath("milena"))
+        .withFallback(libraryDefaults());
+  }
+}

@@ -1,0 +1,107 @@
+package milena.node.network;
+
+import io.netty.handler.ssl.SslClosedEngineException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import milena.common.Problem;
+import milena.common.Problems;
+import milena.common.config.QuorumConfig.Address;
+import milena.kafka.authentication.SecurityValues;
+import org.apache.kafka.common.errors.ApiException;
+
+/**
+ * Puts on the board that this node and another don't trust each other. A node that is merely down
+ * is reported elsewhere. Used on one event loop.
+ */
+final class RefusedLinks {
+  /** Remoting tries again every second for as long as it needs a connection. */
+  private static final long FORGET_S = 30;
+
+  private static final String KEPT_OUT = "node kept out";
+  private static final String LOGIN = "the protocol, the passwords and super.users";
+
+  private final Problems problems;
+
+  /** What ends each key's problem unless it occurs again. */
+  private final Map<String, Future<?>> expiries = new HashMap<>();
+
+  RefusedLinks(Problems problems) {
+    this.problems = problems;
+  }
+
+  /**
+   * This node has tried to connect to another.
+   *
+   * @param failure null if it succeeded
+   */
+  void dialled(Address address, Throwable failure, ScheduledExecutorService loop) {
+    String key = "node link " + address;
+    if (failure == null) {
+      problems.end(key, "The connection to the node at " + address + " works again.");
+      return;
+    }
+    String settings = suspects(failure.getCause());
+    if (settings != null) {
+      problems.report(
+          key,
+          problem(
+              Problem.Kind.NO_LINK,
+              "can't connect to the node at " + address,
+              SecurityValues.reason(failure),
+              settings));
+      endLater(key, loop);
+    }
+  }
+
+  /**
+   * This node has refused another. Once is no problem: the other may have stopped during its login.
+   * Anybody can cause this, so all peers share one entry and one line in the log, and it fails no
+   * check of health. A member that is kept out counts as down.
+   */
+  void keptOut(InetAddress peer, String why, ScheduledExecutorService loop) {
+    if (expiries.containsKey(KEPT_OUT)) {
+      problems.update(
+          KEPT_OUT,
+          problem(Problem.Kind.CLIENT, "refuses a node at " + peer.getHostAddress(), why, LOGIN));
+    }
+    endLater(KEPT_OUT, loop);
+  }
+
+  private Problem problem(Problem.Kind kind, String what, String why, String settings) {
+    return new Problem(
+        kind,
+        problems.nodeId(),
+        "Node %d %s: %s. Compare %s of the controller listener on both."
+            .formatted(problems.nodeId(), what, why.replaceFirst("\\.$", ""), settings));
+  }
+
+  private void endLater(String key, ScheduledExecutorService loop) {
+    Runnable end =
+        () -> {
+          expiries.remove(key);
+          problems.end(key, null);
+        };
+    Future<?> earlier = expiries.put(key, loop.schedule(end, FORGET_S, TimeUnit.SECONDS));
+    if (earlier != null) {
+      earlier.cancel(false);
+    }
+  }
+
+  /** The settings to compare; null if the failure is no refusal. */
+  private static String suspects(Throwable cause) {
+    if (cause instanceof ApiException) {
+      return LOGIN;
+    }
+    boolean isSilence =
+        cause instanceof SslHandshakeTimeoutException || cause instanceof SslClosedEngineException;
+    return cause instanceof SSLException && !isSilence
+        ? "the protocol, the certificates and the trusted ones"
+        : null;
+  }
+}

@@ -1,0 +1,26 @@
+package milena.node.network;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+
+/** Runs a task of a node's start on its own thread. */
+public final class StartupThread {
+  private StartupThread() {}
+
+  public static <T> CompletableFuture<T> run(String name, Callable<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Thread thread =
+        new Thread(
+            () -> {
+              try {
+                result.complete(task.call());
+              } catch (Throwable e) {
+                result.completeExceptionally(e);
+              }
+            },
+            "milena-start-" + name);
+    thread.setDaemon(true);
+    thread.start();
+    return result;
+  }
+}

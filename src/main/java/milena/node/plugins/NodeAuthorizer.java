@@ -1,0 +1,181 @@
+package milena.node.plugins;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import milena.access.AclDecisions;
+import milena.access.AclRules;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.ImageWaits;
+import milena.kafka.api.user.AclAuthorizer;
+import milena.kafka.api.user.PluginAuthorizer;
+import milena.metadata.AclImage;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
+import milena.metadata.ImageSource;
+import milena.node.actors.NodeCore;
+import milena.node.settings.AclSettings;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The authorizer that a broker's settings name: Milena's own for Kafka's names, or a plug-in. */
+public final class NodeAuthorizer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
+  private final BrokerConfig config;
+  private final Optional<AclDecisions> own;
+  private final Optional<Authorizer> plugin;
+
+  private NodeAuthorizer(
+      BrokerConfig config, Optional<AclDecisions> own, Optional<Authorizer> plugin) {
+    this.config = config;
+    this.own = own;
+    this.plugin = plugin;
+  }
+
+  /**
+   * @throws StartFailure when the plug-in can't be loaded, or when nobody could ever add a rule
+   */
+  public static NodeAuthorizer load(BrokerConfig config) {
+    Optional<AclDecisions> own = AclSettings.of(config);
+    if (AclSettings.isOld(config)) {
+      LOG.warn(
+          "{} kept its rules in ZooKeeper. They don't come along: add them anew.",
+          config.layers().text(AclSettings.CLASS_NAME));
+    }
+    Optional<Authorizer> plugin =
+        own.isPresent()
+            ? Optional.empty()
+            : config
+                .layers()
+                .optional(AclSettings.CLASS_NAME)
+                .map(
+                    name ->
+                        PolicyPlugins.load(config, AclSettings.CLASS_NAME, name, Authorizer.class));
+    return new NodeAuthorizer(config, own, plugin);
+  }
+
+  /**
+   * Starts the authorizer when the metadata is there; empty if everybody may do everything.
+   *
+   * @param advertised the node's listeners, by name
+   * @param ofNodes the one among them for other nodes
+   * @throws StartFailure when the plug-in doesn't start
+   */
+  public Optional<Authorizer> start(
+      NodeCore core, Map<String, BrokerImage.Endpoint> advertised, String ofNodes) {
+    ImageSource images = core.images();
+    Function<AclDecisions, AclAuthorizer> builtIn =
+        rules -> new AclAuthorizer(rules, images, new ImageWaits(images), core.controllerClient());
+    if (plugin.isEmpty()) {
+      return own.map(builtIn);
+    }
+    try {
+      AclAuthorizer store = builtIn.apply(new AclDecisions(Set.of(), false));
+      Authorizer asked = new PluginAuthorizer(plugin.get(), images, store);
+      asked
+          .start(info(images, advertised, ofNodes))
+          .values()
+          .forEach(ready -> ready.toCompletableFuture().join());
+      return Optional.of(asked);
+    } catch (RuntimeException | LinkageError e) {
+      throw PolicyPlugins.failure(AclSettings.CLASS_NAME, plugin.get().getClass().getName(), e);
+    }
+  }
+
+  /**
+   * Without the right to replicate, followers would fall out of sync and acks=all would stop.
+   *
+   * @param self this broker's name for other brokers
+   * @throws StartFailure when Milena's own authorizer would refuse it
+   */
+  public void requireReplication(ClusterImage image, KafkaPrincipal self) {
+    if (own.isEmpty() || image.brokers().size() < 2) {
+      return;
+    }
+    BrokerImage broker = image.brokers().get(config.nodeId());
+    String host = broker.listeners().get(config.listeners().interBroker()).host();
+    Optional<String> refusal = whyNoReplication(config, image, self, host);
+    if (refusal.isPresent()) {
+      throw new StartFailure(refusal.get());
+    }
+  }
+
+  /** Why Milena's own authorizer would refuse this broker's fetches; empty if it wouldn't. */
+  public static Optional<String> whyNoReplication(
+      BrokerConfig config, ClusterImage image, KafkaPrincipal self, String host) {
+    AclImage acls = image.security().acls();
+    AclRules rules = new AclRules(acls.byPattern(), acls.byPrincipal());
+    return AclSettings.of(config)
+        .map(
+            own ->
+                own.decide(
+                    rules,
+                    self,
+                    host,
+                    AclOperation.CLUSTER_ACTION,
+                    ResourceType.CLUSTER,
+                    Resource.CLUSTER_NAME))
+        .filter(verdict -> !verdict.isAllowed())
+        .map(
+            verdict ->
+                "This broker replicates through the listener %s as %s, which super.users doesn't name:"
+                        .formatted(config.listeners().interBroker(), self)
+                    + " replication would stop. Add it there"
+                    + (self.equals(KafkaPrincipal.ANONYMOUS)
+                        ? ", or let the listener ask brokers for a login or a certificate."
+                        : "."));
+  }
+
+  private ServerInfo info(
+      ImageSource images, Map<String, BrokerImage.Endpoint> advertised, String ofNodes) {
+    List<Endpoint> endpoints =
+        advertised.entrySet().stream()
+            .map(
+                each ->
+                    new Endpoint(
+                        each.getKey(),
+                        SecurityProtocol.forName(each.getValue().securityProtocol()),
+                        each.getValue().host(),
+                        each.getValue().port()))
+            .toList();
+    Endpoint ofBrokers =
+        endpoints.stream()
+            .filter(each -> each.listener().equals(ofNodes))
+            .findFirst()
+            .orElseThrow();
+    return new ServerInfo(
+        new ClusterResource(images.current().clusterId().orElse(null)),
+        config.nodeId(),
+        endpoints,
+        ofBrokers,
+        List.of());
+  }
+
+  private record ServerInfo(
+      ClusterResource clusterResource,
+      int brokerId,
+      Collection<Endpoint> endpoints,
+      Endpoint interBrokerEndpoint,
+      Collection<String> earlyStartListeners)
+      implements AuthorizerServerInfo {}
+
+  @Override
+  public void close() {
+    plugin.ifPresent(authorizer -> Utils.closeQuietly(authorizer, "authorizer"));
+  }
+}

@@ -1,0 +1,105 @@
+package milena.node.plugins;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.kafka.authentication.SecurityValues;
+import milena.metadata.decision.Policies;
+import org.apache.kafka.common.Configurable;
+import org.apache.kafka.common.Reconfigurable;
+import org.apache.kafka.common.internals.Plugin;
+import org.apache.kafka.common.metrics.JmxReporter;
+import org.apache.kafka.common.metrics.KafkaMetricsContext;
+import org.apache.kafka.common.metrics.MetricConfig;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.metrics.MetricsReporter;
+import org.apache.kafka.common.metrics.Monitorable;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.policy.AlterConfigPolicy;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Loads plug-ins as Apache Kafka does, among them a controller's policies. */
+public final class PolicyPlugins {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
+  private PolicyPlugins() {}
+
+  /**
+   * @throws StartFailure when one can't be loaded
+   */
+  public static Policies load(BrokerConfig config) {
+    return config.isController()
+        ? new Policies(
+            load(config, "create.topic.policy.class.name", CreateTopicPolicy.class),
+            load(config, "alter.config.policy.class.name", AlterConfigPolicy.class))
+        : Policies.NONE;
+  }
+
+  static <T extends Configurable> Optional<T> load(
+      BrokerConfig config, String setting, Class<T> type) {
+    return config.layers().optional(setting).map(name -> load(config, setting, name, type));
+  }
+
+  /**
+   * Loads and configures the plug-in that a setting names.
+   *
+   * @throws StartFailure when that fails
+   */
+  static <T extends Configurable> T load(
+      BrokerConfig config, String setting, String name, Class<T> type) {
+    try {
+      T plugin = Utils.newInstance(name, type);
+      Map<String, Object> settings = new HashMap<>(config.layers().given());
+      settings.put("node.id", Integer.toString(config.nodeId()));
+      settings.put("broker.id", Integer.toString(config.nodeId()));
+      plugin.configure(settings);
+      if (plugin instanceof Monitorable) {
+        Plugin.wrapInstance(plugin, shownByJmx(), setting, "role", "broker");
+      }
+      if (type != MetricsReporter.class
+          && plugin instanceof Reconfigurable changing
+          && !changing.reconfigurableConfigs().isEmpty()) {
+        LOG.warn(
+            "{}: {} gets its settings from the node's file only, not those set at run time.",
+            setting,
+            name);
+      }
+      return plugin;
+    } catch (ClassNotFoundException | ClassCastException e) {
+      throw new StartFailure(
+          "%s: there is no %s named %s. Put its jar on the CLASSPATH."
+              .formatted(setting, type.getSimpleName(), name),
+          e);
+    } catch (RuntimeException | LinkageError e) {
+      throw failure(setting, name, e);
+    }
+  }
+
+  /** Takes the metrics that a plug-in has of its own. */
+  private static Metrics shownByJmx() {
+    return new Metrics(
+        new MetricConfig(),
+        new ArrayList<>(List.of(new JmxReporter())),
+        Time.SYSTEM,
+        new KafkaMetricsContext("kafka.server"));
+  }
+
+  static StartFailure failure(String setting, String name, Throwable cause) {
+    return new StartFailure(
+        "%s: %s does not start: %s".formatted(setting, name, SecurityValues.reason(cause)), cause);
+  }
+
+  public static void close(Policies policies) {
+    Stream.of(policies.creation(), policies.alteration())
+        .flatMap(Optional::stream)
+        .forEach(policy -> Utils.closeQuietly((AutoCloseable) policy, "policy"));
+  }
+}

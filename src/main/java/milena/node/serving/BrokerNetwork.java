@@ -1,0 +1,269 @@
+package milena.node.serving;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import milena.access.Requester;
+import milena.common.Problems;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.RequestSender;
+import milena.kafka.api.wiring.ApiTable;
+import milena.kafka.authentication.ClientSecurity;
+import milena.kafka.authentication.SecureListener;
+import milena.kafka.client.BrokerConnections;
+import milena.kafka.client.LinkCheck;
+import milena.kafka.lag.LagMetrics;
+import milena.kafka.lag.TopicMetrics;
+import milena.kafka.server.KafkaServer;
+import milena.kafka.server.limits.FailingClients;
+import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.ImageSource;
+import milena.node.actors.BrokerActors;
+import milena.node.actors.BrokerParts;
+import milena.node.actors.NodeCore;
+import milena.node.network.KafkaListeners;
+import milena.node.network.StartupThread;
+import milena.node.plugins.NodeAuthorizer;
+import milena.node.plugins.NodeTelemetry;
+import milena.node.plugins.QuotaPlugin;
+import milena.streams.link.BrokerLink;
+import milena.streams.link.LocalBroker;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A broker's listeners and its connections to other brokers. */
+public final class BrokerNetwork {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
+  /**
+   * How long clients wait for a starting node. Most nodes start faster. After that, clients are
+   * refused, so that they try another broker.
+   */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Duration LAG_TIMEOUT = Duration.ofSeconds(10);
+
+  /** How long clients wait for slow replicas. */
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(3);
+
+  private final BrokerConfig config;
+  private final QuotaPlugin quotas;
+  private final NodeAuthorizer authorizer;
+  private final NodeTelemetry telemetry;
+  private final BrokerConnections connections;
+  private final CompletableFuture<ApiRegistry> open = new CompletableFuture<>();
+  private final CompletableFuture<ImageSource> images = new CompletableFuture<>();
+  private final CompletableFuture<KafkaServer> server;
+  private boolean acceptsClients;
+  private volatile Map<String, Endpoint> advertised = Map.of();
+  private volatile Optional<Authorizer> started = Optional.empty();
+  private volatile ApiTable apis;
+
+  /**
+   * Starts to bind the ports on another thread.
+   *
+   * @param showsClients whether the node shows the metrics that clients push
+   * @throws StartFailure when a plug-in can't be loaded
+   */
+  public BrokerNetwork(BrokerConfig config, boolean showsClients) {
+    this.config = config;
+    this.quotas = QuotaPlugin.load(config);
+    this.authorizer = NodeAuthorizer.load(config);
+    this.telemetry = NodeTelemetry.load(config, showsClients);
+    this.server =
+        StartupThread.run(
+            "bind",
+            () ->
+                KafkaListeners.bind(
+                    config, BrokerWiring.announced(telemetry.isTaken()), open, images));
+    this.server.thenAcceptAsync(
+        this::refuseClients,
+        CompletableFuture.delayedExecutor(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+    this.connections =
+        new BrokerConnections(
+            config.nodeId(),
+            config.network().connectTimeoutMs(),
+            config.replication().socketTimeoutMs(),
+            config.replication().receiveBufferBytes(),
+            this::clientSecurity);
+  }
+
+  /** This broker's name for other brokers; empty if a plug-in gives names. */
+  private Optional<KafkaPrincipal> ownPrincipal() {
+    SecureListener listener = security(config.listeners().interBroker());
+    return listener == null ? Optional.of(KafkaPrincipal.ANONYMOUS) : listener.ownPrincipal();
+  }
+
+  /** Secures connections to other brokers; null if they need no security. */
+  private ClientSecurity clientSecurity() {
+    SecureListener listener = security(config.listeners().interBroker());
+    return listener == null ? null : listener.client();
+  }
+
+  /**
+   * Waits until the ports are bound.
+   *
+   * @throws ExecutionException with the {@link StartFailure} when one is taken
+   */
+  public BrokerActors.Endpoints endpoints() throws ExecutionException, InterruptedException {
+    advertised = KafkaListeners.advertised(config, server.get());
+    return new BrokerActors.Endpoints(advertised, connections);
+  }
+
+  private synchronized void refuseClients(KafkaServer bound) {
+    if (!acceptsClients) {
+      LOG.info(
+          "Node {} is still starting after {} s. It refuses clients until it is up.",
+          config.nodeId(),
+          START_TIMEOUT.toSeconds());
+      bound.pause();
+    }
+  }
+
+  private synchronized void acceptClients() throws ExecutionException, InterruptedException {
+    acceptsClients = true;
+    try {
+      server.get().resume();
+    } catch (IOException e) {
+      throw new StartFailure(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Serves an unfenced broker's clients when the replicas that it leads are open.
+   *
+   * @return this broker for streams in this JVM, which need no permission
+   */
+  public LocalBroker open(BrokerParts parts) throws ExecutionException, InterruptedException {
+    NodeCore core = parts.core();
+    acceptClients();
+    images.complete(core.images());
+    OpenReplicas.of(config.nodeId(), core.images().current(), parts.registry(), OPEN_TIMEOUT).get();
+    ownPrincipal().ifPresent(self -> authorizer.requireReplication(core.images().current(), self));
+    started = authorizer.start(core, advertised, config.listeners().interBroker());
+    BrokerWiring wiring = new BrokerWiring(parts, connections, started);
+    apis = wiring.table(telemetry, new ServerCertificates(server.get()));
+    wiring.startActors();
+    ApiRegistry forClients = apis.forClients();
+    quotas.start(server.get(), core.images());
+    server.get().show(core.metrics());
+    server.get().serve(forClients);
+    open.complete(forClients);
+    DynamicListeners.follow(server.get(), parts, images);
+    return localBroker(parts);
+  }
+
+  private LocalBroker localBroker(BrokerParts parts) {
+    ApiRegistry handlers = apis.unchecked();
+    InProcessConnection streams =
+        connection("streams", Requester.anonymous(InetAddress.getLoopbackAddress()));
+    return new LocalBroker(
+        config.nodeId(),
+        parts.registry(),
+        (clientId, version, request) -> streams.send(handlers::find, clientId, version, request),
+        config.network().fetchMaxBytes(),
+        parts.core().forRequests());
+  }
+
+  /** A connection for requests from inside this JVM. */
+  InProcessConnection connection(String id, Requester requester) {
+    return new InProcessConnection(id, config.listeners().interBroker(), requester, eventLoop());
+  }
+
+  /** What this broker serves; null before it is open. */
+  ApiTable apis() {
+    return apis;
+  }
+
+  /**
+   * Shows how far consumer groups are behind.
+   *
+   * @param link reaches all brokers
+   */
+  public void showLag(BrokerParts parts, BrokerLink link) {
+    NodeCore core = parts.core();
+    RequestSender brokers =
+        (broker, request, version) ->
+            link.call(broker, request, version, LAG_TIMEOUT)
+                .thenApplyAsync(Function.identity(), core.blocking());
+    core.metrics().add(new LagMetrics(config.nodeId(), brokers, core.images(), eventLoop()));
+    core.metrics().add(new TopicMetrics(core.images(), parts.registry()));
+  }
+
+  /** Finds the brokers to which this one can't connect. */
+  public LinkCheck linkCheck(Problems problems) {
+    return new LinkCheck(connections, config.listeners().interBroker(), problems);
+  }
+
+  /** The counts of clients that fail, also at the console. */
+  public FailingClients failingClients() {
+    return server.join().failingClients();
+  }
+
+  /** Judges clients; empty if they may do everything, or before the node is up. */
+  Optional<Authorizer> authorizer() {
+    return started;
+  }
+
+  /** The security of a listener; null if it is open to all. */
+  SecureListener security(String listenerName) {
+    return server.join().security(listenerName);
+  }
+
+  public Map<String, Endpoint> advertised() {
+    return advertised;
+  }
+
+  /** The listeners and their addresses for the log. */
+  public String description() {
+    return KafkaListeners.describe(server.join().addresses());
+  }
+
+  /** An event loop for in-process requests, which have no connection. */
+  private ScheduledExecutorService eventLoop() {
+    return server.join().eventLoops().iterator().next();
+  }
+
+  /** The event loops of listeners and connections. */
+  public List<Executor> eventLoops() {
+    List<Executor> loops = new ArrayList<>();
+    server.join().eventLoops().forEach(loops::add);
+    connections.eventLoops().forEach(loops::add);
+    return loops;
+  }
+
+  public List<InetSocketAddress> ports() {
+    return List.copyOf(server.join().addresses().values());
+  }
+
+  /** Closes the ports, even if they are still being bound. */
+  public synchronized void closeServer() {
+    acceptsClients = true; // keeps refuseClients from pausing a closed server
+    KafkaServer bound = server.handle((value, failure) -> value).join();
+    if (bound != null) {
+      bound.close();
+    }
+    quotas.close();
+    authorizer.close();
+    telemetry.close();
+  }
+
+  public void closeLinks() {
+    connections.close();
+  }
+}

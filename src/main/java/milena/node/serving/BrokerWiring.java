@@ -1,0 +1,200 @@
+package milena.node.serving;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import milena.broker.share.state.ShareStateUpkeep;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.InternalTopics;
+import milena.kafka.api.RequestSender;
+import milena.kafka.api.admin.cluster.ClusterWiring;
+import milena.kafka.api.admin.cluster.DescribeClusterHandler;
+import milena.kafka.api.admin.config.Certificates;
+import milena.kafka.api.admin.config.ConfigWiring;
+import milena.kafka.api.admin.topic.TopicWiring;
+import milena.kafka.api.data.DataWiring;
+import milena.kafka.api.group.CoordinatorTopic;
+import milena.kafka.api.group.FindCoordinatorHandler;
+import milena.kafka.api.group.GroupAccess;
+import milena.kafka.api.group.GroupProtocols;
+import milena.kafka.api.group.GroupWiring;
+import milena.kafka.api.share.delivery.ShareWiring;
+import milena.kafka.api.share.group.GroupStates;
+import milena.kafka.api.share.group.ShareGroupWiring;
+import milena.kafka.api.share.state.ShareStateClient;
+import milena.kafka.api.share.state.ShareStateWiring;
+import milena.kafka.api.streams.StreamsWiring;
+import milena.kafka.api.telemetry.TelemetryWiring;
+import milena.kafka.api.transaction.CoordinatorVerifier;
+import milena.kafka.api.transaction.MarkerSender;
+import milena.kafka.api.transaction.ProducerIdStock;
+import milena.kafka.api.transaction.TransactionAccess;
+import milena.kafka.api.transaction.TransactionPartitions;
+import milena.kafka.api.transaction.TransactionSweeper;
+import milena.kafka.api.transaction.TransactionVerifier;
+import milena.kafka.api.transaction.TransactionWiring;
+import milena.kafka.api.transaction.WriteTxnMarkersHandler;
+import milena.kafka.api.user.UserWiring;
+import milena.kafka.api.wiring.ApiParts;
+import milena.kafka.api.wiring.ApiTable;
+import milena.kafka.client.BrokerConnections;
+import milena.kafka.client.BrokerRequests;
+import milena.kafka.server.LoginWiring;
+import milena.metadata.NewTopic;
+import milena.node.actors.BrokerParts;
+import milena.node.actors.CoordinatorActors;
+import milena.node.actors.NodeCore;
+import milena.node.logging.LogbackLevels;
+import milena.node.plugins.NodeTelemetry;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.server.authorizer.Authorizer;
+
+/** Joins the APIs of all subjects for a broker's listeners, and makes what several subjects use. */
+public final class BrokerWiring {
+  private static final String READ_AHEAD = "milena.read-ahead-dispatcher";
+
+  /** Share groups are spread over so many connections to each broker. */
+  private static final int SHARE_STATE_CONNECTIONS = 4;
+
+  private final BrokerParts node;
+  private final NodeCore core;
+  private final ApiParts parts;
+  private final BrokerConnections connections;
+  private final TransactionAccess transactions;
+  private final WriteTxnMarkersHandler markers;
+
+  /**
+   * @param authorizer empty if everybody may do everything
+   */
+  BrokerWiring(BrokerParts node, BrokerConnections connections, Optional<Authorizer> authorizer) {
+    this.node = node;
+    this.core = node.core();
+    this.connections = connections;
+    this.parts = core.apiParts(node.registry(), authorizer, core.forRequests());
+    ProducerIdStock ids =
+        new ProducerIdStock(
+            core.controller(), parts.scheduler(), parts.nodeId(), node.registration()::epoch);
+    this.transactions = new TransactionAccess(node.coordinators().transactions(), ids::take);
+    this.markers =
+        new WriteTxnMarkersHandler(
+            parts.images(),
+            parts.replicas(),
+            node.coordinators().groups()::writeMarker,
+            parts.config().network().requestTimeoutMs());
+  }
+
+  /**
+   * What clients will find, known before any handler is loaded: every API that kafka-clients lists
+   * for brokers. ApiVersions comes on top.
+   *
+   * @param takesMetrics whether anything takes clients' metrics
+   */
+  public static Set<ApiKeys> announced(boolean takesMetrics) {
+    Set<ApiKeys> keys = EnumSet.copyOf(ApiKeys.brokerApis());
+    keys.remove(ApiKeys.API_VERSIONS);
+    if (!takesMetrics) {
+      keys.removeAll(TelemetryWiring.OPTIONAL);
+    }
+    return keys;
+  }
+
+  /** Makes the handlers, once. */
+  ApiTable table(NodeTelemetry telemetry, Certificates certificates) {
+    CoordinatorActors coordinators = node.coordinators();
+    GroupAccess groups = new GroupAccess(coordinators.groups());
+    GroupProtocols protocols =
+        new GroupProtocols(parts.images(), parts.config().groups().protocols());
+    Executor readAhead = core.dispatcher(READ_AHEAD);
+    TransactionVerifier verifier = verifier();
+    CoordinatorTopic stateTopic = coordinatorTopic(InternalTopics.shareState(parts.config()));
+    ShareStateClient states =
+        new ShareStateClient(
+            parts.nodeId(),
+            parts.images(),
+            stateTopic,
+            coordinators.shareStates(),
+            Stream.generate(this::brokers).limit(SHARE_STATE_CONNECTIONS).toList());
+    GroupStates groupStates = new GroupStates(coordinators.groups(), states);
+    FindCoordinatorHandler findCoordinator =
+        new FindCoordinatorHandler(
+            parts.images(),
+            coordinatorTopic(InternalTopics.offsets(parts.config())),
+            coordinatorTopic(InternalTopics.transactions(parts.config())),
+            stateTopic,
+            core.refusing()::contains);
+    return new ApiTable(
+        announced(telemetry.isTaken()),
+        List.of(
+            DataWiring.apis(parts, verifier, node.throttle(), readAhead),
+            TransactionWiring.apis(parts, coordinators.transactions(), transactions, markers),
+            TopicWiring.apis(parts),
+            ConfigWiring.apis(parts, false, LogbackLevels.ofThisProcess(), certificates),
+            ClusterWiring.apis(parts, new DescribeClusterHandler(parts.nodeId(), parts.images())),
+            ClusterWiring.ofDirectories(
+                parts, node.directories(), node.reconciler(), core.problems()),
+            GroupWiring.apis(
+                parts,
+                groups,
+                protocols,
+                parts.config().groups().classic(),
+                findCoordinator,
+                groupStates::deleteAll),
+            GroupWiring.ofOffsets(parts, groups, verifier),
+            StreamsWiring.apis(parts, coordinators.groups(), protocols),
+            ShareGroupWiring.apis(parts, groups, protocols, groupStates, brokers()),
+            ShareWiring.apis(parts, protocols, states, readAhead, core.metrics()),
+            ShareStateWiring.apis(states),
+            UserWiring.apis(parts),
+            LoginWiring.apis(),
+            telemetry.start(parts, core.metrics())),
+        parts);
+  }
+
+  /** Starts the actors that finish what requests have left to do. */
+  void startActors() {
+    BrokerConfig config = parts.config();
+    start(
+        "transaction-markers",
+        MarkerSender.create(parts.nodeId(), parts.images(), transactions, markers, brokers()));
+    start(
+        "transaction-sweeper",
+        TransactionSweeper.create(transactions, config.transactions(), System::currentTimeMillis));
+    start(
+        "share-state-upkeep",
+        ShareStateUpkeep.create(
+            node.coordinators().shareStates(),
+            parts.images(),
+            parts.replicas(),
+            Duration.ofMillis(config.shareState().pruneMs())));
+  }
+
+  private void start(String name, Behavior<?> behavior) {
+    parts.system().systemActorOf(behavior, name, Props.empty());
+  }
+
+  private TransactionVerifier verifier() {
+    return new CoordinatorVerifier(
+        parts.nodeId(),
+        parts.images(),
+        new TransactionPartitions(parts.images(), transactions),
+        brokers(),
+        () -> parts.settings().broker().transactions().verifiesPartitions());
+  }
+
+  private CoordinatorTopic coordinatorTopic(NewTopic topic) {
+    return new CoordinatorTopic(
+        topic, parts.controller(), parts.waits(), TopicWiring.readiness(parts));
+  }
+
+  /** Each use has connections of its own: markers wait for followers, verifications must not. */
+  private RequestSender brokers() {
+    return new BrokerRequests(
+        connections, parts.images(), parts.config().listeners().interBroker());
+  }
+}

@@ -1,0 +1,111 @@
+package milena.node.serving;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import milena.common.Problem;
+import milena.common.TopicIdPartition;
+import milena.common.config.LogConfig;
+import milena.http.console.ClusterAccess;
+import milena.http.console.ReachableImage;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.permission.Access;
+import milena.kafka.api.wiring.ApiTable;
+import milena.metadata.ClusterImage;
+import milena.node.actors.NodeCore;
+import milena.streams.core.Chunk;
+import milena.streams.link.BrokerLink;
+import milena.streams.link.ReadRequest;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.server.authorizer.Authorizer;
+
+/**
+ * The cluster as a user of the console may see it. Requests go to brokers inside the cluster, where
+ * nobody is refused, so they pass the checks of Kafka's APIs here first.
+ */
+final class ConsoleAccess implements ClusterAccess {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final NodeCore core;
+  private final ReachableImage images;
+  private final BrokerLink link;
+  private final ApiTable apis;
+  private final Optional<Authorizer> authorizer;
+  private final InProcessConnection connection;
+  private final String listener;
+
+  /**
+   * @param authorizer empty if the user may do everything
+   * @param connection stands for the user's, which has none
+   * @param listener the one whose clients the console lets in
+   */
+  ConsoleAccess(
+      NodeCore core,
+      ReachableImage images,
+      BrokerLink link,
+      ApiTable apis,
+      Optional<Authorizer> authorizer,
+      InProcessConnection connection,
+      String listener) {
+    this.listener = listener;
+    this.core = core;
+    this.images = images;
+    this.link = link;
+    this.apis = apis;
+    this.authorizer = authorizer;
+    this.connection = connection;
+  }
+
+  @Override
+  public ClusterImage image() {
+    return images.get();
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return core.problems().all();
+  }
+
+  @Override
+  public LogConfig settingsOf(String topic) {
+    return core.settings().topic(image(), topic);
+  }
+
+  @Override
+  public Set<String> allowed(AclOperation operation, ResourceType type, Collection<String> names) {
+    return authorizer
+        .map(
+            each ->
+                new Access(each, connection.context(ApiKeys.METADATA, (short) 0, connection.id())))
+        .map(access -> access.visible(operation, type, names))
+        .orElseGet(() -> new LinkedHashSet<>(names));
+  }
+
+  @Override
+  public String listener() {
+    return listener;
+  }
+
+  @Override
+  public CompletionStage<ApiMessage> ask(int broker, ApiMessage request, short version) {
+    ApiHandler<ApiMessage> remote =
+        (context, passed) -> link.call(broker, passed, version, TIMEOUT);
+    return connection
+        .send(api -> apis.inFrontOf(api, remote, authorizer), connection.id(), version, request)
+        .thenApply(answer -> answer);
+  }
+
+  @Override
+  public CompletionStage<Chunk> read(
+      int leader, TopicIdPartition partition, long offset, int maxBytes) {
+    return link.read(leader, new ReadRequest(partition, offset, maxBytes, 0, false))
+        .thenApply(answer -> new Chunk(answer.error(), answer.highWatermark(), answer.records()));
+  }
+}

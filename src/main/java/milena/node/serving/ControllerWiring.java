@@ -1,0 +1,115 @@
+package milena.node.serving;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import milena.broker.partition.PartitionRegistry;
+import milena.common.config.BrokerConfig;
+import milena.common.config.ListenersConfig.Listener;
+import milena.common.config.QuorumConfig.Address;
+import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.ServedFeatures;
+import milena.kafka.api.admin.cluster.ClusterWiring;
+import milena.kafka.api.admin.cluster.DescribeControllersHandler;
+import milena.kafka.api.admin.cluster.DescribeControllersHandler.Controllers;
+import milena.kafka.api.admin.config.Certificates;
+import milena.kafka.api.admin.config.ConfigWiring;
+import milena.kafka.api.user.UserWiring;
+import milena.kafka.api.wiring.Api;
+import milena.kafka.api.wiring.ApiParts;
+import milena.kafka.api.wiring.ApiTable;
+import milena.kafka.server.LoginWiring;
+import milena.kafka.server.SaslAuthenticateHandler;
+import milena.kafka.server.SaslHandshakeHandler;
+import milena.metadata.MemberNode;
+import milena.node.actors.NodeCore;
+import milena.node.logging.LogbackLevels;
+import milena.node.network.NodePort;
+import milena.node.network.QuorumPeers;
+import milena.node.settings.Remoting;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.server.authorizer.Authorizer;
+
+/** Joins the APIs that a controller listener serves, for {@code --bootstrap-controller}. */
+final class ControllerWiring {
+  /** The controller listener follows its files, but no settings that change. */
+  private static final Certificates UNCHANGED =
+      new Certificates() {
+        @Override
+        public void check(BrokerConfig next) {}
+
+        @Override
+        public void reload() {}
+      };
+
+  private ControllerWiring() {}
+
+  /** Tools wait until the node is up. The port of a broker serves only the logins of nodes. */
+  static ApiRegistry atStart(BrokerConfig config, CompletionStage<ApiRegistry> open) {
+    return config.isController()
+        ? ApiRegistry.atStart(announced(), open)
+        : new ApiRegistry(
+                Map.of(
+                    ApiKeys.SASL_HANDSHAKE,
+                    new SaslHandshakeHandler(),
+                    ApiKeys.SASL_AUTHENTICATE,
+                    new SaslAuthenticateHandler()))
+            .withApiVersions(() -> new ServedFeatures(List.of(), -1));
+  }
+
+  /** What Kafka's admin client sends to controllers. */
+  private static Set<ApiKeys> announced() {
+    Set<ApiKeys> keys = EnumSet.copyOf(LoginWiring.OF_CONTROLLERS);
+    keys.addAll(ClusterWiring.OF_CONTROLLERS);
+    keys.addAll(ConfigWiring.OF_CONTROLLERS);
+    keys.addAll(UserWiring.OF_CONTROLLERS);
+    return keys;
+  }
+
+  /**
+   * @param authorizer empty if everybody may do everything
+   */
+  static ApiRegistry of(
+      NodeCore core, QuorumPeers peers, NodePort port, Optional<Authorizer> authorizer) {
+    ApiParts parts = core.apiParts(new PartitionRegistry(), authorizer, core.blocking());
+    DescribeControllersHandler controllers =
+        new DescribeControllersHandler(
+            core.images(), authorizer, listener -> controllers(core, peers, port, listener));
+    List<List<Api<?>>> subjects =
+        List.of(
+            LoginWiring.apis(),
+            ClusterWiring.apis(parts, controllers),
+            ConfigWiring.apis(parts, true, LogbackLevels.ofThisProcess(), UNCHANGED),
+            UserWiring.apis(parts));
+    return new ApiTable(announced(), subjects, parts).forClients();
+  }
+
+  /**
+   * The metadata has only the address of each controller's first listener. At another, this node
+   * stands for the active controller, to which it passes changes on.
+   */
+  private static Controllers controllers(
+      NodeCore core, QuorumPeers peers, NodePort port, String listener) {
+    BrokerConfig config = core.config();
+    if (!listener.equals(config.listeners().controller())) {
+      Listener told = config.listeners().told(listener);
+      Address own =
+          new Address(
+              Remoting.reachable(told.host()),
+              told.port() == 0 ? port.addresses().get(listener).getPort() : told.port());
+      return new Controllers(Map.of(config.nodeId(), own), config.nodeId());
+    }
+    Map<Integer, Address> addresses = new TreeMap<>();
+    core.log()
+        .voters()
+        .keySet()
+        .forEach(id -> peers.address(id).ifPresent(at -> addresses.put(id, at)));
+    MemberNode self = core.run();
+    addresses.put(self.id(), new Address(self.host(), self.port()));
+    return new Controllers(addresses, core.log().quorum().leader());
+  }
+}

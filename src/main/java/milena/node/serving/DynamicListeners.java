@@ -1,0 +1,90 @@
+package milena.node.serving;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import milena.broker.controller.BrokerLifecycle;
+import milena.common.config.BrokerConfig;
+import milena.common.config.ListenerSecurity;
+import milena.common.config.ListenersConfig.Listener;
+import milena.common.config.SettingsException;
+import milena.kafka.server.KafkaServer;
+import milena.metadata.ImageSource;
+import milena.node.actors.BrokerParts;
+import milena.node.network.KafkaListeners;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies dynamic settings of listeners, connection limits and quotas. An open listener keeps its
+ * address until the node restarts.
+ */
+final class DynamicListeners {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
+  private final KafkaServer server;
+  private final BrokerParts parts;
+  private final CompletableFuture<ImageSource> images;
+
+  private DynamicListeners(
+      KafkaServer server, BrokerParts parts, CompletableFuture<ImageSource> images) {
+    this.server = server;
+    this.parts = parts;
+    this.images = images;
+  }
+
+  /** Applies the settings to the server from now on. */
+  static void follow(KafkaServer server, BrokerParts parts, CompletableFuture<ImageSource> images) {
+    DynamicListeners listeners = new DynamicListeners(server, parts, images);
+    parts
+        .core()
+        .images()
+        .subscribe(
+            (old, now) -> {
+              if (old.configs() != now.configs()) {
+                parts.core().forRequests().execute(listeners::apply);
+              }
+              if (old.security().quotas() != now.security().quotas()) {
+                server.limitClients(now.security().quotas());
+              }
+            });
+  }
+
+  private synchronized void apply() {
+    BrokerConfig config = parts.core().settings().broker();
+    Set<String> open = server.addresses().keySet();
+    if (open.isEmpty()) {
+      return; // the node is stopping
+    }
+    for (Listener listener : config.listeners().forClients()) {
+      if (!open.contains(listener.name())) {
+        open(config, listener);
+      }
+    }
+    Set<String> wanted =
+        config.listeners().forClients().stream().map(Listener::name).collect(Collectors.toSet());
+    for (String name : open) {
+      if (!wanted.contains(name)) {
+        server.close(name);
+        LOG.info("Listener {} is closed.", name);
+      }
+    }
+    parts
+        .lifecycle()
+        .tell(new BrokerLifecycle.Advertise(KafkaListeners.advertised(config, server)));
+    server.limitConnections(KafkaListeners.limits(config));
+    for (ListenerSecurity each : config.security().values()) {
+      server.secure(each);
+    }
+  }
+
+  private void open(BrokerConfig config, Listener listener) {
+    try {
+      server.open(KafkaListeners.serverListener(config, listener, images));
+      LOG.info("Listener {} is open.", listener);
+    } catch (IOException | SettingsException e) {
+      LOG.error("{}. The other listeners stay open.", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package milena.node.serving;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
+import milena.access.Requester;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.Connection;
+import milena.kafka.api.RequestBody;
+import milena.kafka.api.RequestContext;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Stands for the connection of requests from inside this JVM.
+ *
+ * @param id also names the client's software
+ */
+record InProcessConnection(
+    String id, String listenerName, Requester requester, ScheduledExecutorService eventLoop)
+    implements Connection {
+
+  /**
+   * Hands a request to its handler. Never throws: the stage fails instead.
+   *
+   * @param handlers finds the handler of an API; null if it isn't served
+   */
+  CompletionStage<? extends ApiMessage> send(
+      Function<ApiKeys, ApiHandler<ApiMessage>> handlers,
+      String clientId,
+      short version,
+      ApiMessage request) {
+    try {
+      ApiKeys api = ApiKeys.forId(request.apiKey());
+      ApiHandler<ApiMessage> handler = handlers.apply(api);
+      if (handler == null || !ApiRegistry.serves(api, version)) {
+        throw new UnsupportedVersionException(
+            "API " + api.id + " is not served in version " + version);
+      }
+      return handler.handle(context(api, version, clientId), request);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  RequestContext context(ApiKeys api, short version, String clientId) {
+    return new RequestContext(this, api, version, 0, clientId, System.nanoTime(), RequestBody.NONE);
+  }
+
+  @Override
+  public int clientPort() {
+    return 0;
+  }
+
+  @Override
+  public String clientSoftwareName() {
+    return "milena-" + id;
+  }
+
+  @Override
+  public String clientSoftwareVersion() {
+    return "";
+  }
+
+  @Override
+  public void clientSoftware(String name, String version) {}
+}

@@ -1,0 +1,111 @@
+package milena.node.serving;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import milena.broker.raft.MetadataLog;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.ApiRegistry;
+import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.MetadataEvent;
+import milena.node.actors.NodeCore;
+import milena.node.network.NodePort;
+import milena.node.network.NodeSecurity;
+import milena.node.network.QuorumPeers;
+import milena.node.network.StartupThread;
+import milena.node.plugins.NodeAuthorizer;
+import milena.node.settings.NodeConfig;
+import milena.node.settings.Remoting;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's side of the controller listener: its security, its port and the tools that it serves.
+ */
+public final class NodeNetwork implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
+  private final NodeConfig config;
+  private final NodeSecurity security;
+  private final Optional<NodePort> port;
+  private final CompletableFuture<ApiRegistry> tools = new CompletableFuture<>();
+
+  /** That of a node that is only a controller, once it is loaded. */
+  private final CompletableFuture<NodeAuthorizer> authorizer = new CompletableFuture<>();
+
+  /**
+   * @param log completed when the metadata log is open
+   * @throws StartFailure when the port is taken or can't be secured
+   */
+  public NodeNetwork(NodeConfig config, CompletableFuture<MetadataLog> log) {
+    this.config = config;
+    this.security = new NodeSecurity(config.broker(), config.voters(), log);
+    Supplier<ApiRegistry> atStart = () -> ControllerWiring.atStart(config.broker(), tools);
+    try {
+      boolean needsPort =
+          config.broker().isController() || security.isSecure() || config.voters().isEmpty();
+      this.port =
+          needsPort ? Optional.of(new NodePort(config, security, atStart)) : Optional.empty();
+    } catch (RuntimeException e) {
+      security.close();
+      throw e;
+    }
+  }
+
+  /** Empty on a broker whose plain remoting needs nothing but Akka. */
+  public Optional<NodePort> port() {
+    return port;
+  }
+
+  /** What a new cluster stores about its nodes' logins. */
+  public List<MetadataEvent> founding() {
+    return security.founding();
+  }
+
+  /**
+   * Serves Kafka's tools on a controller. The node doesn't wait for it, since the cluster works
+   * without them.
+   *
+   * @param broker has the authorizer if this node is a broker, too
+   */
+  public void serveTools(NodeCore core, QuorumPeers peers, Optional<BrokerNetwork> broker) {
+    if (!config.broker().isController()) {
+      return;
+    }
+    StartupThread.run(
+            "tools",
+            () -> {
+              Optional<Authorizer> judge =
+                  broker.isPresent() ? broker.get().authorizer() : startAuthorizer(core);
+              ApiRegistry apis = ControllerWiring.of(core, peers, port.orElseThrow(), judge);
+              port.orElseThrow().serve(apis);
+              return tools.complete(apis);
+            })
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                LOG.warn("This controller doesn't answer Kafka's tools: {}", failure.getMessage());
+              }
+            });
+  }
+
+  private Optional<Authorizer> startAuthorizer(NodeCore core) {
+    BrokerConfig settings = config.broker();
+    authorizer.complete(NodeAuthorizer.load(settings));
+    String listener = settings.listeners().controller();
+    Remoting at = config.remoting();
+    Endpoint own =
+        new Endpoint(at.host(), at.port(), settings.listeners().controllerProtocol().name);
+    return authorizer.join().start(core, Map.of(listener, own), listener);
+  }
+
+  @Override
+  public void close() {
+    port.ifPresentOrElse(NodePort::close, security::close);
+    authorizer.thenAccept(NodeAuthorizer::close);
+  }
+}

@@ -1,0 +1,18 @@
+package milena.node.serving;
+
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.admin.config.Certificates;
+import milena.kafka.server.KafkaServer;
+
+/** The certificates of a {@link KafkaServer}. */
+record ServerCertificates(KafkaServer server) implements Certificates {
+  @Override
+  public void check(BrokerConfig next) {
+    next.security().values().forEach(server::check);
+  }
+
+  @Override
+  public void reload() {
+    server.reloadCertificates();
+  }
+}

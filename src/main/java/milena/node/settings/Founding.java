@@ -1,0 +1,45 @@
+package milena.node.settings;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataEvent;
+import milena.node.storage.FormattedDirectory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a new cluster begins with: what Kafka's format tool left, and the users of the settings. */
+public final class Founding {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
+  private Founding() {}
+
+  /**
+   * The events that this node stores first if it founds the cluster; none if it can't.
+   *
+   * @param stored the metadata that the node has at its start
+   * @param ofLogins what a new cluster stores about its nodes' logins
+   */
+  public static List<MetadataEvent> events(
+      NodeConfig config, ClusterImage stored, List<MetadataEvent> ofLogins) {
+    if (!config.broker().isController()) {
+      return List.of();
+    }
+    if (stored.clusterId().isPresent()) {
+      if (!config.initialUsers().isEmpty()) {
+        LOG.info("{} has no effect: the cluster exists.", InitialUsers.SETTING);
+      }
+      return List.of();
+    }
+    List<MetadataEvent> events = new ArrayList<>(ofLogins);
+    Optional<FormattedDirectory> formatted =
+        FormattedDirectory.read(config.broker().directories().metadata());
+    formatted.map(FormattedDirectory::founding).ifPresent(events::addAll);
+    if (!config.voters().isEmpty()) {
+      formatted.flatMap(FormattedDirectory::otherLevels).ifPresent(LOG::warn);
+    }
+    events.addAll(config.initialUsers());
+    return events;
+  }
+}

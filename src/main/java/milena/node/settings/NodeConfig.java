@@ -1,0 +1,104 @@
+package milena.node.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import milena.common.Problems;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.common.config.QuorumConfig.Voter;
+import milena.metadata.SecurityEvent.ScramKeysSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's settings, parsed and checked.
+ *
+ * @param broker Kafka's settings
+ * @param own the settings under {@code milena}, with defaults
+ * @param initialUsers the SCRAM users of a new cluster
+ * @param voters see {@link InitialVoters#of}
+ * @param remoting the addresses of Akka's remoting
+ * @param stopTimeout the timeout of a clean stop
+ * @param remarks logs warnings about the settings
+ * @param problems the board of the run with these settings
+ */
+public record NodeConfig(
+    BrokerConfig broker,
+    Config own,
+    List<ScramKeysSet> initialUsers,
+    List<Voter> voters,
+    Remoting remoting,
+    Duration stopTimeout,
+    SettingsRemarks remarks,
+    Problems problems) {
+  private static final String JMX = "milena.jmx";
+  private static final String REMOTE_PORT = "milena.remote.port";
+  private static final Logger LOG = LoggerFactory.getLogger(NodeConfig.class);
+
+  /**
+   * @throws StartFailure when the settings are wrong, contradict each other or aren't supported
+   */
+  public static NodeConfig of(Settings settings) {
+    BrokerConfig.Parsed parsed = settings.parse();
+    try {
+      NodeConfig config = of(parsed.config(), settings.config());
+      config.remarks().tell(parsed);
+      settings.warnings().forEach(LOG::warn);
+      return config;
+    } catch (StartFailure e) {
+      throw new StartFailure(settings.withoutSecrets(e.getMessage()));
+    }
+  }
+
+  /**
+   * The same without a line in the log.
+   *
+   * @throws StartFailure when Milena's own settings are wrong, or nothing says who votes
+   */
+  public static NodeConfig of(BrokerConfig broker, Config own) {
+    List<Voter> voters = InitialVoters.of(broker);
+    HttpSettings.of(own);
+    try {
+      own.getBoolean(JMX);
+      int remotePort = own.getInt(REMOTE_PORT);
+      if (remotePort < 0 || remotePort > 65535) {
+        throw new StartFailure(REMOTE_PORT + ": there is no port " + remotePort + ".");
+      }
+      return new NodeConfig(
+          broker,
+          own,
+          InitialUsers.parse(own.getString(InitialUsers.SETTING)),
+          voters,
+          Remoting.of(broker, voters, remotePort),
+          own.getDuration("milena.stop-timeout"),
+          new SettingsRemarks(),
+          new Problems(broker.nodeId()));
+    } catch (ConfigException e) {
+      throw new StartFailure(e.getMessage(), e);
+    }
+  }
+
+  /** Whether JMX shows the node's metrics. */
+  public boolean showsJmx() {
+    return own.getBoolean(JMX);
+  }
+
+  /** This machine's host name. */
+  public static String ownHost() {
+    try {
+      return InetAddress.getLocalHost().getCanonicalHostName();
+    } catch (UnknownHostException e) {
+      return "localhost";
+    }
+  }
+
+  /** Without Milena's own settings, which may be secret. */
+  @Override
+  public String toString() {
+    return "NodeConfig[broker=%s, remoting=%s]".formatted(broker, remoting);
+  }
+}

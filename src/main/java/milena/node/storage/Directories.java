@@ -1,0 +1,331 @@
+package milena.node.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import milena.broker.partition.ReplicaDirectory;
+import milena.broker.raft.RaftSettings;
+import milena.common.FileErrors;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.log.disk.BootMark;
+import milena.log.disk.LogDirectory;
+import milena.log.disk.LogDirectory.Identity;
+import milena.metadata.PreviousStop;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's log directories, locked while it runs. The {@code meta.properties} of each names its
+ * node and cluster. A new directory gets the node's id at once, and the cluster's when that is
+ * known.
+ *
+ * <p>A broker starts without directories that can't be read, if at least one can.
+ */
+public final class Directories implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(Directories.class);
+
+  private final int nodeId;
+  private final List<Owned> owned = new ArrayList<>();
+
+  /** The directory with only the metadata log, if it is separate. */
+  private final List<Owned> forMetadata = new ArrayList<>();
+
+  /** The directories that can't be used. */
+  private final List<ReplicaDirectory> failed = new ArrayList<>();
+
+  private Directories(int nodeId) {
+    this.nodeId = nodeId;
+  }
+
+  /** The contents of the log directories. */
+  public record Loaded(List<ReplicaDirectory> directories, PreviousStop previousStop) {}
+
+  /** A locked directory and its identity; the cluster is null until {@link #join}. */
+  private static final class Owned {
+    final LogDirectory directory;
+    volatile Identity identity;
+
+    Owned(LogDirectory directory, Identity identity) {
+      this.directory = directory;
+      this.identity = identity;
+    }
+  }
+
+  /**
+   * Locks the log directories of a broker and the metadata directory of a controller, and creates
+   * missing ones.
+   *
+   * @throws StartFailure when one is locked, can't be used or belongs to another node
+   */
+  public static Directories of(BrokerConfig config) {
+    List<Path> logs = config.isBroker() ? config.directories().logs() : List.of();
+    return open(
+        config.nodeId(), logs, config.isController() ? config.directories().metadata() : null);
+  }
+
+  /**
+   * @param metadata the directory of the metadata log, or null
+   */
+  static Directories open(int nodeId, List<Path> logs, Path metadata) {
+    Directories directories = new Directories(nodeId);
+    try {
+      for (Path path : logs) {
+        try {
+          directories.open(path, directories.owned);
+        } catch (IOException e) {
+          boolean isLastOne = directories.owned.isEmpty() && path.equals(logs.get(logs.size() - 1));
+          directories.skip(path, e, isLastOne || path.equals(metadata));
+        }
+      }
+      if (metadata != null && !logs.contains(metadata)) {
+        try {
+          directories.open(metadata, directories.forMetadata);
+        } catch (IOException e) {
+          throw unusable(metadata, e);
+        }
+      }
+      directories.requireOneOfEach();
+      directories.requireOneCluster();
+      return directories;
+    } catch (RuntimeException e) {
+      directories.close();
+      throw e;
+    }
+  }
+
+  private void open(Path path, List<Owned> among) throws IOException {
+    LogDirectory directory;
+    try {
+      directory = LogDirectory.open(path);
+    } catch (LogDirectory.InUseException e) {
+      throw unusable(path, e);
+    }
+    try {
+      KafkaData.refuse(path);
+      among.add(new Owned(directory, identify(directory)));
+    } catch (IOException | RuntimeException e) {
+      directory.close();
+      throw e;
+    }
+  }
+
+  /** Returns the directory's identity; a new directory becomes this node's. */
+  private Identity identify(LogDirectory directory) throws IOException {
+    Path path = directory.path();
+    Identity found = directory.identity();
+    if (belongsToAnother(path, found)) {
+      throw new StartFailure(
+          "The log directory "
+              + path
+              + " belongs to node "
+              + found.nodeId()
+              + ", this is node "
+              + nodeId
+              + ": set node.id or log.dirs right.");
+    }
+    Identity now =
+        new Identity(
+            found == null ? null : found.clusterId(),
+            nodeId,
+            found == null || found.directoryId() == null ? Uuid.randomUuid() : found.directoryId());
+    if (!now.equals(found)) {
+      directory.writeIdentity(now);
+    }
+    return now;
+  }
+
+  private void skip(Path path, IOException cause, boolean isNeeded) {
+    if (isNeeded) {
+      throw unusable(path, cause);
+    }
+    LOG.error(
+        "The log directory {} can't be used: {}. The node starts without it, and its replicas are"
+            + " offline. Repair it and restart the node; or remove it from log.dirs, and the"
+            + " replicas are copied from other nodes.",
+        path,
+        FileErrors.reason(cause));
+    failed.add(ReplicaDirectory.failed(path, cause));
+  }
+
+  /** Whether another node has used it. Nodes that never joined a cluster don't count. */
+  private boolean belongsToAnother(Path path, Identity found) {
+    return found != null
+        && found.nodeId() >= 0
+        && found.nodeId() != nodeId
+        && (found.clusterId() != null || Files.exists(path.resolve(RaftSettings.DIRECTORY)));
+  }
+
+  private static StartFailure unusable(Path path, IOException cause) {
+    return new StartFailure(
+        "The log directory " + path + " can't be used: " + FileErrors.reason(cause) + ".", cause);
+  }
+
+  private List<Owned> each() {
+    return Stream.concat(owned.stream(), forMetadata.stream()).toList();
+  }
+
+  private void requireOneOfEach() {
+    Map<Uuid, Path> known = new HashMap<>();
+    for (Owned entry : each()) {
+      Path path = entry.directory.path();
+      Path other = known.put(entry.identity.directoryId(), path);
+      if (other != null) {
+        throw new StartFailure(
+            "The log directory "
+                + path
+                + " is a copy of "
+                + other
+                + ", with the same directory.id in meta.properties: take one of them out of"
+                + " log.dirs.");
+      }
+    }
+  }
+
+  private void requireOneCluster() {
+    for (Owned entry : each()) {
+      clusterId().ifPresent(id -> requireCluster(entry, id));
+    }
+  }
+
+  private static void requireCluster(Owned entry, String clusterId) {
+    String said = entry.identity.clusterId();
+    if (said != null && !said.equals(clusterId)) {
+      throw new StartFailure(
+          "The log directory "
+              + entry.directory.path()
+              + " belongs to the cluster "
+              + said
+              + ", this node to "
+              + clusterId
+              + ": set log.dirs right, or remove what is in it.");
+    }
+  }
+
+  /** The cluster that the directories belong to; empty if they are all new. */
+  public Optional<String> clusterId() {
+    return each().stream()
+        .map(entry -> entry.identity.clusterId())
+        .filter(Objects::nonNull)
+        .findFirst();
+  }
+
+  /**
+   * Assigns the directories to the cluster.
+   *
+   * @throws StartFailure when one belongs to another cluster
+   */
+  public synchronized void join(String clusterId) {
+    for (Owned entry : each()) {
+      requireCluster(entry, clusterId);
+      if (entry.identity.clusterId() == null) {
+        entry.identity = new Identity(clusterId, nodeId, entry.identity.directoryId());
+        try {
+          entry.directory.writeIdentity(entry.identity);
+        } catch (IOException e) {
+          throw unusable(entry.directory.path(), e);
+        }
+        LOG.info(
+            "Log directory {} now belongs to node {} of cluster {}.",
+            entry.directory.path(),
+            nodeId,
+            clusterId);
+      }
+    }
+  }
+
+  /**
+   * Refuses to start a new metadata log beside existing partitions, which it would delete as
+   * unknown.
+   *
+   * @param metadataLog the path of the metadata log, which may not exist
+   */
+  public void requireMetadataLog(Path metadataLog) {
+    if (Files.notExists(metadataLog) && holdPartitions()) {
+      throw new StartFailure(
+          "The log directories "
+              + owned.stream().map(entry -> entry.directory.path()).toList()
+              + " hold partitions, but the metadata log that knows them is not in "
+              + metadataLog.getParent()
+              + ": set metadata.log.dir and log.dirs as they were.");
+    }
+  }
+
+  public boolean holdPartitions() {
+    for (Owned entry : owned) {
+      try {
+        if (!entry.directory.partitions().isEmpty()) {
+          return true;
+        }
+      } catch (IOException e) {
+        throw unusable(entry.directory.path(), e);
+      }
+    }
+    return false;
+  }
+
+  /** The ids of the directories, in the order of {@code log.dirs}. */
+  public List<Uuid> ids() {
+    return owned.stream().map(entry -> entry.identity.directoryId()).toList();
+  }
+
+  /**
+   * Loads the directories after {@link #join}, and removes the marks of a clean stop. The worst
+   * directory decides how the previous run ended.
+   */
+  public Loaded read() {
+    List<ReplicaDirectory> read = new ArrayList<>();
+    boolean sameBoot = true;
+    for (Owned entry : List.copyOf(owned)) {
+      try {
+        sameBoot &= BootMark.replace(entry.directory.path());
+        read.add(ReplicaDirectory.load(entry.directory, entry.identity.directoryId()));
+      } catch (IOException e) {
+        drop(entry, e);
+      }
+    }
+    boolean isClean = read.stream().allMatch(each -> each.cleanStopEpoch().isPresent());
+    read.addAll(failed);
+    return new Loaded(
+        read,
+        isClean ? PreviousStop.CLEAN : sameBoot ? PreviousStop.PROCESS_CRASH : PreviousStop.LOSSY);
+  }
+
+  private void drop(Owned entry, IOException cause) {
+    skip(entry.directory.path(), cause, owned.size() == 1);
+    owned.remove(entry);
+    close(entry);
+  }
+
+  public List<LogDirectory> all() {
+    return owned.stream().map(entry -> entry.directory).toList();
+  }
+
+  /** Releases the locks. */
+  @Override
+  public synchronized void close() {
+    each().forEach(Directories::close);
+    owned.clear();
+    forMetadata.clear();
+  }
+
+  private static void close(Owned entry) {
+    try {
+      entry.directory.close();
+    } catch (IOException e) {
+      LOG.warn(
+          "Can't release the lock of log directory {} ({}); it ends with this process.",
+          entry.directory.path(),
+          e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package milena.node.storage;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import milena.broker.partition.ReplicaDirectory;
+import milena.common.FileErrors;
+import milena.common.Problem;
+import milena.common.Problem.Kind;
+import milena.common.Problems;
+
+/** Reports a node's disks that are nearly full, full, or have failed. Thread-safe. */
+public final class DiskWatch {
+  /** A disk is nearly full below this and below {@link #LOW_PERCENT}. */
+  private static final long LOW_BYTES = 1L << 30;
+
+  private static final int LOW_PERCENT = 5;
+
+  private final Problems problems;
+
+  public DiskWatch(Problems problems) {
+    this.problems = problems;
+  }
+
+  /** Asks the system for the free space, which may block. */
+  public void look(Collection<Path> directories) {
+    for (Path directory : directories) {
+      File file = directory.toFile();
+      space(directory, file.getUsableSpace(), file.getTotalSpace());
+    }
+  }
+
+  /**
+   * @param totalBytes 0 if the system can't tell
+   */
+  void space(Path directory, long freeBytes, long totalBytes) {
+    String key = "space " + directory;
+    long lowBytes = Math.min(LOW_BYTES, totalBytes / 100 * LOW_PERCENT);
+    if (freeBytes >= 0 && freeBytes < lowBytes) {
+      String text =
+          "The disk of node %d is nearly full: %s has less than %d MiB left. Free space, shorten retention or move partitions: a directory on a full disk goes offline."
+              .formatted(problems.nodeId(), directory, (lowBytes >> 20) + 1);
+      problems.report(key, new Problem(Kind.DISK_LOW, problems.nodeId(), text));
+    } else if (freeBytes > lowBytes + lowBytes / 2) { // so that it doesn't come and go
+      problems.end(key, "The disk of %s has room again.".formatted(directory));
+    }
+  }
+
+  /** A log directory is offline until the node restarts. */
+  public void failed(ReplicaDirectory directory) {
+    directory
+        .failure()
+        .ifPresent(
+            cause ->
+                failed(
+                    directory.path(), "Log directory %s is offline".formatted(directory), cause));
+  }
+
+  /**
+   * @param effect what the node can't do any more
+   */
+  public void failed(Path directory, String effect, IOException cause) {
+    String reason = FileErrors.reason(cause);
+    boolean isFull =
+        reason.contains("No space left")
+            || reason.contains("quota exceeded")
+            || reason.contains("is full");
+    String text =
+        (isFull
+                ? "The disk of node %d is full. %s: %s. Free space there, and restart the node."
+                : "A disk of node %d has failed. %s: %s. Mend it, and restart the node.")
+            .formatted(problems.nodeId(), effect, reason);
+    problems.report("disk " + directory, new Problem(Kind.DISK_FAILED, problems.nodeId(), text));
+  }
+}

@@ -1,0 +1,57 @@
+package milena.node.network;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import milena.common.StartFailure;
+import milena.node.settings.Remoting;
+import milena.node.settings.Settings;
+import org.junit.Assert;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+public class NodeSystemTest extends JUnitSuite {
+
+  @Test
+  public void aTakenPortIsNamedInOneLine() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      int port = taken.getLocalPort();
+      Remoting remoting = new Remoting("127.0.0.1", port, "127.0.0.1", port);
+      StartFailure refusal =
+          Assert.assertThrows(
+              StartFailure.class,
+              () ->
+                  NodeSystem.start(
+                      Behaviors.empty(),
+                      Settings.of(Map.of()).config(),
+                      remoting,
+                      List.of(),
+                      Optional.empty()));
+      assertEquals(
+          "This node can't listen for other nodes at 127.0.0.1:"
+              + port
+              + ": another program uses this port. End it, or choose another port.",
+          refusal.getMessage());
+    }
+  }
+
+  /**
+   * Akka ends an actor system whose connections to one node restart too often. Each of the two
+   * lanes for messages fails after three tries, with pauses that double.
+   */
+  @Test
+  public void anAbsentNodeDoesNotEndTheOthers() {
+    Config akka = Settings.of(Map.of()).config().getConfig("milena.akka.remote.artery.advanced");
+    long failsAfterMs = 7 * akka.getDuration("outbound-restart-backoff").toMillis();
+    long countedMs = akka.getDuration("outbound-restart-timeout").toMillis();
+    long restarts = 2 * (countedMs / failsAfterMs + 1);
+    assertTrue(restarts + " restarts", restarts <= 5);
+  }
+}

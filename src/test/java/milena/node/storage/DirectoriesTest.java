@@ -1,0 +1,151 @@
+package milena.node.storage;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNotEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import milena.broker.partition.ReplicaDirectory;
+import milena.broker.raft.RaftSettings;
+import milena.common.StartFailure;
+import milena.metadata.PreviousStop;
+import org.apache.kafka.common.Uuid;
+import org.junit.Assert;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.function.ThrowingRunnable;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Which node and cluster log directories belong to. */
+public class DirectoriesTest extends JUnitSuite {
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+
+  @Test
+  public void aNewDirectoryGetsAnIdAtOnceAndItsClusterLater() throws Exception {
+    List<Uuid> ids;
+    try (Directories directories = Directories.open(1, paths("a", "b"), null)) {
+      ids = directories.ids();
+      assertNotEquals(ids.get(0), ids.get(1));
+      assertEquals(Optional.empty(), directories.clusterId());
+      directories.join("cluster-one");
+    }
+    try (Directories directories = Directories.open(1, paths("a", "b"), null)) {
+      assertEquals(ids, directories.ids());
+      assertEquals(Optional.of("cluster-one"), directories.clusterId());
+    }
+  }
+
+  @Test
+  public void anotherNodesDirectoryIsRefused() {
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      directories.join("cluster-one");
+    }
+    refuses(() -> Directories.open(2, paths("a"), null), "belongs to node 1, this is node 2");
+    refuses(() -> Directories.open(2, paths("b", "a"), null), "belongs to node 1, this is node 2");
+    Directories.open(2, paths("b"), null).close();
+  }
+
+  @Test
+  public void aDirectoryThatNoClusterHasUsedServesAnyNode() throws Exception {
+    Directories.open(1, paths("a", "b"), null).close();
+    Directories.open(2, paths("a"), null).close();
+    Files.createDirectories(paths("b").get(0).resolve(RaftSettings.DIRECTORY));
+    refuses(() -> Directories.open(2, paths("b"), null), "belongs to node 1, this is node 2");
+  }
+
+  @Test
+  public void apacheKafkasDataAreNamedAsSuchAndWhatItsToolHasFormattedIsNew() throws Exception {
+    Path metadata = Files.createDirectories(paths("a").get(0).resolve("__cluster_metadata-0"));
+    Files.createFile(metadata.resolve("00000000000000000000-0000000000.checkpoint"));
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      assertFalse(directories.holdPartitions());
+    }
+    Files.createFile(metadata.resolve("00000000000000000000.log"));
+    refuses(() -> Directories.open(1, paths("a"), null), "holds data of Apache Kafka");
+    Files.createDirectories(paths("b").get(0));
+    Files.writeString(paths("b").get(0).resolve("meta.properties"), "version=0\nbroker.id=1\n");
+    refuses(() -> Directories.open(1, paths("b"), null), "holds data of Apache Kafka");
+  }
+
+  @Test
+  public void anotherClustersDirectoryIsRefused() {
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      directories.join("cluster-one");
+      refuses(() -> directories.join("cluster-two"), "belongs to the cluster cluster-one");
+    }
+    try (Directories directories = Directories.open(1, paths("b"), null)) {
+      directories.join("cluster-two");
+    }
+    refuses(() -> Directories.open(1, paths("a", "b"), null), "belongs to the cluster cluster-two");
+  }
+
+  @Test
+  public void aCopyOfADirectoryIsRefusedBesideIt() throws Exception {
+    Directories.open(1, paths("a"), null).close();
+    Path copy = Files.createDirectory(paths("b").get(0));
+    Files.copy(paths("a").get(0).resolve("meta.properties"), copy.resolve("meta.properties"));
+    refuses(() -> Directories.open(1, paths("a", "b"), null), "is a copy of " + paths("a").get(0));
+  }
+
+  @Test
+  public void aDirectoryInUseIsRefused() {
+    try (Directories first = Directories.open(1, paths("a"), null)) {
+      assertEquals(1, first.ids().size());
+      refuses(() -> Directories.open(1, paths("a"), null), "a");
+    }
+    Directories.open(1, paths("a"), null).close();
+  }
+
+  @Test
+  public void partitionsWithoutTheirMetadataLogAreRefused() throws Exception {
+    Path metadataLog = folder.getRoot().toPath().resolve("a/metadata");
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      directories.requireMetadataLog(metadataLog);
+      Files.createDirectories(folder.getRoot().toPath().resolve("a/orders-0"));
+      refuses(() -> directories.requireMetadataLog(metadataLog), "hold partitions");
+      Files.createDirectories(metadataLog);
+      directories.requireMetadataLog(metadataLog);
+    }
+  }
+
+  @Test
+  public void aStopWithoutTheMarkIsACrashOfTheProcessWithinOneBoot() throws Exception {
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      assertEquals(PreviousStop.LOSSY, directories.read().previousStop());
+      assertEquals(PreviousStop.PROCESS_CRASH, directories.read().previousStop());
+      Files.writeString(folder.getRoot().toPath().resolve("a/milena.boot"), "another\n");
+      assertEquals(PreviousStop.LOSSY, directories.read().previousStop());
+      directories.all().get(0).markCleanShutdown(7);
+      assertEquals(PreviousStop.CLEAN, directories.read().previousStop());
+    }
+  }
+
+  @Test
+  public void aBrokerStartsWithoutADiskThatDoesNotWork() throws Exception {
+    Files.writeString(paths("broken").get(0), "a file where the directory should be");
+    try (Directories directories = Directories.open(1, paths("a", "broken"), null)) {
+      assertEquals(1, directories.ids().size());
+      List<ReplicaDirectory> read = directories.read().directories();
+      assertEquals(List.of(true, false), read.stream().map(ReplicaDirectory::isOnline).toList());
+      assertEquals(paths("broken").get(0), read.get(1).path());
+    }
+    refuses(() -> Directories.open(1, paths("broken"), null), "exists and is not a directory");
+    Files.writeString(paths("too").get(0), "another one");
+    refuses(() -> Directories.open(1, paths("broken", "too"), null), "too can't be used");
+  }
+
+  private List<Path> paths(String... names) {
+    return List.of(names).stream().map(folder.getRoot().toPath()::resolve).toList();
+  }
+
+  private static void refuses(ThrowingRunnable action, String because) {
+    StartFailure refusal = Assert.assertThrows(StartFailure.class, action);
+    assertTrue(refusal.getMessage(), refusal.getMessage().contains(because));
+    assertEquals(refusal.getMessage(), -1, refusal.getMessage().indexOf('\n'));
+  }
+}

@@ -1,0 +1,51 @@
+package milena.node.storage;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import milena.common.Problem;
+import milena.common.Problems;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+public class DiskWatchTest extends JUnitSuite {
+  private static final Path DATA = Path.of("/data");
+  private static final long MIB = 1 << 20;
+
+  private final Problems problems = new Problems(1);
+  private final DiskWatch disks = new DiskWatch(problems);
+
+  private List<Problem.Kind> after(long freeMib, long totalMib) {
+    disks.space(DATA, freeMib * MIB, totalMib * MIB);
+    return problems.all().stream().map(Problem::kind).toList();
+  }
+
+  @Test
+  public void aDiskIsNearlyFullUntilItClearlyHasRoom() {
+    assertEquals(List.of(), after(60, 1_000));
+    assertEquals(List.of(Problem.Kind.DISK_LOW), after(40, 1_000));
+    assertEquals(List.of(Problem.Kind.DISK_LOW), after(60, 1_000));
+    assertEquals(List.of(), after(90, 1_000));
+  }
+
+  @Test
+  public void aSmallShareOfALargeDiskIsEnough() {
+    assertEquals(List.of(), after(2_000, 1_000_000));
+  }
+
+  @Test
+  public void aDiskOfUnknownSizeIsNoProblem() {
+    assertEquals(List.of(), after(0, 0));
+  }
+
+  @Test
+  public void tellsAFullDiskFromABrokenOne() {
+    disks.failed(DATA, "It is offline", new IOException("No space left on device"));
+    disks.failed(Path.of("/other"), "It is offline", new IOException("Input/output error"));
+    String both = Problem.encode(problems.all());
+    assertTrue(both, both.matches("(?s).*is full.*Free space.*\n.*has failed.*Mend it.*"));
+  }
+}
