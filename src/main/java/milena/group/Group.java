@@ -31,6 +31,7 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
 import milena.group.offsets.CommittedOffsets;
+import milena.group.record.GroupRecords;
 import milena.group.sharemembers.ShareGroup;
 import milena.group.streams.StreamsGroup;
 import org.apache.kafka.common.Uuid;

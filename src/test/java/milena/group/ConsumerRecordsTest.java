@@ -27,6 +27,7 @@ import milena.group.modern.ModernEvent.MemberStored;
 import milena.group.modern.ModernEvent.TargetEpoch;
 import milena.group.modern.ModernEvent.TargetEpochStored;
 import milena.group.modern.ModernEvent.TargetStored;
+import milena.group.record.GroupRecords;
 import org.apache.kafka.common.Uuid;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;

@@ -34,6 +34,7 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
+import milena.group.record.GroupRecords;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 

@@ -24,6 +24,7 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent.TargetStored;
+import milena.group.record.GroupRecords;
 import milena.group.streams.GroupStatus;
 import milena.group.streams.StreamsMember.Endpoint;
 import milena.group.streams.StreamsRequest;

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import milena.group.GroupRecords;
+import milena.group.record.GroupRecords;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
 import milena.share.state.ShareStateRecords;

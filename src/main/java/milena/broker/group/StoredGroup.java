@@ -12,7 +12,6 @@ import milena.broker.coordinator.PendingReply;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.config.GroupsConfig;
 import milena.group.Group;
-import milena.group.GroupRecords;
 import milena.group.GroupView;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.TransactionEnded;
@@ -25,6 +24,7 @@ import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupTurn;
+import milena.group.record.GroupRecords;
 
 /** A {@link Group} whose events are records of {@code __consumer_offsets}. */
 final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, GroupView> {

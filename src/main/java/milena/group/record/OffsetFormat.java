@@ -1,124 +1,78 @@
 package milena.group.record;
 
-import milena.common.Encoding;
+import static milena.common.Codec.INT32;
+import static milena.common.Codec.INT64;
+import static milena.common.Codec.STRING;
+import static milena.common.Codec.UUID;
+
+import java.util.List;
+import milena.common.Codec;
+import milena.common.FieldCursor;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.OffsetPending;
 import milena.group.message.GroupEvent.OffsetRemoved;
 import milena.group.message.GroupEvent.OffsetStored;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.Readable;
-import org.apache.kafka.common.protocol.Writable;
 
 /**
  * Committed offsets. Those of a transaction are stored like others, in batches of its producer; its
- * marker is no record of a group.
- *
- * <pre>
- *   key 0, 1:  topic string, partition int32
- *   value:     version int16, then
- *              1: offset int64, metadata string, committed int64, expires int64
- *              3: offset int64, leader epoch int32, metadata string, committed int64
- *              4: as 3 with compact strings, and tag 0: topic id
- * </pre>
- *
- * <p>Writes version 4, or 1 for offsets with their own expiry, as Kafka 4 does.
+ * marker is no record of a group. Writes version 4, or 1 for offsets with their own expiry, as
+ * Kafka 4 does.
  */
-public final class OffsetFormat implements RecordFormat {
-  private static final short KEY = 1;
-  private static final short WITH_EXPIRY = 1;
-  private static final short FLEXIBLE = 4;
-  private static final int TOPIC_ID_TAG = 0;
+final class OffsetFormat {
+  private static final int WITH_EXPIRY = 1;
+  private static final int WITH_LEADER_EPOCH = 3;
+  private static final int FLEXIBLE = 4;
 
-  @Override
-  public boolean reads(short keyType) {
-    return keyType >= 0 && keyType <= KEY;
+  /** Key 0 is an older name for key 1. */
+  static final List<RecordType<?, ?>> TYPES = List.of(type(1), type(0));
+
+  private OffsetFormat() {}
+
+  private static RecordType<TopicPartition, CommittedOffset> type(int keyType) {
+    return new RecordType<>(
+        keyType,
+        GroupEvent.class,
+        Codec.struct(OffsetFormat::partition),
+        OffsetFormat::partitionOf,
+        Codec.struct(OffsetFormat::offset),
+        event -> stored(event).offset(),
+        (at, offset) ->
+            offset == null
+                ? new OffsetRemoved(at.topic(), at.partition())
+                : new OffsetStored(at.topic(), at.partition(), offset));
   }
 
-  @Override
-  public boolean writes(GroupEvent event) {
-    return event.type() == null;
-  }
-
-  @Override
-  public short keyType(GroupEvent event) {
-    return KEY;
-  }
-
-  @Override
-  public void writeKey(GroupEvent event, Writable out) {
-    if (event instanceof OffsetRemoved removed) {
-      writeKey(removed.topic(), removed.partition(), out);
-    } else {
-      OffsetStored stored = stored(event);
-      writeKey(stored.topic(), stored.partition(), out);
-    }
-  }
-
-  private static void writeKey(String topic, int partition, Writable out) {
-    Encoding.writeString(out, topic, false);
-    out.writeInt(partition);
+  private static TopicPartition partitionOf(GroupEvent event) {
+    return event instanceof OffsetRemoved removed
+        ? new TopicPartition(removed.topic(), removed.partition())
+        : new TopicPartition(stored(event).topic(), stored(event).partition());
   }
 
   private static OffsetStored stored(GroupEvent event) {
     return event instanceof OffsetPending pending ? pending.offset() : (OffsetStored) event;
   }
 
-  @Override
-  public void writeValue(GroupEvent event, Writable out) {
-    write(stored(event).offset(), out);
+  private static TopicPartition partition(FieldCursor<TopicPartition> fields) {
+    return new TopicPartition(
+        fields.next(STRING, TopicPartition::topic), fields.next(INT32, TopicPartition::partition));
   }
 
-  @Override
-  public GroupEvent read(short keyType, Readable key, Readable value) {
-    String topic = Encoding.readString(key, false);
-    int partition = key.readInt();
-    return value == null
-        ? new OffsetRemoved(topic, partition)
-        : new OffsetStored(topic, partition, read(value));
-  }
-
-  private static void write(CommittedOffset offset, Writable out) {
-    boolean expires = offset.expireTimestampMs() != CommittedOffset.NEVER;
-    out.writeShort(expires ? WITH_EXPIRY : FLEXIBLE);
-    out.writeLong(offset.offset());
-    if (!expires) {
-      out.writeInt(offset.leaderEpoch());
-    }
-    Encoding.writeString(out, offset.metadata(), !expires);
-    out.writeLong(offset.commitTimestampMs());
-    if (expires) {
-      out.writeLong(offset.expireTimestampMs());
-    } else if (offset.topicId().equals(Uuid.ZERO_UUID)) {
-      out.writeUnsignedVarint(0);
-    } else {
-      out.writeUnsignedVarint(1);
-      out.writeUnsignedVarint(TOPIC_ID_TAG);
-      out.writeUnsignedVarint(2 * Long.BYTES);
-      out.writeUuid(offset.topicId());
-    }
-  }
-
-  private static CommittedOffset read(Readable in) {
-    short version = in.readShort();
-    boolean flexible = version >= FLEXIBLE;
-    long offset = in.readLong();
-    int leaderEpoch = version >= 3 ? in.readInt() : -1;
-    String metadata = Encoding.readString(in, flexible);
-    long committedMs = in.readLong();
-    long expiresMs = version == WITH_EXPIRY ? in.readLong() : CommittedOffset.NEVER;
-    Uuid topicId = Uuid.ZERO_UUID;
-    if (flexible) {
-      for (int tags = in.readUnsignedVarint(); tags > 0; tags--) {
-        int tag = in.readUnsignedVarint();
-        int size = in.readUnsignedVarint();
-        if (tag == TOPIC_ID_TAG) {
-          topicId = in.readUuid();
-        } else {
-          in.readArray(size);
-        }
-      }
-    }
-    return new CommittedOffset(offset, leaderEpoch, metadata, committedMs, expiresMs, topicId);
+  private static CommittedOffset offset(FieldCursor<CommittedOffset> fields) {
+    int version =
+        fields.version(
+            each -> each.expireTimestampMs() == CommittedOffset.NEVER ? FLEXIBLE : WITH_EXPIRY,
+            FLEXIBLE);
+    return new CommittedOffset(
+        fields.next(INT64, CommittedOffset::offset),
+        version >= WITH_LEADER_EPOCH ? fields.next(INT32, CommittedOffset::leaderEpoch) : -1,
+        fields.next(STRING, CommittedOffset::metadata),
+        fields.next(INT64, CommittedOffset::commitTimestampMs),
+        version == WITH_EXPIRY
+            ? fields.next(INT64, CommittedOffset::expireTimestampMs)
+            : CommittedOffset.NEVER,
+        fields.tag(0, UUID, CommittedOffset::topicId, Uuid.ZERO_UUID));
   }
 }

@@ -1,5 +1,6 @@
 /**
- * The formats in which Apache Kafka stores groups in {@code __consumer_offsets}, one for each kind
- * of groups and one for offsets.
+ * The records in which Apache Kafka stores groups in {@code __consumer_offsets}. Offsets and each
+ * kind of groups have a table of {@link milena.group.record.RecordType}s, and {@link
+ * milena.group.record.GroupRecords} writes and reads by these tables.
  */
 package milena.group.record;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import milena.common.Encoding;
+import milena.common.Codec;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
@@ -30,7 +30,7 @@ final class Fields extends ByteBufferAccessor {
   }
 
   String readNullableText() {
-    return Encoding.readString(this, true);
+    return Codec.STRING.read(this, true);
   }
 
   byte[] readBytes() {

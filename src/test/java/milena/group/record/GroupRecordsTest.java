@@ -1,4 +1,4 @@
-package milena.group;
+package milena.group.record;
 
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
