@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import milena.broker.group.GroupCoordinators;
 import milena.broker.share.state.ShareStateUpkeep;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.InternalTopics;
@@ -21,7 +22,6 @@ import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.data.DataWiring;
 import milena.kafka.api.group.CoordinatorTopic;
 import milena.kafka.api.group.FindCoordinatorHandler;
-import milena.kafka.api.group.GroupAccess;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.group.GroupWiring;
 import milena.kafka.api.share.delivery.ShareWiring;
@@ -107,7 +107,7 @@ public final class BrokerWiring {
   /** Makes the handlers, once. */
   ApiTable table(NodeTelemetry telemetry, Certificates certificates) {
     CoordinatorActors coordinators = node.coordinators();
-    GroupAccess groups = new GroupAccess(coordinators.groups());
+    GroupCoordinators groups = coordinators.groups();
     GroupProtocols protocols =
         new GroupProtocols(parts.images(), parts.config().groups().protocols());
     Executor readAhead = core.dispatcher(READ_AHEAD);
@@ -120,7 +120,7 @@ public final class BrokerWiring {
             stateTopic,
             coordinators.shareStates(),
             Stream.generate(this::brokers).limit(SHARE_STATE_CONNECTIONS).toList());
-    GroupStates groupStates = new GroupStates(coordinators.groups(), states);
+    GroupStates groupStates = new GroupStates(groups, states);
     FindCoordinatorHandler findCoordinator =
         new FindCoordinatorHandler(
             parts.images(),
@@ -146,7 +146,7 @@ public final class BrokerWiring {
                 findCoordinator,
                 groupStates::deleteAll),
             GroupWiring.ofOffsets(parts, groups, verifier),
-            StreamsWiring.apis(parts, coordinators.groups(), protocols),
+            StreamsWiring.apis(parts, groups, protocols),
             ShareGroupWiring.apis(parts, groups, protocols, groupStates, brokers()),
             ShareWiring.apis(parts, protocols, states, readAhead, core.metrics()),
             ShareStateWiring.apis(states),

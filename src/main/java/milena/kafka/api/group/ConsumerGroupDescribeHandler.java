@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
 import milena.group.consumer.ConsumerMember;
 import milena.group.consumer.ConsumerResponse;
@@ -30,7 +31,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** ConsumerGroupDescribe: the members of consumer groups, with what they have and will have. */
 record ConsumerGroupDescribeHandler(
-    GroupAccess groups, GroupProtocols protocols, ImageSource images)
+    GroupCoordinators groups, GroupProtocols protocols, ImageSource images)
     implements ApiHandler<ConsumerGroupDescribeRequestData> {
   private static final byte CLASSIC_MEMBER = 0;
   private static final byte CONSUMER_MEMBER = 1;

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
 import milena.group.consumer.ConsumerRequest;
 import milena.group.consumer.ConsumerResponse;
@@ -23,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** ConsumerGroupHeartbeat (KIP-848): members join with it, get their partitions, and leave. */
 record ConsumerGroupHeartbeatHandler(
-    GroupAccess groups, GroupProtocols protocols, PatternMatching patterns)
+    GroupCoordinators groups, GroupProtocols protocols, PatternMatching patterns)
     implements ApiHandler<ConsumerGroupHeartbeatRequestData> {
   /** From this version on, clients make their member ids. */
   private static final short WITH_OWN_MEMBER_ID = 1;

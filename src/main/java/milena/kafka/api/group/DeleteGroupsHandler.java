@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupResponse.Deleted;
 import milena.kafka.api.Answers;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param shareStates deletes what the share coordinator has of a group, if it is a share group
  */
 record DeleteGroupsHandler(
-    GroupAccess groups, Function<String, CompletionStage<Errors>> shareStates)
+    GroupCoordinators groups, Function<String, CompletionStage<Errors>> shareStates)
     implements ApiHandler<DeleteGroupsRequestData> {
   @Override
   public CompletionStage<DeleteGroupsResponseData> handle(

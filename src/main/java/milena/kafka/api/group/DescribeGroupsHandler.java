@@ -1,6 +1,7 @@
 package milena.kafka.api.group;
 
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse.Described;
 import milena.group.message.GroupResponse.Described.DescribedMember;
@@ -17,7 +18,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 
 /** DescribeGroups: the members of classic groups. */
-public record DescribeGroupsHandler(GroupAccess groups)
+public record DescribeGroupsHandler(GroupCoordinators groups)
     implements ApiHandler<DescribeGroupsRequestData> {
   private static final short WITH_AUTHORIZED_OPERATIONS = 3;
   private static final short WITH_GROUP_NOT_FOUND = 6;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import milena.broker.group.GroupCoordinators;
 import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.changes.GroupChanges;
@@ -37,7 +38,7 @@ public final class GroupWiring {
    */
   public static List<Api<?>> apis(
       ApiParts parts,
-      GroupAccess groups,
+      GroupCoordinators groups,
       GroupProtocols protocols,
       ClassicConfig classic,
       FindCoordinatorHandler findCoordinator,
@@ -81,7 +82,7 @@ public final class GroupWiring {
    * @param verifier asks transactions' coordinators before offsets are committed in a transaction
    */
   public static List<Api<?>> ofOffsets(
-      ApiParts parts, GroupAccess groups, TransactionVerifier verifier) {
+      ApiParts parts, GroupCoordinators groups, TransactionVerifier verifier) {
     ImageSource images = parts.images();
     TransactionVerifier patient = new PatientVerifier(verifier, parts.config().transactions());
     return List.of(

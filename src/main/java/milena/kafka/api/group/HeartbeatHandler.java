@@ -2,6 +2,7 @@ package milena.kafka.api.group;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupResponse.HeartbeatAnswered;
 import milena.kafka.api.ApiHandler;
@@ -11,7 +12,7 @@ import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Heartbeat: keeps a member's session alive, and tells it whether to rejoin. */
-record HeartbeatHandler(GroupAccess groups) implements ApiHandler<HeartbeatRequestData> {
+record HeartbeatHandler(GroupCoordinators groups) implements ApiHandler<HeartbeatRequestData> {
   @Override
   public CompletionStage<HeartbeatResponseData> handle(
       RequestContext context, HeartbeatRequestData request) {

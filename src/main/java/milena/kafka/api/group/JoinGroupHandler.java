@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import milena.broker.group.GroupCoordinators;
 import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Protocol;
@@ -24,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param freshIds generates the unique part of member ids
  */
-record JoinGroupHandler(GroupAccess groups, ClassicConfig config, Supplier<String> freshIds)
+record JoinGroupHandler(GroupCoordinators groups, ClassicConfig config, Supplier<String> freshIds)
     implements ApiHandler<JoinGroupRequestData> {
   private static final short WITH_REBALANCE_TIMEOUT = 1;
   private static final short WITH_REQUIRED_MEMBER_ID = 4;

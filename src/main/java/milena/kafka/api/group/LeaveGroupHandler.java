@@ -3,6 +3,7 @@ package milena.kafka.api.group;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupResponse.Left;
@@ -14,7 +15,7 @@ import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /** LeaveGroup: one member leaves or, from version 3, several. */
-record LeaveGroupHandler(GroupAccess groups) implements ApiHandler<LeaveGroupRequestData> {
+record LeaveGroupHandler(GroupCoordinators groups) implements ApiHandler<LeaveGroupRequestData> {
   private static final short WITH_MEMBERS = 3;
 
   @Override

@@ -3,6 +3,7 @@ package milena.kafka.api.group;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.group.GroupView;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -12,18 +13,18 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ListGroups: the groups that this node coordinates. */
-record ListGroupsHandler(GroupAccess groups) implements ApiHandler<ListGroupsRequestData> {
+record ListGroupsHandler(GroupCoordinators groups) implements ApiHandler<ListGroupsRequestData> {
   @Override
   public CompletionStage<ListGroupsResponseData> handle(
       RequestContext context, ListGroupsRequestData request) {
-    if (groups.coordinators().isLoading()) {
+    if (groups.isLoading()) {
       return CompletableFuture.completedFuture(
           new ListGroupsResponseData().setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code()));
     }
     return CompletableFuture.completedFuture(
         new ListGroupsResponseData()
             .setGroups(
-                groups.coordinators().list().stream()
+                groups.list().stream()
                     .filter(group -> passes(request.statesFilter(), group.state()))
                     .filter(group -> passes(request.typesFilter(), group.type().displayName()))
                     .map(ListGroupsHandler::listed)

@@ -2,6 +2,7 @@ package milena.kafka.api.group;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -16,7 +17,7 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetCommit, by topic name or, from version 10, by topic id. */
-record OffsetCommitHandler(GroupAccess groups, ImageSource images)
+record OffsetCommitHandler(GroupCoordinators groups, ImageSource images)
     implements ApiHandler<OffsetCommitRequestData> {
   private static final short WITH_GROUP_NOT_FOUND = 9;
   private static final short BY_TOPIC_ID = 10;

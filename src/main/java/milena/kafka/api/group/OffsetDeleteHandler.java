@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.DeleteOffsets;
 import milena.group.message.GroupRequest.DeleteOffsets.TopicAndPartition;
 import milena.group.message.GroupResponse.OffsetsDeleted;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetDelete: deletes offsets of topics that the group doesn't read. */
-record OffsetDeleteHandler(GroupAccess groups, ImageSource images)
+record OffsetDeleteHandler(GroupCoordinators groups, ImageSource images)
     implements ApiHandler<OffsetDeleteRequestData> {
   @Override
   public CompletionStage<OffsetDeleteResponseData> handle(

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupResponse.OffsetsFetched;
@@ -29,7 +30,7 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 
 /** OffsetFetch: of one group or, from version 8, several; from version 10 by topic id. */
-record OffsetFetchHandler(GroupAccess groups, ImageSource images)
+record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
     implements ApiHandler<OffsetFetchRequestData> {
   private static final short BY_TOPIC_ID = 10;
 

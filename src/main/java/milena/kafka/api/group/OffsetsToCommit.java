@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupResponse.OffsetsCommitted;
@@ -37,7 +38,7 @@ final class OffsetsToCommit {
   }
 
   /** Sends the request with these offsets, and completes when each has its answer. */
-  CompletionStage<Void> sendTo(GroupAccess groups, String groupId, GroupRequest request) {
+  CompletionStage<Void> sendTo(GroupCoordinators groups, String groupId, GroupRequest request) {
     return groups.ask(groupId, request, OffsetsCommitted.class, this::answer, this::refuse);
   }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import milena.broker.group.GroupCoordinators;
 import milena.group.consumer.ConsumerRequest.PatternsMatched;
 import milena.group.consumer.TopicPatterns;
 import milena.kafka.api.RequestContext;
@@ -37,7 +38,7 @@ final class PatternMatching {
   /** Longer patterns may take too long to compile for a connection's thread. */
   private static final int SHORT_PATTERN_CHARS = 1_000;
 
-  private final GroupAccess groups;
+  private final GroupCoordinators groups;
   private final ImageSource images;
   private final Optional<Authorizer> authorizer;
   private final Executor blocking;
@@ -51,7 +52,10 @@ final class PatternMatching {
    * @param authorizer empty if everybody may know all topics
    */
   PatternMatching(
-      GroupAccess groups, ImageSource images, Optional<Authorizer> authorizer, Executor blocking) {
+      GroupCoordinators groups,
+      ImageSource images,
+      Optional<Authorizer> authorizer,
+      Executor blocking) {
     this.groups = groups;
     this.images = images;
     this.authorizer = authorizer;
@@ -81,7 +85,7 @@ final class PatternMatching {
         Set<String> topics = topicsOf(pattern, groupId, image);
         matches.put(pattern, visible(question.context(), topics));
       }
-      groups.coordinators().ask(groupId, new PatternsMatched(matches, image.lastSequence()));
+      groups.ask(groupId, new PatternsMatched(matches, image.lastSequence()));
     } finally {
       if (!open.remove(groupId, question)) {
         blocking.execute(() -> answer(groupId)); // the group has asked again meanwhile

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse.Synced;
 import milena.kafka.api.ApiHandler;
@@ -14,7 +15,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** SyncGroup: answered when the leader's assignment is stored. */
-record SyncGroupHandler(GroupAccess groups) implements ApiHandler<SyncGroupRequestData> {
+record SyncGroupHandler(GroupCoordinators groups) implements ApiHandler<SyncGroupRequestData> {
   private static final short WITH_PROTOCOL = 5;
 
   @Override

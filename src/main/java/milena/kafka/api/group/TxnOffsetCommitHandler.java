@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.coordinator.Coordinators;
+import milena.broker.group.GroupCoordinators;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.common.ProducerIdAndEpoch;
@@ -33,7 +34,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * {@code __consumer_offsets} must belong to the transaction before the first offset is written.
  */
 record TxnOffsetCommitHandler(
-    GroupAccess groups,
+    GroupCoordinators groups,
     ImageSource images,
     PartitionRegistry replicas,
     TransactionVerifier verifier)

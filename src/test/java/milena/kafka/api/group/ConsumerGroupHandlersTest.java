@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import milena.broker.coordinator.CoordinatorWorld;
+import milena.broker.group.GroupCoordinators;
 import milena.group.GroupConfigs;
 import milena.group.consumer.ConsumerRequest;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
@@ -35,7 +36,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** The APIs of consumer groups (KIP-848), with a real coordinator. */
 public class ConsumerGroupHandlersTest extends JUnitSuite {
   private static CoordinatorWorld world;
-  private static GroupAccess groups;
+  private static GroupCoordinators groups;
   private static Uuid topicId;
 
   @BeforeClass
@@ -44,7 +45,7 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
     world.lead(1, 1);
     topicId = world.makeTopic("t");
     world.apply(FeatureLevels.withGroupProtocols());
-    groups = new GroupAccess(world.groups());
+    groups = world.groups();
     CoordinatorWorld.await(() -> !world.groups().list().isEmpty() || isServed());
   }
 

@@ -72,7 +72,7 @@ public class GroupHandlersTest extends JUnitSuite {
       new PartitionImage(List.of(1), List.of(Uuid.ZERO_UUID), List.of(1), List.of(), 1, 0, 0);
 
   private static CoordinatorWorld world;
-  private static GroupAccess groups;
+  private static GroupCoordinators groups;
   private static Uuid topicId;
   private static int fresh;
 
@@ -94,7 +94,7 @@ public class GroupHandlersTest extends JUnitSuite {
 
     world.lead(2, 1);
     topicId = world.makeTopic("t");
-    groups = new GroupAccess(world.groups());
+    groups = world.groups();
     // Enough groups for each partition to have some.
     for (int i = 0; i < 20; i++) {
       awaitCoordinator("nobodys-" + i);
@@ -236,7 +236,7 @@ public class GroupHandlersTest extends JUnitSuite {
 
       SyncGroupResponseData synced =
           call(
-              new SyncGroupHandler(new GroupAccess(loading.groups())),
+              new SyncGroupHandler(loading.groups()),
               (short) 5,
               syncOf("g", new JoinGroupResponseData().setMemberId("m"), (short) 5),
               new SyncGroupResponseData());

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import milena.broker.coordinator.CoordinatorWorld;
+import milena.broker.group.GroupCoordinators;
 import milena.broker.partition.PartitionRegistry;
 import milena.common.ProducerIdAndEpoch;
 import milena.group.GroupConfigs;
@@ -43,7 +44,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
       new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);
 
   private static CoordinatorWorld world;
-  private static GroupAccess groups;
+  private static GroupCoordinators groups;
 
   private final List<String> asked = new ArrayList<>();
   private Errors verified = Errors.NONE;
@@ -70,7 +71,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
     world = new CoordinatorWorld(GroupConfigs.DEFAULTS);
     world.lead(1, 1);
     world.makeTopic("t");
-    groups = new GroupAccess(world.groups());
+    groups = world.groups();
     CoordinatorWorld.await(() -> fetch("g", 9, false).error() == Errors.NONE);
   }
 

@@ -4,12 +4,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
 import milena.group.sharemembers.ShareRequest.ResetOffsets;
 import milena.group.sharemembers.ShareResponse.Initialization;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.group.GroupAccess;
 import milena.kafka.api.group.GroupProtocols;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** AlterShareGroupOffsets: sets the start offsets of a share group without members. */
 public record AlterShareGroupOffsetsHandler(
-    GroupAccess groups, GroupProtocols protocols, GroupStates states, ImageSource images)
+    GroupCoordinators groups, GroupProtocols protocols, GroupStates states, ImageSource images)
     implements ApiHandler<AlterShareGroupOffsetsRequestData> {
 
   @Override

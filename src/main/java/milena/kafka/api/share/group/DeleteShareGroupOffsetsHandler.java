@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.group.sharemembers.ShareRequest.DeleteStates;
 import milena.group.sharemembers.ShareResponse.Deletion;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.group.GroupAccess;
 import milena.kafka.api.group.GroupProtocols;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** DeleteShareGroupOffsets: has a share group without members forget topics. */
 public record DeleteShareGroupOffsetsHandler(
-    GroupAccess groups, GroupProtocols protocols, GroupStates states, ImageSource images)
+    GroupCoordinators groups, GroupProtocols protocols, GroupStates states, ImageSource images)
     implements ApiHandler<DeleteShareGroupOffsetsRequestData> {
 
   @Override

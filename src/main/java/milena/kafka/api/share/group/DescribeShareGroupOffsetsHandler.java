@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupType;
@@ -15,7 +16,6 @@ import milena.group.sharemembers.ShareResponse.Described;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.group.GroupAccess;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.lag.ClusterOffsets;
 import milena.metadata.ClusterImage;
@@ -37,7 +37,7 @@ import org.apache.kafka.common.protocol.Errors;
  * to read.
  */
 public record DescribeShareGroupOffsetsHandler(
-    GroupAccess groups,
+    GroupCoordinators groups,
     GroupProtocols protocols,
     GroupStates states,
     ImageSource images,

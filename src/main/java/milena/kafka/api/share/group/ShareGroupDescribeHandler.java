@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupType;
@@ -16,7 +17,6 @@ import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.group.GroupAccess;
 import milena.kafka.api.group.GroupProtocols;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** ShareGroupDescribe: the members of share groups. */
 public record ShareGroupDescribeHandler(
-    GroupAccess groups, GroupProtocols protocols, ImageSource images)
+    GroupCoordinators groups, GroupProtocols protocols, ImageSource images)
     implements ApiHandler<ShareGroupDescribeRequestData> {
   private static final String ASSIGNOR = "simple";
 

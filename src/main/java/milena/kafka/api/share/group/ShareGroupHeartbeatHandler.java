@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
 import milena.group.sharemembers.ShareRequest;
 import milena.group.sharemembers.ShareResponse;
 import milena.group.sharemembers.ShareResponse.Initialization;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.group.GroupAccess;
 import milena.kafka.api.group.GroupProtocols;
 import milena.share.state.ShareStateRequest;
 import org.apache.kafka.common.Uuid;
@@ -29,7 +29,7 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPart
  * are created that the group still lacks.
  */
 public record ShareGroupHeartbeatHandler(
-    GroupAccess groups, GroupProtocols protocols, GroupStates states)
+    GroupCoordinators groups, GroupProtocols protocols, GroupStates states)
     implements ApiHandler<ShareGroupHeartbeatRequestData> {
   private static final int MAX_MEMBER_ID = 36;
 

@@ -1,9 +1,9 @@
 package milena.kafka.api.share.group;
 
 import java.util.List;
+import milena.broker.group.GroupCoordinators;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.changes.GroupChanges;
-import milena.kafka.api.group.GroupAccess;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.permission.ShareGroupPermissions;
 import milena.kafka.api.wiring.Api;
@@ -21,7 +21,7 @@ public final class ShareGroupWiring {
    */
   public static List<Api<?>> apis(
       ApiParts parts,
-      GroupAccess groups,
+      GroupCoordinators groups,
       GroupProtocols protocols,
       GroupStates states,
       RequestSender brokers) {
