@@ -100,9 +100,11 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     Duration check = settings.session().dividedBy(CHECKS_PER_SESSION);
     timers.startTimerWithFixedDelay(Internal.CHECK_SESSIONS, check);
     settings
-        .balanceEvery()
+        .node()
+        .leaderBalance()
         .ifPresent(every -> timers.startTimerWithFixedDelay(Internal.BALANCE, every));
-    timers.startTimerWithFixedDelay(Internal.EXPIRE_TOKENS, settings.expireTokensEvery());
+    timers.startTimerWithFixedDelay(
+        Internal.EXPIRE_TOKENS, Duration.ofMillis(settings.node().tokens().checkMs()));
   }
 
   @Override

@@ -2,11 +2,14 @@ package milena.broker.controller;
 
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import milena.common.config.BrokerConfig;
 import milena.common.config.ConfigRules;
+import milena.common.config.ThrottleConfig;
 import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.ConfigDecisions;
 import milena.metadata.decision.DirectoryDecisions;
 import milena.metadata.decision.ElectionDecisions;
+import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.Reassignments;
 import milena.metadata.decision.TopicDecisions;
@@ -40,13 +43,19 @@ public final class Deciders {
     this.clockMs = clockMs;
     this.random = random;
     this.liveness = liveness;
-    this.brokers = new BrokerDecisions(settings.elections());
-    this.topics = new TopicDecisions(settings.topicDefaults(), rules, settings.policies());
-    this.configs = new ConfigDecisions(rules, settings.elections(), settings.policies());
-    this.elections = new ElectionDecisions(settings.elections());
-    this.inSync = new InSyncDecisions(settings.elections());
-    this.directories = new DirectoryDecisions(settings.elections());
-    this.reassignments = new Reassignments(settings.elections());
-    this.quotas = new MutationQuotas(settings.quotaWindows());
+    ElectionRules electionRules = settings.elections();
+    BrokerConfig.Topics defaults = settings.node().topics();
+    this.brokers = new BrokerDecisions(electionRules);
+    this.topics =
+        new TopicDecisions(
+            new TopicDecisions.TopicDefaults(defaults.partitions(), defaults.replicationFactor()),
+            rules,
+            settings.policies());
+    this.configs = new ConfigDecisions(rules, electionRules, settings.policies());
+    this.elections = new ElectionDecisions(electionRules);
+    this.inSync = new InSyncDecisions(electionRules);
+    this.directories = new DirectoryDecisions(electionRules);
+    this.reassignments = new Reassignments(electionRules);
+    this.quotas = new MutationQuotas(ThrottleConfig.of(settings.node().layers()).ofMutations());
   }
 }

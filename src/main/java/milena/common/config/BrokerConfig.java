@@ -1,7 +1,5 @@
 package milena.common.config;
 
-import static java.util.stream.Collectors.toUnmodifiableMap;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -9,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import milena.common.config.ListenersConfig.Listener;
 import org.apache.kafka.common.config.types.Password;
 
 /**
@@ -27,13 +24,13 @@ public record BrokerConfig(
     Map<String, ListenerSecurity> security,
     QuorumConfig quorum,
     Directories directories,
-    Network network,
+    NetworkConfig network,
     Topics topics,
     Upkeep upkeep,
     Replication replication,
     Liveness liveness,
     GroupsConfig groups,
-    Offsets offsets,
+    InternalTopic offsetsTopic,
     Transactions transactions,
     ShareState shareState,
     Tokens tokens,
@@ -99,113 +96,6 @@ public record BrokerConfig(
   public record Directories(List<Path> logs, Path metadata) {
     public Directories {
       logs = List.copyOf(logs);
-    }
-  }
-
-  /**
-   * Settings of sockets, connections and requests.
-   *
-   * @param connectTimeoutMs for connections to other brokers
-   */
-  public record Network(
-      Sockets sockets,
-      Connections connections,
-      Requests requests,
-      int fetchMaxBytes,
-      int fetchSessionSlots,
-      int requestTimeoutMs,
-      int connectTimeoutMs) {
-
-    /** The default; healthy brokers accept connections sooner. */
-    private static final int CONNECT_TIMEOUT_MS = 3000;
-
-    static Network of(ConfigLayers layers, ListenersConfig listeners) {
-      return new Network(
-          Sockets.of(layers),
-          Connections.of(layers, listeners),
-          Requests.of(layers),
-          layers.integer("fetch.max.bytes"),
-          layers.integer("max.incremental.fetch.session.cache.slots"),
-          layers.integer("request.timeout.ms"),
-          layers.integerOr("socket.connection.setup.timeout.ms", CONNECT_TIMEOUT_MS));
-    }
-  }
-
-  /**
-   * The sockets of listeners.
-   *
-   * @param sendBufferBytes -1 for the system's, as the next
-   * @param maxIdleMs after which a silent connection is closed; not positive for never
-   */
-  public record Sockets(int sendBufferBytes, int receiveBufferBytes, int backlog, long maxIdleMs) {
-    /**
-     * The default. If a client has a large receive window, the system would send MiB at once; they
-     * would leave the processor's cache before they are read, which costs both ends half as much
-     * again. With smaller buffers, clients with small windows need more refills.
-     */
-    private static final int SEND_BUFFER_BYTES = 768 << 10;
-
-    private static Sockets of(ConfigLayers layers) {
-      return new Sockets(
-          layers.integerOr("socket.send.buffer.bytes", SEND_BUFFER_BYTES),
-          layers.integer("socket.receive.buffer.bytes"),
-          layers.integer("socket.listen.backlog.size"),
-          layers.wide("connections.max.idle.ms"));
-    }
-  }
-
-  /**
-   * The most connections.
-   *
-   * @param max of all listeners together
-   * @param maxPerIpOverrides by address or host name
-   * @param maxCreationRate new connections a second on all listeners together
-   * @param ofListeners the limits of each listener, by its name
-   */
-  public record Connections(
-      int max,
-      int maxPerIp,
-      Map<String, Integer> maxPerIpOverrides,
-      int maxCreationRate,
-      Map<String, ListenerLimits> ofListeners) {
-    private static Connections of(ConfigLayers layers, ListenersConfig listeners) {
-      return new Connections(
-          layers.integer("max.connections"),
-          layers.integer("max.connections.per.ip"),
-          BrokerConfigParser.counts(layers.text("max.connections.per.ip.overrides")),
-          layers.integer("max.connection.creation.rate"),
-          listeners.bound().stream()
-              .map(Listener::name)
-              .collect(toUnmodifiableMap(name -> name, name -> ListenerLimits.of(layers, name))));
-    }
-  }
-
-  /**
-   * The largest requests.
-   *
-   * @param maxQueuedBytes of all requests together; not positive if the node chooses
-   */
-  public record Requests(
-      int maxBytes, long maxQueuedBytes, int maxDescribedPartitions, int telemetryMaxBytes) {
-    private static Requests of(ConfigLayers layers) {
-      return new Requests(
-          layers.integer("socket.request.max.bytes"),
-          layers.wide("queued.max.request.bytes"),
-          layers.integer("max.request.partition.size.limit"),
-          layers.integer("telemetry.max.bytes"));
-    }
-  }
-
-  /**
-   * A listener's connection limits; by default the broker's.
-   *
-   * @param maxCreationRate new connections a second
-   */
-  public record ListenerLimits(int maxConnections, int maxCreationRate) {
-    private static ListenerLimits of(ConfigLayers layers, String listener) {
-      return new ListenerLimits(
-          layers.integer(listener, "max.connections"),
-          layers.integer(listener, "max.connection.creation.rate"));
     }
   }
 
@@ -317,17 +207,6 @@ public record BrokerConfig(
     }
   }
 
-  /** The topic of committed offsets. */
-  public record Offsets(InternalTopic topic, int commitTimeoutMs, int loadBufferBytes) {
-
-    static Offsets of(ConfigLayers layers) {
-      return new Offsets(
-          InternalTopic.of(layers, "offsets.topic.", OptionalInt.empty()),
-          layers.integer("offsets.commit.timeout.ms"),
-          layers.integer("offsets.load.buffer.size"));
-    }
-  }
-
   /**
    * Transactions, their coordinators and their topic.
    *
@@ -342,7 +221,6 @@ public record BrokerConfig(
    */
   public record Transactions(
       InternalTopic topic,
-      int loadBufferBytes,
       int maxTimeoutMs,
       int idExpiryMs,
       int abortCheckMs,
@@ -351,10 +229,8 @@ public record BrokerConfig(
       int retryBackoffMs,
       int retryMaxMs) {
     static Transactions of(ConfigLayers layers) {
-      int minIsr = layers.integer("transaction.state.log.min.isr");
       return new Transactions(
-          InternalTopic.of(layers, "transaction.state.log.", OptionalInt.of(minIsr)),
-          layers.integer("transaction.state.log.load.buffer.size"),
+          InternalTopic.ofTransactions(layers),
           layers.integer("transaction.max.timeout.ms"),
           layers.integer("transactional.id.expiration.ms"),
           layers.integer("transaction.abort.timed.out.transaction.cleanup.interval.ms"),
@@ -369,22 +245,13 @@ public record BrokerConfig(
    * The share coordinator and its topic.
    *
    * @param updatesPerSnapshot how many changes of a state are stored before the whole state is
-   * @param writeTimeoutMs how long a write waits for the in-sync replicas
    * @param pruneMs interval of deleting records that are no longer needed
    */
-  public record ShareState(
-      InternalTopic topic,
-      int loadBufferBytes,
-      int updatesPerSnapshot,
-      int writeTimeoutMs,
-      int pruneMs) {
+  public record ShareState(InternalTopic topic, int updatesPerSnapshot, int pruneMs) {
     static ShareState of(ConfigLayers layers) {
-      int minIsr = layers.integer("share.coordinator.state.topic.min.isr");
       return new ShareState(
-          InternalTopic.of(layers, "share.coordinator.state.topic.", OptionalInt.of(minIsr)),
-          layers.integer("share.coordinator.load.buffer.size"),
+          InternalTopic.ofShareStates(layers),
           layers.integer("share.coordinator.snapshot.update.records.per.snapshot"),
-          layers.integer("share.coordinator.write.timeout.ms"),
           layers.integer("share.coordinator.state.topic.prune.interval.ms"));
     }
   }
@@ -408,14 +275,47 @@ public record BrokerConfig(
     }
   }
 
+  /**
+   * The topic in which a kind of coordinator stores.
+   *
+   * @param loadBufferBytes how much a coordinator reads at a time when it starts
+   * @param writeTimeoutMs how long a write waits for the in-sync replicas
+   */
   public record InternalTopic(
-      int partitions, short replicationFactor, int segmentBytes, OptionalInt minInSyncReplicas) {
-    private static InternalTopic of(ConfigLayers layers, String prefix, OptionalInt minIsr) {
+      int partitions,
+      short replicationFactor,
+      int segmentBytes,
+      OptionalInt minInSyncReplicas,
+      int loadBufferBytes,
+      int writeTimeoutMs) {
+    /** Clients give up waiting after this time, unless told otherwise. */
+    private static final int TRANSACTION_WRITE_TIMEOUT_MS = 30_000;
+
+    static InternalTopic ofOffsets(ConfigLayers layers) {
+      return of(layers, "offsets.topic.", "offsets.", layers.integer("offsets.commit.timeout.ms"));
+    }
+
+    private static InternalTopic ofTransactions(ConfigLayers layers) {
+      String prefix = "transaction.state.log.";
+      return of(layers, prefix, prefix, TRANSACTION_WRITE_TIMEOUT_MS);
+    }
+
+    private static InternalTopic ofShareStates(ConfigLayers layers) {
+      String prefix = "share.coordinator.";
+      return of(
+          layers, prefix + "state.topic.", prefix, layers.integer(prefix + "write.timeout.ms"));
+    }
+
+    private static InternalTopic of(
+        ConfigLayers layers, String topic, String coordinator, int writeTimeoutMs) {
+      boolean hasMinIsr = BrokerSettings.find(topic + "min.isr") != null;
       return new InternalTopic(
-          layers.integer(prefix + "num.partitions"),
-          (short) layers.integer(prefix + "replication.factor"),
-          layers.integer(prefix + "segment.bytes"),
-          minIsr);
+          layers.integer(topic + "num.partitions"),
+          (short) layers.integer(topic + "replication.factor"),
+          layers.integer(topic + "segment.bytes"),
+          hasMinIsr ? OptionalInt.of(layers.integer(topic + "min.isr")) : OptionalInt.empty(),
+          layers.integer(coordinator + "load.buffer.size"),
+          writeTimeoutMs);
     }
   }
 }

@@ -27,26 +27,4 @@ public interface ConfigRules {
 
   /** The value if the setting is not set; null if there is none. */
   String defaultValue(ConfigResource.Type type, String name);
-
-  /** Accepts everything, for tests. */
-  ConfigRules ANY =
-      new ConfigRules() {
-        @Override
-        public Outcome validate(
-            ConfigResource resource,
-            Map<String, String> settings,
-            Function<ConfigResource, Map<String, String>> stored) {
-          return Outcome.SUCCESS;
-        }
-
-        @Override
-        public boolean isList(ConfigResource.Type type, String name) {
-          return false;
-        }
-
-        @Override
-        public String defaultValue(ConfigResource.Type type, String name) {
-          return null;
-        }
-      };
 }

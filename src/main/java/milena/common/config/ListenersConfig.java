@@ -39,7 +39,7 @@ public record ListenersConfig(
   public record Listener(String name, String host, int port, SecurityProtocol protocol) {
     @Override
     public String toString() {
-      return name + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+      return name + "://" + new QuorumConfig.Address(host, port);
     }
   }
 

@@ -37,7 +37,7 @@ final class ListenersParser {
     checkBound(bound);
     checkControllers(bound, controllers);
     checkAdvertised(bound, advertised, controllers);
-    String interBroker = interBroker(bound, controllers, protocols);
+    String interBroker = interBroker(bound, controllers);
     return new ListenersConfig(
         bound, advertised, interBroker, controllers, ofControllers(controllers, protocols));
   }
@@ -193,9 +193,9 @@ final class ListenersParser {
     }
   }
 
-  private String interBroker(
-      List<Listener> bound, List<String> controllers, Map<String, SecurityProtocol> protocols) {
-    Optional<String> named = layers.optional("inter.broker.listener.name").map(n -> upper(n));
+  private String interBroker(List<Listener> bound, List<String> controllers) {
+    Optional<String> named =
+        layers.optional("inter.broker.listener.name").map(ListenersParser::upper);
     boolean byProtocol = layers.isSet("security.inter.broker.protocol");
     if (named.isPresent() && byProtocol) {
       problems.add(
@@ -214,8 +214,6 @@ final class ListenersParser {
               + " can't use among themselves");
     } else if (bound.stream().noneMatch(each -> each.name().equals(name))) {
       problems.add("inter.broker.listener.name: " + name + " is not among the names in listeners");
-    } else if (!protocols.containsKey(name)) {
-      problems.add("inter.broker.listener.name: there is no security protocol for " + name);
     }
     return name;
   }

@@ -26,7 +26,7 @@ public final class InternalTopics {
   public static NewTopic offsets(BrokerConfig config) {
     return topic(
         Topic.GROUP_METADATA_TOPIC_NAME,
-        config.offsets().topic(),
+        config.offsetsTopic(),
         Map.of("cleanup.policy", "compact", "compression.type", "producer"));
   }
 

@@ -3,7 +3,7 @@ package milena.kafka.server;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import milena.common.config.BrokerConfig.Sockets;
+import milena.common.config.NetworkConfig.Sockets;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.authentication.SecureListener;
 import milena.quota.ConnectionRates;

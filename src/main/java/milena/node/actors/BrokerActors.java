@@ -114,23 +114,19 @@ public final class BrokerActors {
   /** Called when the controller's gateway, the images and the listeners exist. */
   void begin(NodeCore present, Endpoints shown) {
     core = present;
-    coordinators =
-        new CoordinatorActors(config.broker(), present.images(), present.settings(), registry);
-    coordinators.metrics().forEach(present.metrics()::add);
-    present.metrics().add(host.counters());
-    present
-        .metrics()
+    coordinators = new CoordinatorActors(core, registry);
+    core.metrics().add(host.counters());
+    core.metrics()
         .add(
             new ReplicaGauges(
-                host, present.images(), present.settings(), config.broker().transactions()));
+                host, core.images(), core.settings(), config.broker().transactions()));
     endpoints = shown;
-    present
-        .images()
+    core.images()
         .subscribe(
             (old, now) -> {
               if (old.configs() != now.configs()) {
-                upkeep.change(present.settings().broker(now).upkeep());
-                throttles.change(now, ThrottleConfig.of(present.settings().broker(now).layers()));
+                upkeep.change(core.settings().broker(now).upkeep());
+                throttles.change(now, ThrottleConfig.of(core.settings().broker(now).layers()));
               }
             });
   }

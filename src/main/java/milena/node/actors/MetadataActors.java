@@ -7,7 +7,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -34,15 +33,11 @@ import milena.broker.raft.RatisMetadataLog;
 import milena.common.Problem;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
-import milena.common.config.LogConfig;
 import milena.common.config.SettingsRules;
-import milena.common.config.ThrottleConfig;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
-import milena.metadata.decision.ElectionRules;
-import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import milena.metrics.Metrics;
 import milena.node.network.QuorumPeers;
 import milena.node.settings.SharedSettings;
@@ -141,20 +136,13 @@ final class MetadataActors {
   }
 
   private Behavior<Controller.Command> gateway(MetadataLog log, List<MetadataEvent> founding) {
-    LogConfig topicDefaults = config.logConfig(Map.of());
     ControllerSettings controllerSettings =
         new ControllerSettings(
+            config,
             setup.directories().clusterId(),
             founding,
-            new TopicDefaults(config.topics().partitions(), config.topics().replicationFactor()),
-            Duration.ofMillis(config.liveness().sessionMs()),
-            new ElectionRules(
-                topicDefaults.minInSyncReplicas(), topicDefaults.uncleanLeaderElection()),
             setup.policies(),
-            config.leaderBalance(),
-            ThrottleConfig.of(config.layers()).ofMutations(),
-            SharedSettings.of(config),
-            Duration.ofMillis(config.tokens().checkMs()));
+            SharedSettings.of(config));
     PortProbe probe = new PortProbe(blocking);
     return ControllerGateway.create(
         log,

@@ -4,13 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.ImportedLog;
 import milena.broker.raft.RaftSettings;
 import milena.log.disk.DurableFiles;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Makes a node of Milena from one of Kafka. Its partitions stay as they are. A controller gets a
@@ -32,7 +31,7 @@ public final class Takeover {
       throw new IOException(
           metadata + " is there already: if this command was interrupted, delete it and repeat");
     }
-    delete(unfinished);
+    Utils.delete(unfinished.toFile());
     if (node.config().isController()) {
       FoundingLog.write(
           new RaftSettings(node.config().nodeId(), List.of(node.config().nodeId()), unfinished),
@@ -42,22 +41,12 @@ public final class Takeover {
       }
       Files.move(
           unfinished.resolve(RaftSettings.DIRECTORY), metadata, StandardCopyOption.ATOMIC_MOVE);
-      delete(unfinished);
+      Utils.delete(unfinished.toFile());
     }
     DurableFiles.forceDirectory(directory);
     Path old = node.metadataLog();
     Files.move(
         old, old.resolveSibling(old.getFileName() + SET_ASIDE), StandardCopyOption.ATOMIC_MOVE);
     DurableFiles.forceDirectory(directory);
-  }
-
-  private static void delete(Path directory) throws IOException {
-    if (Files.isDirectory(directory)) {
-      try (Stream<Path> all = Files.walk(directory)) {
-        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
-    }
   }
 }

@@ -15,6 +15,8 @@ import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig.Listener;
+import milena.common.config.NetworkConfig;
+import milena.common.config.QuorumConfig.Address;
 import milena.common.config.SettingsException;
 import milena.common.config.SimilarNames;
 import milena.common.config.ThrottleConfig;
@@ -63,7 +65,7 @@ public final class KafkaListeners {
   }
 
   private static ServerConfig settings(BrokerConfig config, CompletableFuture<ImageSource> images) {
-    BrokerConfig.Requests requests = config.network().requests();
+    NetworkConfig.Requests requests = config.network().requests();
     return new ServerConfig(
         config.listeners().forClients().stream()
             .map(listener -> serverListener(config, listener, images))
@@ -100,7 +102,7 @@ public final class KafkaListeners {
 
   /** The connection limits. Looks up host names, which may block. */
   public static ServerConfig.Limits limits(BrokerConfig config) {
-    BrokerConfig.Connections connections = config.network().connections();
+    NetworkConfig.Connections connections = config.network().connections();
     boolean several = config.listeners().forClients().size() > 1;
     String protectedListener = several ? config.listeners().interBroker() : "";
     Map<String, Integer> byListener = new HashMap<>();
@@ -137,7 +139,7 @@ public final class KafkaListeners {
   }
 
   /** By default a quarter of the heap, but at least the largest request. */
-  private static long queuedBytes(BrokerConfig.Requests requests) {
+  private static long queuedBytes(NetworkConfig.Requests requests) {
     return requests.maxQueuedBytes() > 0
         ? requests.maxQueuedBytes()
         : Math.max(requests.maxBytes(), Runtime.getRuntime().maxMemory() / 4);
@@ -164,11 +166,7 @@ public final class KafkaListeners {
   /** The endpoints as {@code bootstrap.servers}. */
   public static String bootstrapServers(Map<String, Endpoint> advertised) {
     return advertised.values().stream()
-        .map(
-            endpoint ->
-                (endpoint.host().contains(":") ? "[" + endpoint.host() + "]" : endpoint.host())
-                    + ":"
-                    + endpoint.port())
+        .map(endpoint -> new Address(endpoint.host(), endpoint.port()).toString())
         .collect(Collectors.joining(","));
   }
 

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.NetworkConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.SettingsException;
 import milena.common.config.ThrottleConfig;
@@ -93,7 +94,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
             REQUEST_BYTES_MAX, 2L * REQUEST_BYTES_MAX, REQUESTS_PER_CONNECTION),
         ServerConfig.Limits.NONE,
         ThrottleConfig.of(broker.layers()).ofClients(),
-        new BrokerConfig.Sockets(-1, -1, BACKLOG, broker.network().sockets().maxIdleMs()));
+        new NetworkConfig.Sockets(-1, -1, BACKLOG, broker.network().sockets().maxIdleMs()));
   }
 
   private KafkaServer bind(ServerConfig settings, Supplier<ApiRegistry> atStart)

@@ -40,33 +40,21 @@ public final class NodeAuthorizer implements AutoCloseable {
   private final Optional<AclDecisions> own;
   private final Optional<Authorizer> plugin;
 
-  private NodeAuthorizer(
-      BrokerConfig config, Optional<AclDecisions> own, Optional<Authorizer> plugin) {
-    this.config = config;
-    this.own = own;
-    this.plugin = plugin;
-  }
-
   /**
    * @throws StartFailure when the plug-in can't be loaded, or when nobody could ever add a rule
    */
-  public static NodeAuthorizer load(BrokerConfig config) {
-    Optional<AclDecisions> own = AclSettings.of(config);
+  public NodeAuthorizer(BrokerConfig config) {
+    this.config = config;
+    this.own = AclSettings.of(config);
     if (AclSettings.isOld(config)) {
       LOG.warn(
           "{} kept its rules in ZooKeeper. They don't come along: add them anew.",
           config.layers().text(AclSettings.CLASS_NAME));
     }
-    Optional<Authorizer> plugin =
+    this.plugin =
         own.isPresent()
             ? Optional.empty()
-            : config
-                .layers()
-                .optional(AclSettings.CLASS_NAME)
-                .map(
-                    name ->
-                        PolicyPlugins.load(config, AclSettings.CLASS_NAME, name, Authorizer.class));
-    return new NodeAuthorizer(config, own, plugin);
+            : PolicyPlugins.load(config, AclSettings.CLASS_NAME, Authorizer.class);
   }
 
   /**

@@ -36,31 +36,23 @@ public final class NodeTelemetry implements AutoCloseable {
   private final Optional<ClientMetrics> shown;
   private final List<MetricsReporter> plugins = new ArrayList<>();
 
-  private NodeTelemetry(BrokerConfig config, Optional<ClientMetrics> shown) {
-    this.config = config;
-    this.shown = shown;
-  }
-
   /**
    * Loads the plug-ins. A warning names those that can't be used.
    *
    * @param isShown whether the node shows clients' metrics itself
    */
-  public static NodeTelemetry load(BrokerConfig config, boolean isShown) {
-    NodeTelemetry loaded =
-        new NodeTelemetry(
-            config,
-            isShown ? Optional.of(new ClientMetrics(NodeTelemetry::nowMs)) : Optional.empty());
+  public NodeTelemetry(BrokerConfig config, boolean isShown) {
+    this.config = config;
+    this.shown = isShown ? Optional.of(new ClientMetrics(NodeTelemetry::nowMs)) : Optional.empty();
     for (String name : config.layers().list(SETTING)) {
       if (!name.equals(JmxReporter.class.getName())) {
         try {
-          loaded.add(PolicyPlugins.load(config, SETTING, name, MetricsReporter.class));
+          add(PolicyPlugins.load(config, SETTING, name, MetricsReporter.class));
         } catch (StartFailure e) {
           LOG.warn("{} The node goes on without it.", e.getMessage());
         }
       }
     }
-    return loaded;
   }
 
   private static long nowMs() {

@@ -33,18 +33,13 @@ public final class QuotaPlugin implements AutoCloseable {
   private final Optional<ClientQuotaCallback> plugin;
   private final String listener;
 
-  private QuotaPlugin(Optional<ClientQuotaCallback> plugin, String listener) {
-    this.plugin = plugin;
-    this.listener = listener;
-  }
-
   /**
    * @throws StartFailure when it can't be loaded
    */
-  public static QuotaPlugin load(BrokerConfig config) {
-    return new QuotaPlugin(
-        PolicyPlugins.load(config, "client.quota.callback.class", ClientQuotaCallback.class),
-        config.listeners().interBroker());
+  public QuotaPlugin(BrokerConfig config) {
+    this.plugin =
+        PolicyPlugins.load(config, "client.quota.callback.class", ClientQuotaCallback.class);
+    this.listener = config.listeners().interBroker();
   }
 
   /** Lets the plug-in choose the quotas of a server's clients, and tells it of the cluster. */

@@ -82,9 +82,9 @@ public final class BrokerNetwork {
    */
   public BrokerNetwork(BrokerConfig config, boolean showsClients) {
     this.config = config;
-    this.quotas = QuotaPlugin.load(config);
-    this.authorizer = NodeAuthorizer.load(config);
-    this.telemetry = NodeTelemetry.load(config, showsClients);
+    this.quotas = new QuotaPlugin(config);
+    this.authorizer = new NodeAuthorizer(config);
+    this.telemetry = new NodeTelemetry(config, showsClients);
     this.server =
         StartupThread.run(
             "bind",

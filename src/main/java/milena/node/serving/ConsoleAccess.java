@@ -29,39 +29,21 @@ import org.apache.kafka.server.authorizer.Authorizer;
 /**
  * The cluster as a user of the console may see it. Requests go to brokers inside the cluster, where
  * nobody is refused, so they pass the checks of Kafka's APIs here first.
+ *
+ * @param authorizer empty if the user may do everything
+ * @param connection stands for the user's, which has none
+ * @param listener the one whose clients the console lets in
  */
-final class ConsoleAccess implements ClusterAccess {
+record ConsoleAccess(
+    NodeCore core,
+    ReachableImage images,
+    BrokerLink link,
+    ApiTable apis,
+    Optional<Authorizer> authorizer,
+    InProcessConnection connection,
+    String listener)
+    implements ClusterAccess {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  private final NodeCore core;
-  private final ReachableImage images;
-  private final BrokerLink link;
-  private final ApiTable apis;
-  private final Optional<Authorizer> authorizer;
-  private final InProcessConnection connection;
-  private final String listener;
-
-  /**
-   * @param authorizer empty if the user may do everything
-   * @param connection stands for the user's, which has none
-   * @param listener the one whose clients the console lets in
-   */
-  ConsoleAccess(
-      NodeCore core,
-      ReachableImage images,
-      BrokerLink link,
-      ApiTable apis,
-      Optional<Authorizer> authorizer,
-      InProcessConnection connection,
-      String listener) {
-    this.listener = listener;
-    this.core = core;
-    this.images = images;
-    this.link = link;
-    this.apis = apis;
-    this.authorizer = authorizer;
-    this.connection = connection;
-  }
 
   @Override
   public ClusterImage image() {
@@ -86,11 +68,6 @@ final class ConsoleAccess implements ClusterAccess {
                 new Access(each, connection.context(ApiKeys.METADATA, (short) 0, connection.id())))
         .map(access -> access.visible(operation, type, names))
         .orElseGet(() -> new LinkedHashSet<>(names));
-  }
-
-  @Override
-  public String listener() {
-    return listener;
   }
 
   @Override

@@ -95,7 +95,7 @@ public final class NodeNetwork implements AutoCloseable {
 
   private Optional<Authorizer> startAuthorizer(NodeCore core) {
     BrokerConfig settings = config.broker();
-    authorizer.complete(NodeAuthorizer.load(settings));
+    authorizer.complete(new NodeAuthorizer(settings));
     String listener = settings.listeners().controller();
     Remoting at = config.remoting();
     Endpoint own =

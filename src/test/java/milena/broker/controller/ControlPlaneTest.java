@@ -21,8 +21,7 @@ import milena.broker.raft.MetadataLogs;
 import milena.broker.raft.RaftRpc;
 import milena.broker.raft.RaftSettings;
 import milena.broker.raft.RatisMetadataLog;
-import milena.common.config.ConfigRules;
-import milena.common.config.ThrottleConfig.Windows;
+import milena.common.config.TestSettings;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
@@ -30,9 +29,7 @@ import milena.metadata.ImageSource;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
-import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.Policies;
-import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
@@ -67,23 +64,25 @@ public class ControlPlaneTest extends JUnitSuite {
       images = MetadataSubscriber.start(log, behavior -> kit.spawn(behavior, "subscriber"));
       ControllerSettings settings =
           new ControllerSettings(
+              TestSettings.broker(
+                  Map.of(
+                      "num.partitions",
+                      3,
+                      "broker.session.timeout.ms",
+                      3000,
+                      "auto.leader.rebalance.enable",
+                      false)),
               Optional.empty(),
               List.of(),
-              new TopicDefaults(3, (short) 1),
-              Duration.ofSeconds(3),
-              new ElectionRules(1, false),
               Policies.NONE,
-              Optional.empty(),
-              new Windows(11, 1),
-              Map.of(),
-              Duration.ofHours(1));
+              Map.of());
       gateway =
           kit.spawn(
               TestSystems.gateway(
                   log,
                   ControllerFactory.of(
                       settings,
-                      ConfigRules.ANY,
+                      TestSettings.ANY_RULES,
                       () -> System.nanoTime() / 1_000_000,
                       new Random(1),
                       (host, port) ->

@@ -23,8 +23,7 @@ import milena.broker.raft.MetadataLog;
 import milena.broker.raft.MetadataLogs;
 import milena.broker.raft.QuorumGauges;
 import milena.common.Outcome;
-import milena.common.config.ConfigRules;
-import milena.common.config.ThrottleConfig.Windows;
+import milena.common.config.TestSettings;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterImage;
@@ -41,11 +40,9 @@ import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.TopicEvent.TopicCreated;
-import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.Policies;
 import milena.metadata.decision.ReadableMetadata;
-import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import milena.testing.ShownMetrics;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -81,20 +78,22 @@ public class ControllerBehaviorTest extends JUnitSuite {
     MetadataLogs.provide(kit.system(), log);
     ControllerSettings settings =
         new ControllerSettings(
+            TestSettings.broker(
+                Map.of(
+                    "broker.session.timeout.ms",
+                    SESSION.toMillis(),
+                    "auto.leader.rebalance.enable",
+                    false,
+                    "delegation.token.expiry.check.interval.ms",
+                    50)),
             Optional.of("given"),
             List.of(ADMIN),
-            new TopicDefaults(1, (short) 1),
-            SESSION,
-            new ElectionRules(1, false),
             Policies.NONE,
-            Optional.empty(),
-            new Windows(11, 1),
-            Map.of("super.users", "User:a", "a", "1"),
-            Duration.ofMillis(50));
+            Map.of("super.users", "User:a", "a", "1"));
     ControllerFactory factory =
         ControllerFactory.of(
             settings,
-            ConfigRules.ANY,
+            TestSettings.ANY_RULES,
             () -> nowMs.addAndGet(stepMs.get()),
             new Random(1),
             (host, port) -> CompletableFuture.completedFuture(finding),

@@ -7,13 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import milena.common.config.ThrottleConfig.Windows;
+import milena.common.config.TestSettings;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberEvent.NodePresent;
 import milena.metadata.MemberNode;
-import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.Policies;
-import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -25,16 +23,11 @@ public class LivenessDecisionsTest extends JUnitSuite {
   private final LivenessDecisions liveness =
       new LivenessDecisions(
           new ControllerSettings(
+              TestSettings.broker(Map.of("broker.session.timeout.ms", SESSION.toMillis())),
               Optional.empty(),
               List.of(),
-              new TopicDefaults(1, (short) 1),
-              SESSION,
-              new ElectionRules(1, false),
               Policies.NONE,
-              Optional.empty(),
-              new Windows(11, 1),
-              Map.of(),
-              Duration.ofHours(1)),
+              Map.of()),
           nowMs::get,
           -1,
           new ControllerCounts(),

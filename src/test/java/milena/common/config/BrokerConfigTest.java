@@ -70,8 +70,8 @@ public class BrokerConfigTest extends JUnitSuite {
     assertEquals(List.of(), config.quorum().voters());
     Path logs = Path.of("/tmp/kraft-combined-logs");
     assertEquals(new BrokerConfig.Directories(List.of(logs), logs), config.directories());
-    assertEquals(1, config.offsets().topic().replicationFactor());
-    assertEquals(50, config.offsets().topic().partitions());
+    assertEquals(1, config.offsetsTopic().replicationFactor());
+    assertEquals(50, config.offsetsTopic().partitions());
     assertEquals(LogConfig.DEFAULT, config.logConfig(Map.of()));
   }
 
@@ -312,15 +312,15 @@ public class BrokerConfigTest extends JUnitSuite {
     assertEquals(10, config.network().connections().max());
     assertEquals(
         Map.of(
-            "PLAINTEXT", new BrokerConfig.ListenerLimits(7, 5),
-            "CONTROLLER", new BrokerConfig.ListenerLimits(10, Integer.MAX_VALUE)),
+            "PLAINTEXT", new NetworkConfig.ListenerLimits(7, 5),
+            "CONTROLLER", new NetworkConfig.ListenerLimits(10, Integer.MAX_VALUE)),
         config.network().connections().ofListeners());
     BrokerConfig changed =
         config
             .withDynamic(Map.of("listener.name.plaintext.max.connections", "8"), Map.of())
             .config();
     assertEquals(
-        new BrokerConfig.ListenerLimits(8, 5),
+        new NetworkConfig.ListenerLimits(8, 5),
         changed.network().connections().ofListeners().get("PLAINTEXT"));
   }
 

@@ -6,9 +6,34 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import milena.common.Outcome;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** Kafka's defaults with some changes, by the settings' names. A wrong name or value fails. */
 public final class TestSettings {
+  /** Rules that accept every setting. */
+  public static final ConfigRules ANY_RULES =
+      new ConfigRules() {
+        @Override
+        public Outcome validate(
+            ConfigResource resource,
+            Map<String, String> settings,
+            Function<ConfigResource, Map<String, String>> stored) {
+          return Outcome.SUCCESS;
+        }
+
+        @Override
+        public boolean isList(ConfigResource.Type type, String name) {
+          return false;
+        }
+
+        @Override
+        public String defaultValue(ConfigResource.Type type, String name) {
+          return null;
+        }
+      };
+
   private TestSettings() {}
 
   /** A topic's settings. Segments below 1 MiB need {@code internal.segment.bytes}. */

@@ -1,7 +1,7 @@
 package milena.kafka.server;
 
 import java.util.List;
-import milena.common.config.BrokerConfig.Sockets;
+import milena.common.config.NetworkConfig.Sockets;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.server.ServerConfig.Limits;
 import milena.kafka.server.ServerConfig.Listener;

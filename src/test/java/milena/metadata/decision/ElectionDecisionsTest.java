@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
-import milena.common.config.ConfigRules;
+import milena.common.config.TestSettings;
 import milena.metadata.BrokerEvent;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
@@ -36,7 +36,7 @@ public class ElectionDecisionsTest extends JUnitSuite {
   private final ElectionDecisions elections = new ElectionDecisions(RULES);
   private final BrokerDecisions brokers = new BrokerDecisions(RULES);
   private final ConfigDecisions configs =
-      new ConfigDecisions(ConfigRules.ANY, RULES, Policies.NONE);
+      new ConfigDecisions(TestSettings.ANY_RULES, RULES, Policies.NONE);
 
   private static PartitionImage partition(
       List<Integer> isr, List<Integer> elr, int last, int leader) {

@@ -251,7 +251,7 @@ public class ReassignmentsTest extends JUnitSuite {
     TopicDecisions topics =
         new TopicDecisions(
             new TopicDecisions.TopicDefaults(1, (short) 1),
-            milena.common.config.ConfigRules.ANY,
+            milena.common.config.TestSettings.ANY_RULES,
             Policies.NONE);
     image =
         Images.after(

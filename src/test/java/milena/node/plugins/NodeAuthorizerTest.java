@@ -30,7 +30,7 @@ public class NodeAuthorizerTest extends JUnitSuite {
   private static void assertRefused(String reason, String... settings) {
     StartFailure refusal =
         Assert.assertThrows(
-            StartFailure.class, () -> NodeAuthorizer.load(CombinedNode.config(settings)));
+            StartFailure.class, () -> new NodeAuthorizer(CombinedNode.config(settings)));
     assertTrue(refusal.getMessage(), refusal.getMessage().contains(reason));
   }
 
@@ -43,11 +43,11 @@ public class NodeAuthorizerTest extends JUnitSuite {
 
   @Test
   public void kafkasNamesStandForMilenasOwn() {
-    NodeAuthorizer.load(CombinedNode.config()).close();
-    NodeAuthorizer.load(CombinedNode.config(OF_KAFKA, "super.users=User:a; User:CN=b,O=c")).close();
-    NodeAuthorizer.load(CombinedNode.config(OF_KAFKA, "allow.everyone.if.no.acl.found=true"))
+    new NodeAuthorizer(CombinedNode.config()).close();
+    new NodeAuthorizer(CombinedNode.config(OF_KAFKA, "super.users=User:a; User:CN=b,O=c")).close();
+    new NodeAuthorizer(CombinedNode.config(OF_KAFKA, "allow.everyone.if.no.acl.found=true"))
         .close();
-    NodeAuthorizer.load(
+    new NodeAuthorizer(
             CombinedNode.config(
                 "authorizer.class.name=kafka.security.authorizer.AclAuthorizer",
                 "super.users=User:a"))
@@ -56,7 +56,7 @@ public class NodeAuthorizerTest extends JUnitSuite {
 
   @Test
   public void aPluginGetsTheSettingsAndIsClosed() {
-    NodeAuthorizer.load(
+    new NodeAuthorizer(
             CombinedNode.config(
                 "authorizer.class.name=" + Plugin.class.getName(), "plugin.setting=x"))
         .close();

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Random;
 import milena.common.Outcome;
 import milena.common.StartFailure;
-import milena.common.config.ConfigRules;
+import milena.common.config.TestSettings;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -91,7 +91,7 @@ public class PolicyPluginsTest extends JUnitSuite {
 
   private static Outcome create(Policies policies, int partitions, Map<String, String> configs) {
     NewTopic topic = new NewTopic("t", partitions, (short) 1, List.of(), configs);
-    return new TopicDecisions(new TopicDefaults(1, (short) 1), ConfigRules.ANY, policies)
+    return new TopicDecisions(new TopicDefaults(1, (short) 1), TestSettings.ANY_RULES, policies)
         .create(oneBroker(), List.of(topic), new Random(1))
         .reply()
         .get(0)
@@ -112,7 +112,7 @@ public class PolicyPluginsTest extends JUnitSuite {
     assertEquals(
         Errors.POLICY_VIOLATION, create(policies, 1, Map.of("retention.ms", "1")).toError());
     ConfigDecisions configs =
-        new ConfigDecisions(ConfigRules.ANY, new ElectionRules(1, false), policies);
+        new ConfigDecisions(TestSettings.ANY_RULES, new ElectionRules(1, false), policies);
     assertEquals(Errors.NONE, alter(configs, "segment.ms"));
     assertEquals(Errors.POLICY_VIOLATION, alter(configs, "retention.ms"));
   }

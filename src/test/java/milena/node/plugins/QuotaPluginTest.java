@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Random;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
-import milena.common.config.ConfigRules;
+import milena.common.config.TestSettings;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
@@ -35,7 +35,7 @@ public class QuotaPluginTest extends JUnitSuite {
     assertEquals(
         "client.quota.callback.class: there is no ClientQuotaCallback named com.example.Missing."
             + " Put its jar on the CLASSPATH.",
-        Assert.assertThrows(StartFailure.class, () -> QuotaPlugin.load(config)).getMessage());
+        Assert.assertThrows(StartFailure.class, () -> new QuotaPlugin(config)).getMessage());
   }
 
   @Test
@@ -53,7 +53,7 @@ public class QuotaPluginTest extends JUnitSuite {
     ClusterImage image = ClusterImage.EMPTY.apply(new BrokerRegistered(broker));
     NewTopic topic = new NewTopic("t", 2, (short) 1, List.of(), Map.of());
     for (MetadataEvent event :
-        new TopicDecisions(new TopicDefaults(1, (short) 1), ConfigRules.ANY, Policies.NONE)
+        new TopicDecisions(new TopicDefaults(1, (short) 1), TestSettings.ANY_RULES, Policies.NONE)
             .create(image, List.of(topic), new Random(1))
             .events()) {
       image = image.apply(event);

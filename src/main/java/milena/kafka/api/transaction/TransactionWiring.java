@@ -38,8 +38,7 @@ public final class TransactionWiring {
             TransactionPermissions::addPartitions),
         Api.of(
             ApiKeys.ADD_OFFSETS_TO_TXN,
-            new AddOffsetsToTxnHandler(
-                parts.images(), access, config.offsets().topic().partitions()),
+            new AddOffsetsToTxnHandler(parts.images(), access, config.offsetsTopic().partitions()),
             TransactionPermissions::addOffsets),
         Api.of(
             ApiKeys.END_TXN,
