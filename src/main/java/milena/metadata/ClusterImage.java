@@ -73,6 +73,14 @@ public record ClusterImage(
     return topic == null ? null : topic.partition(id.partition());
   }
 
+  /** The id of a partition; null if it doesn't exist. */
+  public TopicIdPartition partitionId(String topicName, int index) {
+    TopicImage topic = topic(topicName);
+    return topic == null || topic.partition(index) == null
+        ? null
+        : new TopicIdPartition(topic.id(), index);
+  }
+
   /** Whether this incarnation of the broker is the registered one. */
   public boolean hasBroker(int id, long epoch) {
     BrokerImage broker = brokers.get(id);

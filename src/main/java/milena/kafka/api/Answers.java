@@ -2,10 +2,13 @@ package milena.kafka.api;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Combines the answers to the parts of a request. */
@@ -40,6 +43,20 @@ public final class Answers {
         return turn.thenCompose(done -> rest(questions, answers));
       }
     }
+  }
+
+  /** Asks about all parts at once, and completes with the answer for each. */
+  public static <K, T> CompletableFuture<Map<K, T>> byKey(
+      Collection<K> parts, Function<K, CompletionStage<T>> ask) {
+    Map<K, CompletableFuture<T>> asked = new HashMap<>();
+    parts.forEach(part -> asked.put(part, ask.apply(part).toCompletableFuture()));
+    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            done -> {
+              Map<K, T> answers = new HashMap<>();
+              asked.forEach((part, answer) -> answers.put(part, answer.join()));
+              return answers;
+            });
   }
 
   /** Completes with all answers, in order. */

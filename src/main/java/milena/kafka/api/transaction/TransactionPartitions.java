@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
-import milena.metadata.TopicImage;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.AddPartitions;
 import milena.transaction.message.TransactionRequest.AfterMarkers;
@@ -60,11 +59,7 @@ public record TransactionPartitions(ImageSource images, TransactionAccess transa
   private Set<TopicPartition> unknown(Set<TopicPartition> partitions) {
     ClusterImage image = images.current();
     return partitions.stream()
-        .filter(
-            each -> {
-              TopicImage topic = image.topic(each.topic());
-              return topic == null || topic.partition(each.partition()) == null;
-            })
+        .filter(each -> image.partitionId(each.topic(), each.partition()) == null)
         .collect(toUnmodifiableSet());
   }
 

@@ -1,6 +1,5 @@
 package milena.kafka.api.share.delivery;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +7,7 @@ import java.util.function.Predicate;
 import milena.broker.share.delivery.ShareHandle;
 import milena.broker.share.delivery.ShareLeaders;
 import milena.common.TopicIdPartition;
+import milena.kafka.api.Answers;
 import milena.kafka.api.data.LocalPartitions;
 import milena.metadata.TopicImage;
 import milena.share.delivery.Acknowledgement;
@@ -37,23 +37,15 @@ record ShareAcknowledgements(
       Map<TopicIdPartition, List<Acknowledgement>> all,
       boolean mayRenew,
       Predicate<String> mayRead) {
-    Map<TopicIdPartition, CompletableFuture<Errors>> answers = new HashMap<>();
-    all.forEach(
-        (id, each) -> {
-          Errors error = check(id, each, mayRenew, mayRead);
-          answers.put(
-              id,
-              error == Errors.NONE && !each.isEmpty()
-                  ? take(consumer, id, each)
-                  : CompletableFuture.completedFuture(error));
+    return Answers.byKey(
+        all.keySet(),
+        id -> {
+          List<Acknowledgement> its = all.get(id);
+          Errors error = check(id, its, mayRenew, mayRead);
+          return error == Errors.NONE && !its.isEmpty()
+              ? take(consumer, id, its)
+              : CompletableFuture.completedFuture(error);
         });
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              Map<TopicIdPartition, Errors> errors = new HashMap<>();
-              answers.forEach((id, answer) -> errors.put(id, answer.join()));
-              return errors;
-            });
   }
 
   private Errors check(

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 
 /** AlterShareGroupOffsets: sets the start offsets of a share group without members. */
 public record AlterShareGroupOffsetsHandler(
@@ -49,9 +50,7 @@ public record AlterShareGroupOffsetsHandler(
                     .thenApply(errors -> answer(request, image, errors)),
             error ->
                 CompletableFuture.completedStage(
-                    new AlterShareGroupOffsetsResponseData()
-                        .setErrorCode(error.code())
-                        .setErrorMessage(error.message())))
+                    AlterShareGroupOffsetsRequest.getErrorResponseData(error)))
         .thenCompose(answer -> answer);
   }
 
@@ -60,10 +59,10 @@ public record AlterShareGroupOffsetsHandler(
       AlterShareGroupOffsetsRequestData request, ClusterImage image) {
     Map<TopicIdPartition, Long> wanted = new HashMap<>();
     for (AlterShareGroupOffsetsRequestTopic topic : request.topics()) {
-      TopicImage known = image.topic(topic.topicName());
       for (AlterShareGroupOffsetsRequestPartition each : topic.partitions()) {
-        if (known != null && known.partition(each.partitionIndex()) != null) {
-          wanted.put(new TopicIdPartition(known.id(), each.partitionIndex()), each.startOffset());
+        TopicIdPartition id = image.partitionId(topic.topicName(), each.partitionIndex());
+        if (id != null) {
+          wanted.put(id, each.startOffset());
         }
       }
     }
@@ -83,10 +82,8 @@ public record AlterShareGroupOffsetsHandler(
         answer.setTopicId(known.id());
       }
       for (AlterShareGroupOffsetsRequestPartition each : topic.partitions()) {
-        Errors error =
-            known == null || known.partition(each.partitionIndex()) == null
-                ? Errors.UNKNOWN_TOPIC_OR_PARTITION
-                : errors.get(new TopicIdPartition(known.id(), each.partitionIndex()));
+        TopicIdPartition id = image.partitionId(topic.topicName(), each.partitionIndex());
+        Errors error = id == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : errors.get(id);
         answer
             .partitions()
             .add(

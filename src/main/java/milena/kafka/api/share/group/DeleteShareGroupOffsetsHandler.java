@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.Delete
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 
 /** DeleteShareGroupOffsets: has a share group without members forget topics. */
 public record DeleteShareGroupOffsetsHandler(
@@ -54,9 +55,7 @@ public record DeleteShareGroupOffsetsHandler(
                     .thenApply(errors -> answer(request, image, errors)),
             error ->
                 CompletableFuture.completedStage(
-                    new DeleteShareGroupOffsetsResponseData()
-                        .setErrorCode(error.code())
-                        .setErrorMessage(error.message())))
+                    DeleteShareGroupOffsetsRequest.getErrorDeleteResponseData(error)))
         .thenCompose(answer -> answer);
   }
 

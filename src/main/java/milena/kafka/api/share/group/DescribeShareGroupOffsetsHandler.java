@@ -1,7 +1,6 @@
 package milena.kafka.api.share.group;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import milena.kafka.lag.ClusterOffsets;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
+import milena.share.state.ShareStateResponse;
 import milena.share.state.ShareStateResponse.Summary;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -31,6 +31,7 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 
 /**
  * DescribeShareGroupOffsets: the start offsets of share groups, and how many records they have yet
@@ -66,11 +67,31 @@ public record DescribeShareGroupOffsetsHandler(
                 error == Errors.GROUP_ID_NOT_FOUND
                     ? describe(request, Set.of()) // as for OffsetFetch, no offsets are no error
                     : CompletableFuture.completedStage(
-                        new DescribeShareGroupOffsetsResponseGroup()
-                            .setGroupId(groupId)
-                            .setErrorCode(error.code())
-                            .setErrorMessage(error.message())))
+                        DescribeShareGroupOffsetsRequest.getErrorDescribedGroup(groupId, error)))
         .thenCompose(answer -> answer);
+  }
+
+  /** The partitions that the request names, or else all, by their topics' names. */
+  private static Map<String, List<Integer>> wanted(
+      DescribeShareGroupOffsetsRequestGroup request,
+      Set<TopicIdPartition> all,
+      ClusterImage image) {
+    Map<String, List<Integer>> wanted = new HashMap<>();
+    if (request.topics() != null) {
+      for (DescribeShareGroupOffsetsRequestTopic topic : request.topics()) {
+        wanted
+            .computeIfAbsent(topic.topicName(), name -> new ArrayList<>())
+            .addAll(topic.partitions());
+      }
+      return wanted;
+    }
+    for (TopicIdPartition each : all) {
+      TopicImage topic = image.topics().get(each.topicId());
+      if (topic != null) {
+        wanted.computeIfAbsent(topic.name(), name -> new ArrayList<>()).add(each.partition());
+      }
+    }
+    return wanted;
   }
 
   /**
@@ -78,46 +99,18 @@ public record DescribeShareGroupOffsetsHandler(
    */
   private CompletionStage<DescribeShareGroupOffsetsResponseGroup> describe(
       DescribeShareGroupOffsetsRequestGroup request, Set<TopicIdPartition> all) {
-    return describe(
-        request.groupId(), request.topics() == null ? byName(all) : byName(request.topics()));
-  }
-
-  private static Map<String, List<Integer>> byName(
-      List<DescribeShareGroupOffsetsRequestTopic> topics) {
-    Map<String, List<Integer>> partitions = new HashMap<>();
-    topics.forEach(
-        topic ->
-            partitions
-                .computeIfAbsent(topic.topicName(), name -> new ArrayList<>())
-                .addAll(topic.partitions()));
-    return partitions;
-  }
-
-  private Map<String, List<Integer>> byName(Collection<TopicIdPartition> partitions) {
+    String groupId = request.groupId();
     ClusterImage image = images.current();
-    Map<String, List<Integer>> found = new HashMap<>();
-    for (TopicIdPartition each : partitions) {
-      TopicImage topic = image.topics().get(each.topicId());
-      if (topic != null) {
-        found.computeIfAbsent(topic.name(), name -> new ArrayList<>()).add(each.partition());
+    Map<String, List<Integer>> wanted = wanted(request, all, image);
+    Map<TopicIdPartition, TopicPartition> names = new HashMap<>();
+    for (Map.Entry<String, List<Integer>> topic : wanted.entrySet()) {
+      for (int each : topic.getValue()) {
+        TopicIdPartition id = image.partitionId(topic.getKey(), each);
+        if (id != null) {
+          names.put(id, new TopicPartition(topic.getKey(), each));
+        }
       }
     }
-    return found;
-  }
-
-  private CompletionStage<DescribeShareGroupOffsetsResponseGroup> describe(
-      String groupId, Map<String, List<Integer>> wanted) {
-    ClusterImage image = images.current();
-    Map<TopicIdPartition, TopicPartition> names = new HashMap<>();
-    wanted.forEach(
-        (name, partitions) -> {
-          TopicImage topic = image.topic(name);
-          for (int each : partitions) {
-            if (topic != null && topic.partition(each) != null) {
-              names.put(new TopicIdPartition(topic.id(), each), new TopicPartition(name, each));
-            }
-          }
-        });
     // The ends come last, so that no group seems to be ahead.
     return states
         .read(groupId, names.keySet())
@@ -135,7 +128,7 @@ public record DescribeShareGroupOffsetsHandler(
   private static List<DescribeShareGroupOffsetsResponseTopic> topics(
       Map<String, List<Integer>> wanted,
       ClusterImage image,
-      Map<TopicIdPartition, Summary> summaries,
+      Map<TopicIdPartition, ShareStateResponse> summaries,
       Map<TopicPartition, Long> ends) {
     List<DescribeShareGroupOffsetsResponseTopic> answers = new ArrayList<>();
     wanted.forEach(
@@ -147,10 +140,7 @@ public record DescribeShareGroupOffsetsHandler(
             answer.setTopicId(topic.id());
           }
           for (int each : partitions) {
-            Summary summary =
-                topic == null || each < 0
-                    ? null
-                    : summaries.get(new TopicIdPartition(topic.id(), each));
+            ShareStateResponse summary = summaries.get(image.partitionId(name, each));
             answer
                 .partitions()
                 .add(partition(each, summary, ends.get(new TopicPartition(name, each))));
@@ -160,15 +150,15 @@ public record DescribeShareGroupOffsetsHandler(
     return answers;
   }
 
-  /** Without a state there is no offset, which is no error. */
+  /** Without a state, or if it can't be read, there is no offset. That is no error. */
   private static DescribeShareGroupOffsetsResponsePartition partition(
-      int index, Summary state, Long end) {
+      int index, ShareStateResponse summary, Long end) {
     DescribeShareGroupOffsetsResponsePartition answer =
         new DescribeShareGroupOffsetsResponsePartition()
             .setPartitionIndex(index)
             .setStartOffset(UNKNOWN)
             .setLag(UNKNOWN);
-    if (state == null) {
+    if (!(summary instanceof Summary state)) {
       return answer;
     }
     boolean hasLag = state.startOffset() >= 0 && end != null;

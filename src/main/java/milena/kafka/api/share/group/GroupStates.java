@@ -2,11 +2,9 @@ package milena.kafka.api.share.group;
 
 import static java.util.stream.Collectors.toSet;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +25,6 @@ import milena.share.state.ShareStateRequest.Delete;
 import milena.share.state.ShareStateRequest.Initialize;
 import milena.share.state.ShareStateRequest.ReadSummary;
 import milena.share.state.ShareStateResponse;
-import milena.share.state.ShareStateResponse.Refused;
-import milena.share.state.ShareStateResponse.Summary;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -46,13 +42,12 @@ public record GroupStates(GroupCoordinators groups, ShareStates states) {
    */
   CompletionStage<Map<TopicIdPartition, Errors>> create(
       String groupId, int stateEpoch, Map<TopicIdPartition, Long> startOffsets) {
-    return ask(
+    return change(
             groupId,
             startOffsets.keySet(),
-            partition -> new Initialize(stateEpoch, startOffsets.get(partition)))
+            each -> new Initialize(stateEpoch, startOffsets.get(each)))
         .thenCompose(
-            answers -> {
-              Map<TopicIdPartition, Errors> errors = errors(answers);
+            errors -> {
               Set<TopicIdPartition> created =
                   errors.keySet().stream()
                       .filter(each -> errors.get(each) == Errors.NONE)
@@ -78,14 +73,13 @@ public record GroupStates(GroupCoordinators groups, ShareStates states) {
    * @return an error for each topic
    */
   CompletionStage<Map<Uuid, Errors>> delete(String groupId, Set<TopicIdPartition> partitions) {
-    return ask(groupId, partitions, any -> new Delete())
+    return change(groupId, partitions, any -> new Delete())
         .thenCompose(
-            answers -> {
+            byPartition -> {
               Map<Uuid, Errors> errors = new HashMap<>();
-              errors(answers)
-                  .forEach(
-                      (each, error) ->
-                          errors.merge(each.topicId(), error, (a, b) -> a == Errors.NONE ? b : a));
+              byPartition.forEach(
+                  (each, error) ->
+                      errors.merge(each.topicId(), error, (a, b) -> a == Errors.NONE ? b : a));
               Set<Uuid> deleted = new HashSet<>(errors.keySet());
               deleted.removeIf(topic -> errors.get(topic) != Errors.NONE);
               return deleted.isEmpty()
@@ -119,49 +113,22 @@ public record GroupStates(GroupCoordinators groups, ShareStates states) {
             });
   }
 
-  /** The states of these partitions; those that can't be read are missing. */
-  CompletionStage<Map<TopicIdPartition, Summary>> read(
+  /** The summaries of these partitions' states, or why they can't be read. */
+  CompletionStage<Map<TopicIdPartition, ShareStateResponse>> read(
       String groupId, Collection<TopicIdPartition> partitions) {
-    return ask(groupId, partitions, any -> new ReadSummary())
-        .thenApply(
-            answers -> {
-              Map<TopicIdPartition, Summary> found = new HashMap<>();
-              answers.forEach(
-                  (partition, answer) -> {
-                    if (answer instanceof Summary summary) {
-                      found.put(partition, summary);
-                    }
-                  });
-              return found;
-            });
+    return Answers.byKey(
+        partitions, each -> states.ask(new SharePartitionKey(groupId, each), new ReadSummary()));
   }
 
-  private CompletionStage<Map<TopicIdPartition, ShareStateResponse>> ask(
+  private CompletionStage<Map<TopicIdPartition, Errors>> change(
       String groupId,
       Collection<TopicIdPartition> partitions,
       Function<TopicIdPartition, ShareStateRequest> request) {
-    List<TopicIdPartition> all = List.copyOf(partitions);
-    List<CompletionStage<ShareStateResponse>> answers = new ArrayList<>();
-    all.forEach(
-        each -> answers.add(states.ask(new SharePartitionKey(groupId, each), request.apply(each))));
-    return Answers.all(answers)
-        .thenApply(
-            done -> {
-              Map<TopicIdPartition, ShareStateResponse> byPartition = new HashMap<>();
-              for (int k = 0; k < all.size(); k++) {
-                byPartition.put(all.get(k), done.get(k));
-              }
-              return byPartition;
-            });
-  }
-
-  private static Map<TopicIdPartition, Errors> errors(
-      Map<TopicIdPartition, ShareStateResponse> answers) {
-    Map<TopicIdPartition, Errors> errors = new HashMap<>();
-    answers.forEach(
-        (partition, answer) ->
-            errors.put(
-                partition, answer instanceof Refused refused ? refused.error() : Errors.NONE));
-    return errors;
+    return Answers.byKey(
+        partitions,
+        each ->
+            states
+                .ask(new SharePartitionKey(groupId, each), request.apply(each))
+                .thenApply(ShareStateResponse::error));
   }
 }

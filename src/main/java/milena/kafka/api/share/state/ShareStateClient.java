@@ -103,7 +103,6 @@ public final class ShareStateClient implements ShareStates {
   }
 
   private boolean exists(TopicIdPartition partition) {
-    TopicImage topic = images.current().topics().get(partition.topicId());
-    return topic != null && topic.partition(partition.partition()) != null;
+    return images.current().partition(partition) != null;
   }
 }
