@@ -1,7 +1,7 @@
 package milena.kafka.api;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.utils.Utils;
 
@@ -45,10 +45,7 @@ public final class AuthorizedOperations {
   private AuthorizedOperations() {}
 
   private static int bits(AclOperation... operations) {
-    Set<Byte> codes = new HashSet<>();
-    for (AclOperation operation : operations) {
-      codes.add(operation.code());
-    }
-    return Utils.to32BitField(codes);
+    return Utils.to32BitField(
+        Stream.of(operations).map(AclOperation::code).collect(Collectors.toSet()));
   }
 }

@@ -54,15 +54,11 @@ public record RequestContext(
         RequestQuota.NONE);
   }
 
-  public String connectionId() {
-    return connection.id();
-  }
-
   /** The same in the class that Apache Kafka's broker hands to plug-ins, which cast to it. */
   public AuthorizableRequestContext forPlugins() {
     return new org.apache.kafka.common.requests.RequestContext(
         new RequestHeader(api, apiVersion, clientId == null ? "" : clientId, correlationId),
-        connectionId(),
+        connection.id(),
         clientAddress(),
         Optional.of(connection.clientPort()),
         principal(),

@@ -50,7 +50,7 @@ public final class Api<Q extends ApiMessage> {
   /**
    * An API whose requests pass a check.
    *
-   * @param check asked only on a node with an authorizer, so that others don't load the checks
+   * @param check asked only on a node with an authorizer, so that others start without the checks
    */
   public static <Q extends ApiMessage> Api<Q> of(
       ApiKeys key, ApiHandler<Q> handler, Supplier<PermissionCheck<Q, ?>> check) {
