@@ -48,7 +48,6 @@ public final class ReadableMetadata {
 
   /** A run of a node has announced what it reads. */
   static void announced(MetadataDelta delta, MemberNode node, int version) {
-
     Map<String, String> settings =
         version <= OLDEST
             ? Map.of()
