@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  * DeleteRecords: raises the log start offset of partitions, and answers when all in-sync replicas
  * have.
  */
-public record DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler)
+record DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler)
     implements ApiHandler<DeleteRecordsRequestData> {
   private static final long NO_LOW_WATERMARK = -1;
 

@@ -22,7 +22,7 @@ import org.apache.kafka.server.telemetry.ClientTelemetryPayload;
 import org.slf4j.LoggerFactory;
 
 /** PushTelemetry: hands a client's metrics to those who want them (KIP-714). */
-public final class PushTelemetryHandler implements ApiHandler<PushTelemetryRequestData> {
+final class PushTelemetryHandler implements ApiHandler<PushTelemetryRequestData> {
   private static final String OTLP = "OTLP";
 
   private final RateLimitedLog log =

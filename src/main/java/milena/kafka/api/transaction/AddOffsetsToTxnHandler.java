@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
  * @param newOffsetsPartitions the number of partitions that the offsets topic gets, which may not
  *     exist yet
  */
-public record AddOffsetsToTxnHandler(
+record AddOffsetsToTxnHandler(
     ImageSource images, TransactionAccess transactions, int newOffsetsPartitions)
     implements ApiHandler<AddOffsetsToTxnRequestData> {
   private static final short WITH_FENCING = 2;

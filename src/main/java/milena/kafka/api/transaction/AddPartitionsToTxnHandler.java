@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
  * AddPartitionsToTxn: from clients one transaction, from version 4 on the transactions of a broker
  * that has their records.
  */
-public record AddPartitionsToTxnHandler(TransactionPartitions partitions)
+record AddPartitionsToTxnHandler(TransactionPartitions partitions)
     implements ApiHandler<AddPartitionsToTxnRequestData> {
   /** The first version that only brokers use. */
   public static final short FROM_BROKERS = 4;

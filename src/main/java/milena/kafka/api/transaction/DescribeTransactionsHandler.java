@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicDat
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 
 /** DescribeTransactions: the states of transactional ids that this node coordinates. */
-public record DescribeTransactionsHandler(TransactionAccess transactions)
+record DescribeTransactionsHandler(TransactionAccess transactions)
     implements ApiHandler<DescribeTransactionsRequestData> {
 
   @Override

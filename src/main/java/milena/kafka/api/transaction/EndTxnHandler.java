@@ -18,8 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
  * EndTxn: commits or aborts a transaction. Answered when the outcome is stored; the partitions get
  * their markers afterwards.
  */
-public record EndTxnHandler(TransactionAccess transactions)
-    implements ApiHandler<EndTxnRequestData> {
+record EndTxnHandler(TransactionAccess transactions) implements ApiHandler<EndTxnRequestData> {
   private static final short WITH_FENCING = 2;
   private static final short WITH_NEXT_EPOCH = 5;
 

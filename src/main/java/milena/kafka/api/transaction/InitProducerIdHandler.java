@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param maxTimeoutMs the longest time-out of a transaction
  */
-public record InitProducerIdHandler(TransactionAccess transactions, int maxTimeoutMs)
+record InitProducerIdHandler(TransactionAccess transactions, int maxTimeoutMs)
     implements ApiHandler<InitProducerIdRequestData> {
   private static final short WITH_FENCING = 4;
 

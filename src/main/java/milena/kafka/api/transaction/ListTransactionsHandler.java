@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ListTransactions: the transactional ids that this node coordinates. */
-public record ListTransactionsHandler(
+record ListTransactionsHandler(
     Coordinators<TransactionRequest, TransactionResponse, TransactionView> coordinators,
     LongSupplier clockMs)
     implements ApiHandler<ListTransactionsRequestData> {

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * An API of share consumers. It asks by itself for each topic that it reads, since a request in a
  * session names only what has changed.
  */
-public interface ShareApi<Q extends ApiMessage> extends ApiHandler<Q> {
+interface ShareApi<Q extends ApiMessage> extends ApiHandler<Q> {
   /** The group that the request names; fails if it names none. */
   String groupId(Q request);
 

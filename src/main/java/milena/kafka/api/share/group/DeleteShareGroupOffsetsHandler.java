@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 
 /** DeleteShareGroupOffsets: has a share group without members forget topics. */
-public record DeleteShareGroupOffsetsHandler(
+record DeleteShareGroupOffsetsHandler(
     GroupCoordinators groups, GroupProtocols protocols, GroupStates states, ImageSource images)
     implements ApiHandler<DeleteShareGroupOffsetsRequestData> {
 

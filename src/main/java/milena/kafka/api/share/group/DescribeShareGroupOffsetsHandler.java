@@ -37,7 +37,7 @@ import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
  * DescribeShareGroupOffsets: the start offsets of share groups, and how many records they have yet
  * to read.
  */
-public record DescribeShareGroupOffsetsHandler(
+record DescribeShareGroupOffsetsHandler(
     GroupCoordinators groups,
     GroupProtocols protocols,
     GroupStates states,

@@ -31,7 +31,7 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicParti
 import org.apache.kafka.common.protocol.Errors;
 
 /** ShareGroupDescribe: the members of share groups. */
-public record ShareGroupDescribeHandler(
+record ShareGroupDescribeHandler(
     GroupCoordinators groups, GroupProtocols protocols, ImageSource images)
     implements ApiHandler<ShareGroupDescribeRequestData> {
   private static final String ASSIGNOR = "simple";

@@ -28,7 +28,7 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPart
  * ShareGroupHeartbeat: a member joins, shows that it lives, or leaves. After the answer, the states
  * are created that the group still lacks.
  */
-public record ShareGroupHeartbeatHandler(
+record ShareGroupHeartbeatHandler(
     GroupCoordinators groups, GroupProtocols protocols, GroupStates states)
     implements ApiHandler<ShareGroupHeartbeatRequestData> {
   private static final int MAX_MEMBER_ID = 36;
