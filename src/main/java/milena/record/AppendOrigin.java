@@ -5,9 +5,6 @@ public sealed interface AppendOrigin {
   /** A producer whose batch needs no guard. */
   AppendOrigin CLIENT = new Client(null);
 
-  /** A coordinator whose records need no guard. */
-  AppendOrigin COORDINATOR = new Coordinator(null);
-
   /**
    * A producer: everything is checked.
    *

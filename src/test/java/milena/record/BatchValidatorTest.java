@@ -124,7 +124,7 @@ public class BatchValidatorTest extends JUnitSuite {
     ByteBuffer both =
         ByteBuffer.allocate(one.remaining() + marker.remaining()).put(one).put(marker).flip();
     assertEquals(Errors.INVALID_RECORD, check(both).error());
-    Outcome outcome = validator.validate(both, DEFAULT, AppendOrigin.COORDINATOR, NOW);
+    Outcome outcome = validator.validate(both, DEFAULT, new AppendOrigin.Coordinator(null), NOW);
     assertEquals(Errors.NONE, outcome.error());
     assertEquals(both, outcome.records());
     assertEquals(3, outcome.recordCount());
@@ -137,7 +137,8 @@ public class BatchValidatorTest extends JUnitSuite {
     ByteBuffer batch = large.build();
     assertEquals(Errors.MESSAGE_TOO_LARGE, check(batch).error());
     assertEquals(
-        Errors.NONE, validator.validate(batch, DEFAULT, AppendOrigin.COORDINATOR, NOW).error());
+        Errors.NONE,
+        validator.validate(batch, DEFAULT, new AppendOrigin.Coordinator(null), NOW).error());
   }
 
   @Test

@@ -191,7 +191,7 @@ final class ReplicaLog {
     if (moved.latestEpoch() < old.latestEpoch()) {
       moved.beginEpoch(old.latestEpoch()); // an epoch without records yet
     }
-    target.note(Checkpoint.HIGH_WATERMARK, log.name(), highWatermark);
+    target.note(Checkpoint.HIGH_WATERMARK, moved.name(), highWatermark);
     handle.moved(target);
     use(moved);
     publish.run();
@@ -326,7 +326,7 @@ final class ReplicaLog {
       LogFlush started = log.startFlush();
       flush = started;
       runBlocking(
-          started::force,
+          () -> started.force(),
           host.counters()::flushed,
           failure -> handle.replica().tell(new Forced(started, failure)));
       flushes++;

@@ -17,12 +17,7 @@ public final class BatchHeaders {
 
   /** Buffer for look-ups, which never overlap on a thread. */
   private static final ThreadLocal<ByteBuffer> LOOKUP =
-      new ThreadLocal<>() {
-        @Override
-        protected ByteBuffer initialValue() {
-          return ByteBuffer.allocateDirect(LATER_READS);
-        }
-      };
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(LATER_READS));
 
   private final FileChannel file;
   private final int limit;
