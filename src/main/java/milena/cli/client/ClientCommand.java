@@ -13,19 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import milena.common.ClientText;
-import milena.common.FileErrors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.SslAuthenticationException;
-import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,12 +36,6 @@ import picocli.CommandLine.Spec;
       "2:a mistake in the command"
     })
 public abstract class ClientCommand implements Callable<Integer> {
-  /**
-   * Kafka's producer reports a partition that doesn't exist with this message, after its time-out.
-   */
-  private static final Pattern NO_PARTITION =
-      Pattern.compile("Partition (\\d+) of topic (\\S+) with partition count (\\d+)");
-
   @Mixin protected ClusterOptions cluster;
 
   @Option(names = "--json", description = "Print JSON instead of tables and text.")
@@ -75,9 +60,11 @@ public abstract class ClientCommand implements Callable<Integer> {
       run();
       return hasFoundProblem ? 1 : 0;
     } catch (CompletionException e) {
-      throw e.getCause() instanceof CommandFailure known ? known : complaint(e.getCause());
+      throw e.getCause() instanceof CommandFailure known
+          ? known
+          : new Complaints(cluster).of(e.getCause());
     } catch (KafkaException | FileSystemException e) {
-      throw complaint(e);
+      throw new Complaints(cluster).of(e);
     } finally {
       if (admin != null) {
         admin.close();
@@ -171,95 +158,24 @@ public abstract class ClientCommand implements Callable<Integer> {
       Map<String, ? extends KafkaFuture<?>> answers,
       Set<Class<? extends Throwable>> fine) {
     List<String> names = new ArrayList<>();
-    List<String> complaints = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
     for (Map.Entry<String, ? extends KafkaFuture<?>> answer : new TreeMap<>(answers).entrySet()) {
       try {
         await(answer.getValue());
         names.add(answer.getKey());
       } catch (KafkaException e) {
         if (!fine.contains(e.getClass())) {
-          complaints.add(about(answer.getKey(), e));
+          failures.add(new Complaints(cluster).about(answer.getKey(), e));
         }
       }
     }
-    if (!names.isEmpty() || complaints.isEmpty()) {
+    if (!names.isEmpty() || failures.isEmpty()) {
       tell(
           names.isEmpty() ? "Nothing to do." : done + " " + String.join(", ", names) + ".",
           Map.of(field, names));
     }
-    if (!complaints.isEmpty()) {
-      throw new CommandFailure(String.join(" ", complaints));
+    if (!failures.isEmpty()) {
+      throw new CommandFailure(String.join(" ", failures));
     }
-  }
-
-  private String about(String name, Throwable failure) {
-    if (failure instanceof UnknownTopicOrPartitionException) {
-      return "There is no topic " + name + ".";
-    }
-    if (failure instanceof GroupIdNotFoundException) {
-      return "There is no group " + name + ".";
-    }
-    return name + ": " + complaint(failure).getMessage();
-  }
-
-  private CommandFailure complaint(Throwable failure) {
-    Matcher missing = NO_PARTITION.matcher(String.valueOf(failure.getMessage()));
-    if (missing.find()) {
-      return Topics.noPartition(missing.group(1), missing.group(2), missing.group(3));
-    }
-    if (failure instanceof UnknownTopicOrPartitionException) {
-      return new CommandFailure("There is no such topic.");
-    }
-    if (failure instanceof TimeoutException) {
-      return new CommandFailure(
-          "No answer from "
-              + cluster.bootstrap()
-              + " within "
-              + cluster.timeoutSeconds()
-              + " s: check that the cluster is up, the address is right, and --client-config has what"
-              + " its listener asks for, such as security.protocol ("
-              + failure.getMessage()
-              + ")");
-    }
-    if (failure instanceof UnsupportedVersionException) {
-      return new CommandFailure(
-          "The cluster does not support this request: " + failure.getMessage());
-    }
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
-    if (root instanceof ConfigException) {
-      return new UsageError(
-          String.valueOf(root.getMessage()).contains("bootstrap")
-              ? "'%s' names no known host. Give HOST:PORT, several separated by commas."
-                  .formatted(cluster.bootstrap())
-              : root.getMessage() + ".");
-    }
-    String message =
-        root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
-    if (failure instanceof SslAuthenticationException) {
-      return new CommandFailure(
-          "TLS with %s has failed. Check that the port speaks TLS, and the certificates in --client-config (%s)"
-              .formatted(cluster.bootstrap(), message));
-    }
-    if (root instanceof FileSystemException file) {
-      return new CommandFailure(
-          "The file " + file.getFile() + " can't be used: " + FileErrors.reason(file) + ".");
-    }
-    // The root alone, such as "Tag number over 30", doesn't say what was being done.
-    Throwable step = failure.getCause();
-    if (String.valueOf(failure.getMessage()).matches("Failed to (create|construct).*")
-        && step != null) {
-      while (step.getCause() != null
-          && String.valueOf(step.getMessage()).matches(".*Failed to create new.*")) {
-        step = step.getCause();
-      }
-      return new CommandFailure(
-          "The client's settings can't be used: "
-              + (step == root ? "" : step.getMessage() + ": ")
-              + message);
-    }
-    return new CommandFailure(message);
   }
 }

@@ -61,10 +61,9 @@ public final class Topics {
       Collection<TopicDescription> topics) {
     Map<TopicPartition, TopicPartitionInfo> partitions = new LinkedHashMap<>();
     for (TopicDescription topic : topics) {
-      topic
-          .partitions()
-          .forEach(
-              each -> partitions.put(new TopicPartition(topic.name(), each.partition()), each));
+      for (TopicPartitionInfo each : topic.partitions()) {
+        partitions.put(new TopicPartition(topic.name(), each.partition()), each);
+      }
     }
     return partitions;
   }
@@ -89,7 +88,7 @@ public final class Topics {
    * @param count of the topic's partitions
    * @throws CommandFailure when the topic has no such partition
    */
-  public static TopicPartition partition(String topic, int index, int count) {
+  public static TopicPartition requirePartition(String topic, int index, int count) {
     if (index < 0 || index >= count) {
       throw noPartition("" + index, topic, "" + count);
     }

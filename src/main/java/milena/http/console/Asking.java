@@ -93,23 +93,20 @@ final class Asking {
 
   /** What leaders know about their followers in some partitions of a topic. */
   static Collection<DescribeQuorumResponseData> followers(
-      ClusterAccess cluster, String topic, Map<Integer, List<Integer>> partitionsByLeader) {
+      ClusterAccess cluster, String topic, Map<Integer, List<Integer>> byLeader) {
     Map<Integer, DescribeQuorumResponseData> answers =
         each(
-            partitionsByLeader.keySet(),
-            leader -> {
-              TopicData asked = new TopicData().setTopicName(topic);
-              partitionsByLeader
-                  .get(leader)
-                  .forEach(
-                      index ->
-                          asked.partitions().add(new PartitionData().setPartitionIndex(index)));
-              return cluster.ask(
-                  leader,
-                  new DescribeQuorumRequestData().setTopics(List.of(asked)),
-                  QUORUM_VERSION);
-            });
+            byLeader.keySet(),
+            leader ->
+                cluster.ask(leader, quorumRequest(topic, byLeader.get(leader)), QUORUM_VERSION));
     return answers.values();
+  }
+
+  private static DescribeQuorumRequestData quorumRequest(String topic, List<Integer> partitions) {
+    TopicData asked = new TopicData().setTopicName(topic);
+    partitions.forEach(
+        index -> asked.partitions().add(new PartitionData().setPartitionIndex(index)));
+    return new DescribeQuorumRequestData().setTopics(List.of(asked));
   }
 
   /** Asks the cluster for offsets. Brokers that fail or are too slow are left out. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import milena.kafka.api.Answers;
 import milena.kafka.lag.GroupLag;
 import milena.kafka.lag.GroupListing;
@@ -78,11 +79,14 @@ record StartPage(
     Comparator<GroupListing> byName = Comparator.comparing(GroupListing::name);
     Map<String, GroupLag> lags =
         Asking.one(survey.lags(groups.stream().sorted(byName).limit(GroupList.LAG_MAX).toList()));
+    Map<GroupListing, Long> records =
+        lags.values().stream().collect(Collectors.toMap(GroupLag::group, GroupLag::records));
+    Comparator<GroupListing> mostFirst = descending(records::get);
     List<CompletionStage<GroupLag>> asked =
-        lags.values().stream()
-            .sorted(descending(GroupLag::records).thenComparing(GroupLag::group, byName))
+        records.keySet().stream()
+            .sorted(mostFirst.thenComparing(byName))
             .limit(TIMED_MAX)
-            .map(survey::measure)
+            .map(group -> survey.measure(lags.get(group.name())))
             .toList();
     List<GroupLag> timed = Asking.one(Answers.all(asked));
     // A group whose time is unknown comes before those that have read everything.

@@ -30,7 +30,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
   private static final int MEASURED_MAX = 20;
 
   /**
-   * Has the partitions by name.
+   * The lag in the partitions that have a reader or a position, sorted by name.
    *
    * @param members empty if it doesn't matter who reads
    * @param ends asked after the positions, so that the group doesn't seem to be ahead
@@ -42,9 +42,9 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
       Map<TopicPartition, Long> ends) {
     Map<TopicPartition, List<Member>> readers = new HashMap<>();
     for (Member member : members) {
-      member
-          .partitions()
-          .forEach(name -> readers.computeIfAbsent(name, any -> new ArrayList<>()).add(member));
+      for (TopicPartition name : member.partitions()) {
+        readers.computeIfAbsent(name, any -> new ArrayList<>()).add(member);
+      }
     }
     List<PartitionLag> partitions = new ArrayList<>();
     for (TopicPartition name : partitionsOf(members, positions)) {
@@ -54,7 +54,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
     return new GroupLag(group, partitions);
   }
 
-  /** The partitions whose ends {@link #of} needs: those with a reader or a position. */
+  /** The partitions whose ends {@link #of} needs. */
   public static Set<TopicPartition> partitionsOf(
       List<Member> members, Map<TopicPartition, Long> positions) {
     Set<TopicPartition> all = new TreeSet<>(PartitionOrder.BY_NAME);
@@ -86,8 +86,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
 
   /**
    * The member whose pace counts in a partition; null for none. The members of a share group have
-   * no position of their own. An assignor may give a partition to several members: the first
-   * counts.
+   * no position of their own. If an assignor gives a partition to several, the first counts.
    */
   public Member reader(PartitionLag partition) {
     return group.isShared() || partition.readers().isEmpty() ? null : partition.readers().get(0);

@@ -24,8 +24,8 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks brokers how groups are doing. Each coordinator is asked once for all of its groups, and each
- * leader once for all ends, so that the time hardly grows with the number of groups.
+ * Asks brokers how groups are doing. Each coordinator is asked once for all of its groups of a
+ * type, and each leader once for all ends, so that the time hardly grows with the number of groups.
  */
 public final class GroupSurvey {
 

@@ -150,8 +150,7 @@ public final class QuotasCommand extends ClusterCommandGroup {
 
     @Override
     protected void run() {
-      Map<String, Double> before;
-      before =
+      Map<String, Double> before =
           await(admin().describeClientQuotas(ClientQuotaFilter.all()).entities())
               .getOrDefault(entity.parse(), Map.of());
       alter(quotas.stream().map(key -> new ClientQuotaAlteration.Op(key, null)).toList());

@@ -22,6 +22,7 @@ import milena.cli.client.Topics;
 import milena.common.PartitionOrder;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -203,7 +204,8 @@ public final class TransactionsCommand extends ClusterCommandGroup {
     @Override
     protected void run() {
       Admin admin = admin();
-      TopicPartition at = Topics.partition(topic, partition, Topics.partitionCount(admin, topic));
+      TopicPartition at =
+          Topics.requirePartition(topic, partition, Topics.partitionCount(admin, topic));
       HangingTransactions.Open hanging =
           HangingTransactions.find(admin, List.of(at), Long.MAX_VALUE).stream()
               .filter(open -> open.startOffset() == startOffset)
@@ -213,15 +215,14 @@ public final class TransactionsCommand extends ClusterCommandGroup {
                       new CommandFailure(
                           "No hanging transaction begins at offset %d of %s."
                               .formatted(startOffset, at)));
-      await(
-          admin
-              .abortTransaction(
-                  new AbortTransactionSpec(
-                      at,
-                      hanging.producer().producerId(),
-                      (short) hanging.producer().producerEpoch(),
-                      hanging.producer().coordinatorEpoch().orElse(0)))
-              .all());
+      ProducerState producer = hanging.producer();
+      AbortTransactionSpec abort =
+          new AbortTransactionSpec(
+              at,
+              producer.producerId(),
+              (short) producer.producerEpoch(),
+              producer.coordinatorEpoch().orElse(0));
+      await(admin.abortTransaction(abort).all());
       tell(
           "Aborted the transaction at offset %d of %s.".formatted(startOffset, at),
           Map.of("topic", topic, "partition", partition, "start_offset", startOffset));
@@ -246,7 +247,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       try {
         described.put(id, await(answers.description(id)));
       } catch (TransactionalIdNotFoundException e) {
-        // It has expired since it was listed.
+        // The id is unknown, or has expired since it was listed.
 
       }
     }

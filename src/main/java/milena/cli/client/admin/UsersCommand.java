@@ -120,11 +120,9 @@ public final class UsersCommand extends ClusterCommandGroup {
       List<String> found = users.stream().distinct().filter(known::containsKey).toList();
       for (String user : found) {
         for (ScramCredentialInfo info : known.get(user).credentialInfos()) {
-          await(
-              admin
-                  .alterUserScramCredentials(
-                      List.of(new UserScramCredentialDeletion(user, info.mechanism())))
-                  .all());
+          UserScramCredentialDeletion deletion =
+              new UserScramCredentialDeletion(user, info.mechanism());
+          await(admin.alterUserScramCredentials(List.of(deletion)).all());
         }
       }
       if (!found.isEmpty()) {

@@ -74,12 +74,8 @@ final class GroupLookup {
   private static GroupDescription consumers(ConsumerGroupDescription group) {
     List<Member> members = new ArrayList<>();
     for (MemberDescription each : group.members()) {
-      members.add(
-          member(
-              each.consumerId(),
-              each.clientId(),
-              each.host(),
-              each.assignment().topicPartitions()));
+      Set<TopicPartition> read = each.assignment().topicPartitions();
+      members.add(member(each.consumerId(), each.clientId(), each.host(), read));
     }
     GroupListing listing =
         listing(group.groupId(), group.type(), group.groupState(), group.coordinator());
@@ -89,12 +85,8 @@ final class GroupLookup {
   private static GroupDescription shared(ShareGroupDescription group) {
     List<Member> members = new ArrayList<>();
     for (ShareMemberDescription each : group.members()) {
-      members.add(
-          member(
-              each.consumerId(),
-              each.clientId(),
-              each.host(),
-              each.assignment().topicPartitions()));
+      Set<TopicPartition> read = each.assignment().topicPartitions();
+      members.add(member(each.consumerId(), each.clientId(), each.host(), read));
     }
     GroupListing listing =
         listing(group.groupId(), GroupType.SHARE, group.groupState(), group.coordinator());

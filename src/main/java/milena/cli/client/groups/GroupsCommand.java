@@ -166,7 +166,7 @@ public final class GroupsCommand extends ClusterCommandGroup {
         } else {
           for (String number : given.substring(colon + 1).split(",")) {
             partitions.add(
-                Topics.partition(topic, Numbers.nonNegative(number, "partition"), count));
+                Topics.requirePartition(topic, Numbers.nonNegative(number, "partition"), count));
           }
         }
       }
@@ -181,10 +181,9 @@ public final class GroupsCommand extends ClusterCommandGroup {
 
     @Override
     protected void run() {
-      Admin admin = admin();
-      BrokerChecks.requireGroups(admin);
+      BrokerChecks.requireGroups(admin());
       reportEach(
-          "Deleted", "deleted", admin.deleteConsumerGroups(groups).deletedGroups(), Set.of());
+          "Deleted", "deleted", admin().deleteConsumerGroups(groups).deletedGroups(), Set.of());
     }
   }
 }

@@ -159,6 +159,7 @@ public final class ConsumeCommand extends ClientCommand {
     }
     // Fail early: the group would wait for a misspelt topic or missing brokers.
     topics.forEach(topic -> Positions.partitionsOf(consumer, topic));
+    // Reading may go on for days, so the admin client is closed before it.
     try (Admin admin = cluster.admin()) {
       BrokerChecks.requireGroups(admin);
     }
@@ -197,7 +198,7 @@ public final class ConsumeCommand extends ClientCommand {
     List<TopicPartition> mine = new ArrayList<>();
     for (String topic : topics) {
       List<TopicPartition> all = Positions.partitionsOf(consumer, topic);
-      partitions.forEach(index -> Topics.partition(topic, index, all.size()));
+      partitions.forEach(index -> Topics.requirePartition(topic, index, all.size()));
       all.stream()
           .filter(p -> partitions.isEmpty() || partitions.contains(p.partition()))
           .forEach(mine::add);

@@ -1,5 +1,6 @@
 package milena.cli.client.records;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -219,14 +220,8 @@ public final class LogCommand extends CommandGroup {
         }
       }
       if (isJson()) {
-        out()
-            .println(
-                Json.pretty(
-                    Json.object()
-                        .put("segments", segments.size())
-                        .put("records", records)
-                        .put("bytes", bytes)
-                        .putPOJO("damaged", damaged)));
+        ObjectNode answer = Json.object().put("segments", segments.size()).put("records", records);
+        out().println(Json.pretty(answer.put("bytes", bytes).putPOJO("damaged", damaged)));
       } else {
         if (!damaged.isEmpty()) {
           damaged.print(out());

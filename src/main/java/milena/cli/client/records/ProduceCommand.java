@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -109,16 +110,10 @@ public final class ProduceCommand extends ClientCommand {
       description = "none, gzip, snappy, lz4, zstd.")
   private String compression;
 
-  private final Map<Integer, Part> written = new TreeMap<>();
-  private final AtomicReference<Exception> failure = new AtomicReference<>();
+  /** The offsets written to each partition; they are -1 with acks=0. */
+  private final Map<Integer, LongSummaryStatistics> written = new TreeMap<>();
 
-  /** The records written to one partition; offsets are -1 with acks=0. */
-  private record Part(long records, long first, long last) {
-    Part and(long offset) {
-      return new Part(
-          records + 1, records == 0 ? offset : Math.min(first, offset), Math.max(last, offset));
-    }
-  }
+  private final AtomicReference<Exception> failure = new AtomicReference<>();
 
   @Override
   protected void run() throws Exception {
@@ -150,7 +145,7 @@ public final class ProduceCommand extends ClientCommand {
     try (KafkaProducer<byte[], byte[]> producer = ClusterOptions.producer(config, acks)) {
       if (partition != null) {
         // Fail early: the producer would wait its whole time-out for a missing partition.
-        Topics.partition(topic, partition, producer.partitionsFor(topic).size());
+        Topics.requirePartition(topic, partition, producer.partitionsFor(topic).size());
       }
       for (String value : values) {
         send(producer, input, value.getBytes(StandardCharsets.UTF_8), progress);
@@ -234,10 +229,9 @@ public final class ProduceCommand extends ClientCommand {
 
   /** Called on the producer's thread; the totals are read after the producer is closed. */
   private void count(RecordMetadata metadata) {
-    written.merge(
-        metadata.partition(),
-        new Part(1, metadata.offset(), metadata.offset()),
-        (part, one) -> part.and(one.first()));
+    written
+        .computeIfAbsent(metadata.partition(), any -> new LongSummaryStatistics())
+        .accept(metadata.offset());
   }
 
   private void throwFailure() throws Exception {
@@ -248,7 +242,7 @@ public final class ProduceCommand extends ClientCommand {
 
   private void report() {
     Rows rows = new Rows("topic", "partition", "records", "first_offset", "last_offset");
-    written.forEach((p, part) -> rows.add(topic, p, part.records(), part.first(), part.last()));
+    written.forEach((p, its) -> rows.add(topic, p, its.getCount(), its.getMin(), its.getMax()));
     if (json) {
       show(rows);
     } else if (!written.isEmpty()) {
