@@ -72,17 +72,18 @@ final class StartCommand implements Callable<Integer> {
   /** Configures a node from these options. */
   static MilenaNode.Builder builder(Optional<Path> file, Map<String, String> settings) {
     MilenaNode.Builder builder =
-        MilenaNode.builder().configFile(file.orElseGet(StartCommand::standard));
+        MilenaNode.builder().configFile(file.orElseGet(() -> standard(settings)));
     settings.forEach(builder::config);
     return builder;
   }
 
-  private static Path standard() {
+  private static Path standard(Map<String, String> settings) {
     Path home = Path.of(System.getProperty("milena.home", "."));
     Path conf = home.resolve("application.conf");
     Path standard = home.resolve("config/server.properties");
+    String named = settings.getOrDefault(APPLICATION_CONF, System.getProperty(APPLICATION_CONF));
     // The node adds the standard file to it, unless it describes the node by itself.
-    if (Files.exists(conf) && conf.toString().equals(System.getProperty(APPLICATION_CONF))) {
+    if (Files.exists(conf) && conf.toString().equals(named)) {
       return conf;
     } else if (!Files.exists(standard)) {
       throw new CannotStart("There is no " + standard + ": name the settings file with --config.");
