@@ -71,23 +71,27 @@ final class StartCommand implements Callable<Integer> {
 
   /** Configures a node from these options. */
   static MilenaNode.Builder builder(Optional<Path> file, Map<String, String> settings) {
-    MilenaNode.Builder builder =
-        MilenaNode.builder().configFile(file.orElseGet(() -> standard(settings)));
+    MilenaNode.Builder builder = MilenaNode.builder();
+    file.ifPresentOrElse(builder::configFile, () -> readStandardFiles(builder, settings));
     settings.forEach(builder::config);
     return builder;
   }
 
-  private static Path standard(Map<String, String> settings) {
+  private static void readStandardFiles(MilenaNode.Builder builder, Map<String, String> settings) {
     Path home = Path.of(System.getProperty("milena.home", "."));
     Path conf = home.resolve("application.conf");
     Path standard = home.resolve("config/server.properties");
     String named = settings.getOrDefault(APPLICATION_CONF, System.getProperty(APPLICATION_CONF));
-    // The node adds the standard file to it, unless it describes the node by itself.
-    if (Files.exists(conf) && conf.toString().equals(named)) {
-      return conf;
-    } else if (!Files.exists(standard)) {
+    if (Files.exists(conf) && (named == null || named.equals(conf.toString()))) {
+      // The node adds the standard file to it, unless it describes the node by itself.
+      builder.configFile(conf);
+      if (named == null) { // as without bin/milena
+        builder.config(APPLICATION_CONF, conf.toString());
+      }
+    } else if (Files.exists(standard)) {
+      builder.configFile(standard);
+    } else {
       throw new CannotStart("There is no " + standard + ": name the settings file with --config.");
     }
-    return standard;
   }
 }

@@ -8,6 +8,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import milena.node.SettingsReport;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
@@ -38,6 +43,33 @@ public class StartCommandTest extends JUnitSuite {
         check(1, file, "--set", "num.partitions=0", "--set", "log.dirs=")
             .startsWith("error: log.dirs is given without a value\nerror: num.partitions: "));
     assertFalse(Files.exists(data));
+  }
+
+  @Test
+  public void withoutTheScriptItFindsTheApplicationConfOfItsFolder() throws Exception {
+    Path home = folder.getRoot().toPath();
+    Files.writeString(
+        home.resolve("application.conf"),
+        """
+      milena.broker {
+        process.roles = [broker, controller]
+        node.id = 1
+        listeners = "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"
+        controller.listener.names = CONTROLLER
+        controller.quorum.voters = "1@127.0.0.1:0"
+        log.dirs = "%s"
+      }
+      """
+            .formatted(home.resolve("data")));
+    Properties before = (Properties) System.getProperties().clone();
+    System.setProperty("milena.home", home.toString());
+    try {
+      assertEquals(
+          new SettingsReport(List.of(), List.of()),
+          StartCommand.builder(Optional.empty(), Map.of()).check());
+    } finally {
+      System.setProperties(before);
+    }
   }
 
   private static String check(int exitCode, Path file, String... more) {

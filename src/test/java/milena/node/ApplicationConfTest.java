@@ -89,8 +89,19 @@ public class ApplicationConfTest extends JUnitSuite {
         Settings.read(conf, installed).kafkas());
     Settings other = Settings.read(properties, installed);
     assertEquals(Settings.read(properties, Map.of()).kafkas(), other.kafkas());
-    assertTrue(other.warnings().get(0).startsWith(conf + " is ignored: "));
+    assertEquals(List.of(), other.warnings());
     assertEquals(Map.of(), Settings.of(installed).kafkas());
+  }
+
+  @Test
+  public void itNeedsTheStandardFileUnlessTheOverridesDescribeTheNode() throws Exception {
+    Files.delete(properties);
+    assertEquals(
+        "There is no " + properties + ": name the settings file with --config.",
+        Assert.assertThrows(StartFailure.class, () -> Settings.read(conf, installed)).getMessage());
+    assertEquals(
+        Map.of("process.roles", "broker"),
+        Settings.read(conf, Map.of(PATH, conf.toString(), "process.roles", "broker")).kafkas());
   }
 
   @Test

@@ -15,11 +15,13 @@ import milena.common.StartFailure;
 
 /**
  * The {@code application.conf} of an installation, which has what a node's file of settings leaves
- * open. Only {@code bin/milena} names one, so a node inside a program never reads the program's.
+ * open. Only the command line names one, so a node inside a program never reads the program's.
  */
 final class ApplicationConf {
   /** The setting or system property with its path. */
   private static final String PATH = "milena.application-conf";
+
+  private static final String ROLES = "process.roles";
 
   private ApplicationConf() {}
 
@@ -36,18 +38,18 @@ final class ApplicationConf {
       return read(file);
     }
     SettingsFile conf = readConf(path);
-    boolean isWholeNode = conf.named().containsKey("process.roles");
-    if (file.isPresent() && isSame(file.get(), path)) {
-      return isWholeNode
-          ? conf
-          : beneath(conf, Optional.of(path.resolveSibling("config/server.properties")));
-    } else if (isWholeNode) {
-      // Its directories and voters must not become those of another node.
-      SettingsFile alone = read(file);
-      String warning = path + " is ignored: with process.roles, it describes a node of its own";
-      return new SettingsFile(alone.named(), alone.hocon(), List.of(warning));
+    boolean isWholeNode = conf.named().containsKey(ROLES);
+    if (file.isEmpty() || !isSame(file.get(), path)) {
+      // A whole node's directories and voters must not become those of another node.
+      return isWholeNode ? read(file) : beneath(conf, file);
     }
-    return beneath(conf, file);
+    Path standard = path.resolveSibling("config/server.properties");
+    if (!isWholeNode && Files.exists(standard)) {
+      return beneath(conf, Optional.of(standard));
+    } else if (!isWholeNode && !overrides.containsKey(ROLES)) {
+      throw new StartFailure("There is no " + standard + ": name the settings file with --config.");
+    }
+    return conf;
   }
 
   private static SettingsFile read(Optional<Path> file) {

@@ -28,7 +28,7 @@ import milena.common.config.SimilarNames;
  * @param config the settings under {@code milena}, with the defaults of {@code
  *     milena-defaults.conf}
  * @param references the values that were given as {@code ${file:...}} or the like, by name
- * @param warnings about mistyped settings of Milena's own, and files that have no effect
+ * @param warnings about mistyped settings of Milena's own, and those that a file overrides
  */
 public record Settings(
     Map<String, String> broker,
