@@ -2,6 +2,7 @@ package milena.broker.coordinator;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A group, a transactional id or a share group's state: its pure core, and how it is stored.
@@ -13,7 +14,7 @@ import java.util.List;
  */
 public interface Coordinated<Q, R, V> {
   /** Decides a request. The decision counts at once for the next one. */
-  Decision<R> decide(Q request, PendingReply<R> from);
+  Decision<R> decide(Q request, CompletableFuture<R> from);
 
   /** When {@link #tick} must run next, by the monotonic clock; Long.MAX_VALUE for never. */
   default long nextDeadlineMs() {

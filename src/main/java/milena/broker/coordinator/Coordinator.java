@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import milena.broker.coordinator.Decision.Reply;
 import milena.broker.coordinator.PartitionWriter.Chain;
 import milena.broker.coordinator.PartitionWriter.Write;
@@ -48,7 +49,7 @@ final class Coordinator<Q, R, V> {
   private final Deque<Pending> waiting = new ArrayDeque<>(2);
 
   /** Requests that a later decision will answer. */
-  private final Set<PendingReply<R>> parked = new LinkedHashSet<>();
+  private final Set<CompletableFuture<R>> parked = new LinkedHashSet<>();
 
   /** How many of both are binding. */
   private int binding;
@@ -107,7 +108,7 @@ final class Coordinator<Q, R, V> {
     return Math.max(state.nextDeadlineMs(), noTickBeforeMs);
   }
 
-  void decide(Q request, PendingReply<R> from) {
+  void decide(Q request, CompletableFuture<R> from) {
     parked.add(from);
     Decision<R> decision;
     try {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -36,7 +37,7 @@ final class CoordinatorHandle<Q, R, V> {
   private long timerAtMs = Long.MAX_VALUE;
   private Runnable cancelTimer;
 
-  private record Ask<Q, R>(Q request, PendingReply<R> reply) {}
+  private record Ask<Q, R>(Q request, CompletableFuture<R> reply) {}
 
   /** Guarded by the handle, but for the coordinator, which only turns use. */
   private final class Mailbox implements Runnable {
@@ -44,7 +45,7 @@ final class CoordinatorHandle<Q, R, V> {
         new Coordinator<>(CoordinatorHandle.this, state, partition.writer(), partition.shell());
     private final Queue<Runnable> reports = new ArrayDeque<>(2);
     private final Queue<Ask<Q, R>> requests = new ArrayDeque<>(2);
-    private final Set<PendingReply<R>> unanswered = new LinkedHashSet<>();
+    private final Set<CompletableFuture<R>> unanswered = new LinkedHashSet<>();
     private Shell.Actor actor;
 
     /** Whether a turn is waiting or running. */
@@ -77,7 +78,7 @@ final class CoordinatorHandle<Q, R, V> {
   }
 
   /** False if the handle is closed and has not taken the request. */
-  boolean ask(Q request, PendingReply<R> reply) {
+  boolean ask(Q request, CompletableFuture<R> reply) {
     synchronized (this) {
       if (!wake()) {
         return false;
@@ -214,7 +215,7 @@ final class CoordinatorHandle<Q, R, V> {
   }
 
   /** Does nothing if the request is answered already. */
-  void answer(PendingReply<R> reply, R response) {
+  void answer(CompletableFuture<R> reply, R response) {
     synchronized (this) {
       if (isClosed || !mailbox.unanswered.remove(reply)) {
         return;
@@ -223,13 +224,13 @@ final class CoordinatorHandle<Q, R, V> {
     reply.complete(response);
   }
 
-  void refuse(PendingReply<R> reply, Errors error) {
+  void refuse(CompletableFuture<R> reply, Errors error) {
     answer(reply, partition.refused(error));
   }
 
   /** Answers all unanswered requests with this error, and takes no further ones. */
   void close(Errors error) {
-    List<PendingReply<R>> left;
+    List<CompletableFuture<R>> left;
     synchronized (this) {
       isClosed = true;
       setTimer(Long.MAX_VALUE);

@@ -14,13 +14,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import milena.broker.partition.PartitionRegistry;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * Runs one kind of coordinators on this node. It follows the cluster image, and starts a {@link
@@ -40,8 +40,8 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
    *
    * @param readBytes read size of loading
    * @param writeTimeout how long an answer waits for its write
-   * @param steadyMs monotonic time, for deadlines
-   * @param wallMs milliseconds since 1970, for stored timestamps
+   * @param time deadlines use its monotonic clock, so that changing the system clock expires no
+   *     member
    * @param dispatcher runs the coordinators
    */
   public record Setup<Q, R, V>(
@@ -51,8 +51,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
       Coordinators<Q, R, V> coordinators,
       int readBytes,
       Duration writeTimeout,
-      LongSupplier steadyMs,
-      LongSupplier wallMs,
+      Time time,
       DispatcherSelector dispatcher) {}
 
   private record Hosted(TopicIdPartition id, ActorRef<HostedPartition.Command> partition) {}
@@ -115,7 +114,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
 
   /** Hosts exactly the partitions that this node leads now. */
   private void follow() {
-    TopicImage topic = image.topic(setup.coordinators().kind().topic());
+    TopicImage topic = image.topic(setup.coordinators().topic());
     int count = topic == null ? 0 : topic.partitions().size();
     setup.coordinators().partitionCount(count);
     for (Hosted each : List.copyOf(hosted.values())) {

@@ -32,8 +32,6 @@ public interface CoordinatorKind<Q, R, V> {
 
   R refused(Errors error);
 
-  boolean isRefused(R response);
-
   /**
    * The request that removes what is stored about deleted topics; null if there is nothing to do.
    *
@@ -41,6 +39,11 @@ public interface CoordinatorKind<Q, R, V> {
    */
   default Q topicsDeleted(Predicate<String> isDeleted) {
     return null;
+  }
+
+  /** Whether this answer to {@link #topicsDeleted} means that the request must be repeated. */
+  default boolean isRefused(R response) {
+    return false;
   }
 
   /** Builds the state of a partition from its records, which come in log order. */

@@ -17,21 +17,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The groups or the transactional ids that this node coordinates. Thread-safe.
+ * The groups, transactional ids or share groups' states that this node coordinates. A subclass says
+ * how its kind is stored. Thread-safe.
  *
  * @param <Q> requests
  * @param <R> responses
  * @param <V> what other threads see of one
  */
-public class Coordinators<Q, R, V> {
-  private final CoordinatorKind<Q, R, V> kind;
+public abstract class Coordinators<Q, R, V> implements CoordinatorKind<Q, R, V> {
   private final Map<Integer, ServedPartition<Q, R, V>> partitions = new ConcurrentHashMap<>();
   private final List<Consumer<V>> listeners = new CopyOnWriteArrayList<>();
   private volatile int partitionCount;
-
-  protected Coordinators(CoordinatorKind<Q, R, V> kind) {
-    this.kind = kind;
-  }
 
   /** The partition of the internal topic that an id belongs to, by Kafka's rule. */
   public static int partitionFor(String id, int count) {
@@ -57,7 +53,7 @@ public class Coordinators<Q, R, V> {
     int count = partitionCount;
     ServedPartition<Q, R, V> served = count == 0 ? null : partitions.get(partitionFor(id, count));
     return served == null
-        ? CompletableFuture.completedFuture(kind.refused(Errors.NOT_COORDINATOR))
+        ? CompletableFuture.completedFuture(refused(Errors.NOT_COORDINATOR))
         : served.ask(id, request);
   }
 
@@ -103,10 +99,6 @@ public class Coordinators<Q, R, V> {
   }
 
   // Called by the host ----------------------------------------------------------------------
-
-  CoordinatorKind<Q, R, V> kind() {
-    return kind;
-  }
 
   void partitionCount(int count) {
     partitionCount = count;

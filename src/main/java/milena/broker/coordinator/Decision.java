@@ -2,6 +2,7 @@ package milena.broker.coordinator;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import milena.common.ProducerIdAndEpoch;
@@ -46,8 +47,8 @@ public record Decision<R>(
    * @param response null for a read
    * @param read finds the response in what is committed; null unless this is a read
    */
-  public record Reply<R>(PendingReply<R> to, R response, Supplier<R> read) {
-    public Reply(PendingReply<R> to, R response) {
+  public record Reply<R>(CompletableFuture<R> to, R response, Supplier<R> read) {
+    public Reply(CompletableFuture<R> to, R response) {
       this(to, response, null);
     }
   }
@@ -61,7 +62,7 @@ public record Decision<R>(
    * A reply from what is committed. It waits until all earlier writes are committed, refused or
    * overdue, so that a client reads its own writes and no failed write fails a read.
    */
-  public static <R> Decision<R> read(PendingReply<R> to, Supplier<R> read) {
+  public static <R> Decision<R> read(CompletableFuture<R> to, Supplier<R> read) {
     return answer(List.of(new Reply<>(to, null, read)));
   }
 

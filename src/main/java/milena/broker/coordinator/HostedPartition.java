@@ -84,7 +84,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
         new ServedPartition<>(
             id.partition(),
             leaderEpoch,
-            setup.coordinators().kind(),
+            setup.coordinators(),
             new ActorShell(),
             () -> setup.images().current().topicIds().keySet(),
             setup.coordinators()::changed);
@@ -201,12 +201,12 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
   private final class ActorShell implements Shell {
     @Override
     public long steadyMs() {
-      return setup.steadyMs().getAsLong();
+      return setup.time().hiResClockMs();
     }
 
     @Override
     public long wallMs() {
-      return setup.wallMs().getAsLong();
+      return setup.time().milliseconds();
     }
 
     @Override

@@ -160,7 +160,7 @@ final class ServedPartition<Q, R, V> {
       return CompletableFuture.completedFuture(
           refused(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_LOAD_IN_PROGRESS));
     }
-    PendingReply<R> reply = new PendingReply<>();
+    CompletableFuture<R> reply = new CompletableFuture<>();
     CoordinatorHandle<Q, R, V> handle = findOrCreate(id);
     while (!handle.ask(request, reply)) {
       CoordinatorHandle<Q, R, V> next = findOrCreate(id); // nothing was left of the last one

@@ -6,6 +6,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * What groups may know while they decide: the time, the cluster's topics, and their settings.
@@ -13,14 +14,14 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param counters hear of all that is stored
  */
 public record GroupContext(
-    GroupClock clock, ImageSource images, EffectiveSettings settings, GroupCounters counters) {
+    Time time, ImageSource images, EffectiveSettings settings, GroupCounters counters) {
 
   /** Begins a turn of a group. */
   <A> GroupTurn<A> turn(String groupId) {
     ClusterImage image = images.current();
     return new GroupTurn<>(
-        clock.nowMs(),
-        clock.wallMs().getAsLong(),
+        time.hiResClockMs(),
+        time.milliseconds(),
         new ImageTopics(image),
         name -> setting(name, groupId, image));
   }

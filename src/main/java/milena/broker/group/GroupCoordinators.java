@@ -1,19 +1,42 @@
 package milena.broker.group;
 
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.Coordinators;
 import milena.common.config.GroupsConfig;
 import milena.group.GroupView;
+import milena.group.message.GroupEvent;
+import milena.group.message.GroupEvent.OffsetPending;
+import milena.group.message.GroupEvent.OffsetStored;
+import milena.group.message.GroupEvent.TransactionEnded;
 import milena.group.message.GroupRequest;
+import milena.group.message.GroupRequest.TopicsDeleted;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.record.GroupRecords;
+import milena.record.ControlRecord;
+import milena.record.RecordBatch;
+import milena.record.RecordCursor;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The consumer groups that this node coordinates. */
+/**
+ * The groups that this node coordinates, stored in {@code __consumer_offsets} in Kafka's formats.
+ */
 public final class GroupCoordinators extends Coordinators<GroupRequest, GroupResponse, GroupView> {
+  private final GroupsConfig config;
+  private final GroupContext context;
+
   public GroupCoordinators(GroupsConfig config, GroupContext context) {
-    super(new GroupKind(config, context));
+    this.config = config;
+    this.context = context;
   }
 
   /**
@@ -44,5 +67,79 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
                 response instanceof Refused refused
                     ? onRefusal.apply(refused)
                     : onAnswer.apply(answered.cast(response)));
+  }
+
+  @Override
+  public String topic() {
+    return Topic.GROUP_METADATA_TOPIC_NAME;
+  }
+
+  @Override
+  public Coordinated<GroupRequest, GroupResponse, GroupView> create(
+      String groupId, int leaderEpoch) {
+    StoredGroup fresh = new StoredGroup(groupId, config, context);
+    fresh.started();
+    return fresh;
+  }
+
+  @Override
+  public Loading<GroupRequest, GroupResponse, GroupView> load(int leaderEpoch) {
+    return new LoadedGroups();
+  }
+
+  @Override
+  public GroupResponse refused(Errors error) {
+    return new Refused(error);
+  }
+
+  @Override
+  public boolean isRefused(GroupResponse response) {
+    return response instanceof Refused;
+  }
+
+  /** A new topic of the same name must not get the old one's offsets. */
+  @Override
+  public GroupRequest topicsDeleted(Predicate<String> isDeleted) {
+    return new TopicsDeleted(isDeleted);
+  }
+
+  private final class LoadedGroups implements Loading<GroupRequest, GroupResponse, GroupView> {
+    private final Map<String, StoredGroup> groups = new HashMap<>();
+
+    /** The groups with offsets in a producer's open transaction, by producer id. */
+    private final Map<Long, Set<StoredGroup>> pending = new HashMap<>();
+
+    @Override
+    public void record(RecordBatch batch, RecordCursor record) {
+      Optional<GroupRecords.Read> read =
+          GroupRecords.read(record.key(), record.hasValue() ? record.value() : null);
+      if (read.isEmpty()) {
+        return;
+      }
+      StoredGroup group =
+          groups.computeIfAbsent(read.get().groupId(), id -> new StoredGroup(id, config, context));
+      GroupEvent event = read.get().event();
+      if (batch.isTransactional() && event instanceof OffsetStored stored) {
+        event = new OffsetPending(batch.producerId(), batch.producerEpoch(), stored);
+        pending.computeIfAbsent(batch.producerId(), id -> new HashSet<>()).add(group);
+      }
+      group.load(event, record.offset());
+    }
+
+    @Override
+    public void marker(RecordBatch batch, ControlRecord marker) {
+      TransactionEnded ended = new TransactionEnded(batch.producerId(), marker.committed());
+      Set<StoredGroup> concerned = pending.remove(batch.producerId());
+      if (concerned != null) {
+        concerned.forEach(group -> group.load(ended, batch.baseOffset()));
+      }
+    }
+
+    @Override
+    public Map<String, Coordinated<GroupRequest, GroupResponse, GroupView>> loaded() {
+      groups.values().removeIf(group -> group.view() == null);
+      groups.values().forEach(StoredGroup::started);
+      return Map.copyOf(groups);
+    }
   }
 }

@@ -3,12 +3,12 @@ package milena.broker.group;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.Decision;
 import milena.broker.coordinator.Decision.Reply;
 import milena.broker.coordinator.Decision.StoredRecord;
 import milena.broker.coordinator.Decision.Transaction;
-import milena.broker.coordinator.PendingReply;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.config.GroupsConfig;
 import milena.group.Group;
@@ -30,7 +30,7 @@ import milena.group.record.GroupRecords;
 final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, GroupView> {
   private final String groupId;
   private final GroupContext context;
-  private final Group<PendingReply<GroupResponse>> group;
+  private final Group<CompletableFuture<GroupResponse>> group;
 
   /** The group's next deadline. A large group takes long to find it. */
   private long deadlineMs;
@@ -57,16 +57,17 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
     deadlineMs = group.nextDeadlineMs();
   }
 
-  private GroupTurn<PendingReply<GroupResponse>> turn() {
+  private GroupTurn<CompletableFuture<GroupResponse>> turn() {
     return context.turn(groupId);
   }
 
   @Override
-  public Decision<GroupResponse> decide(GroupRequest request, PendingReply<GroupResponse> from) {
+  public Decision<GroupResponse> decide(
+      GroupRequest request, CompletableFuture<GroupResponse> from) {
     if (unwrittenChanges > 0 && request instanceof Describe) {
       return Decision.read(from, () -> describeWritten(request, from));
     }
-    GroupTurn<PendingReply<GroupResponse>> turn = turn();
+    GroupTurn<CompletableFuture<GroupResponse>> turn = turn();
     boolean existed = group.exists();
     // These are the most frequent, and only move deadlines back.
     boolean isRoutine =
@@ -85,8 +86,9 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
     return decision;
   }
 
-  private GroupResponse describeWritten(GroupRequest request, PendingReply<GroupResponse> from) {
-    GroupTurn<PendingReply<GroupResponse>> turn = turn();
+  private GroupResponse describeWritten(
+      GroupRequest request, CompletableFuture<GroupResponse> from) {
+    GroupTurn<CompletableFuture<GroupResponse>> turn = turn();
     group.describeWritten(request, from, turn);
     return turn.replies().get(0).response();
   }
@@ -100,9 +102,9 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
 
   /** Nothing builds on a change of offsets, unless it creates the group. */
   private Decision<GroupResponse> decision(
-      GroupTurn<PendingReply<GroupResponse>> turn, Transaction transaction, boolean existed) {
+      GroupTurn<CompletableFuture<GroupResponse>> turn, Transaction transaction, boolean existed) {
     List<Reply<GroupResponse>> replies = new ArrayList<>(turn.replies().size());
-    for (GroupTurn.Reply<PendingReply<GroupResponse>> reply : turn.replies()) {
+    for (GroupTurn.Reply<CompletableFuture<GroupResponse>> reply : turn.replies()) {
       replies.add(new Reply<>(reply.to(), reply.response()));
     }
     if (turn.events().isEmpty()) {
@@ -130,7 +132,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
    * @param after the group's view after the turn; null if its members didn't change
    */
   private void committed(
-      GroupTurn<PendingReply<GroupResponse>> turn, long offset, GroupView after) {
+      GroupTurn<CompletableFuture<GroupResponse>> turn, long offset, GroupView after) {
     group.written(turn, offset);
     turn.events().forEach(context.counters()::add);
     if (after != null) {
@@ -139,7 +141,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
     }
   }
 
-  private void undo(GroupTurn<PendingReply<GroupResponse>> turn, GroupView after) {
+  private void undo(GroupTurn<CompletableFuture<GroupResponse>> turn, GroupView after) {
     group.notWritten(turn);
     unwrittenChanges -= after == null ? 0 : 1;
   }
@@ -152,7 +154,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
   @Override
   public Decision<GroupResponse> tick(long pausedMs) {
     group.prolongSessions(pausedMs); // no heartbeats were received meanwhile
-    GroupTurn<PendingReply<GroupResponse>> turn = turn();
+    GroupTurn<CompletableFuture<GroupResponse>> turn = turn();
     group.tick(turn);
     Decision<GroupResponse> decision = decision(turn, null, true);
     deadlineMs = group.nextDeadlineMs();

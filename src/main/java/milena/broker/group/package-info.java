@@ -1,5 +1,5 @@
 /**
- * Groups for the coordinators' runtime: {@link milena.broker.group.GroupKind} says how they are
- * stored in {@code __consumer_offsets} and loaded from it.
+ * Groups for the coordinators' runtime: {@link milena.broker.group.GroupCoordinators} says how they
+ * are stored in {@code __consumer_offsets} and loaded from it.
  */
 package milena.broker.group;

@@ -2,11 +2,11 @@ package milena.broker.transaction;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.Decision;
 import milena.broker.coordinator.Decision.Reply;
 import milena.broker.coordinator.Decision.StoredRecord;
-import milena.broker.coordinator.PendingReply;
 import milena.common.ProducerIdAndEpoch;
 import milena.transaction.TransactionDecision;
 import milena.transaction.TransactionDecisions;
@@ -29,7 +29,7 @@ final class StoredTransaction
 
   private final String transactionalId;
   private final int coordinatorEpoch;
-  private final TransactionKind kind;
+  private final TransactionCoordinators kind;
 
   /** Empty nearly always, and then one list for all ids. */
   private List<Waiting> waiting = List.of();
@@ -45,7 +45,7 @@ final class StoredTransaction
 
   /** A request for the time after the last transaction's markers. */
   private record Waiting(
-      TransactionRequest request, PendingReply<TransactionResponse> from, long untilMs) {}
+      TransactionRequest request, CompletableFuture<TransactionResponse> from, long untilMs) {}
 
   /**
    * @param metadata null if nothing is stored
@@ -53,7 +53,7 @@ final class StoredTransaction
   StoredTransaction(
       String transactionalId,
       int coordinatorEpoch,
-      TransactionKind kind,
+      TransactionCoordinators kind,
       TransactionMetadata metadata) {
     this.transactionalId = transactionalId;
     this.coordinatorEpoch = coordinatorEpoch;
@@ -68,14 +68,14 @@ final class StoredTransaction
 
   @Override
   public Decision<TransactionResponse> decide(
-      TransactionRequest request, PendingReply<TransactionResponse> from) {
+      TransactionRequest request, CompletableFuture<TransactionResponse> from) {
     if (request instanceof Describe) {
       return Decision.read(
           from, () -> decide(view == null ? null : view.metadata(), request).response());
     }
     if (request instanceof AfterMarkers && awaitsMarkers(metadata)) {
       waiting = waiting.isEmpty() ? new ArrayList<>(1) : waiting;
-      waiting.add(new Waiting(request, from, kind.steadyMs().getAsLong() + kind.maxWaitMs()));
+      waiting.add(new Waiting(request, from, kind.time.hiResClockMs() + kind.maxWaitMs));
       return Decision.answer(List.of());
     }
     TransactionDecision decided = decide(metadata, request);
@@ -130,7 +130,7 @@ final class StoredTransaction
   }
 
   private TransactionDecision decide(TransactionMetadata state, TransactionRequest request) {
-    return TransactionDecisions.decide(state, request, kind.wallMs().getAsLong());
+    return TransactionDecisions.decide(state, request, kind.time.milliseconds());
   }
 
   private static boolean awaitsMarkers(TransactionMetadata state) {
@@ -146,7 +146,7 @@ final class StoredTransaction
   @Override
   public Decision<TransactionResponse> tick(long pausedMs) {
     List<Reply<TransactionResponse>> late = new ArrayList<>();
-    while (nextDeadlineMs() <= kind.steadyMs().getAsLong()) {
+    while (nextDeadlineMs() <= kind.time.hiResClockMs()) {
       late.add(new Reply<>(nextWaiting().from(), ASK_AGAIN));
     }
     return Decision.answer(late);

@@ -1,20 +1,91 @@
 package milena.broker.transaction;
 
-import java.util.function.LongSupplier;
+import java.util.HashMap;
+import java.util.Map;
+import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.Coordinators;
+import milena.record.RecordBatch;
+import milena.record.RecordCursor;
+import milena.transaction.TransactionRecords;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionResponse;
+import milena.transaction.message.TransactionResponse.Refused;
 import milena.transaction.message.TransactionView;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Time;
 
-/** The transactional ids that this node coordinates. */
-public final class TransactionCoordinators
+/**
+ * The transactional ids that this node coordinates, stored in {@code __transaction_state} in
+ * Kafka's formats. The sender of markers completes transactions with deleted partitions.
+ */
+public class TransactionCoordinators
     extends Coordinators<TransactionRequest, TransactionResponse, TransactionView> {
+  final Time time;
+  final int maxWaitMs;
+
   /**
-   * @param wallMs milliseconds since 1970
-   * @param steadyMs the clock of the coordinators' deadlines
    * @param maxWaitMs how long a request may wait for the last transaction's markers
    */
-  public TransactionCoordinators(LongSupplier wallMs, LongSupplier steadyMs, int maxWaitMs) {
-    super(new TransactionKind(wallMs, steadyMs, maxWaitMs));
+  public TransactionCoordinators(Time time, int maxWaitMs) {
+    this.time = time;
+    this.maxWaitMs = maxWaitMs;
+  }
+
+  @Override
+  public String topic() {
+    return Topic.TRANSACTION_STATE_TOPIC_NAME;
+  }
+
+  @Override
+  public Coordinated<TransactionRequest, TransactionResponse, TransactionView> create(
+      String transactionalId, int leaderEpoch) {
+    return new StoredTransaction(transactionalId, leaderEpoch, this, null);
+  }
+
+  @Override
+  public Loading<TransactionRequest, TransactionResponse, TransactionView> load(int leaderEpoch) {
+    return new LoadedTransactions(leaderEpoch);
+  }
+
+  @Override
+  public TransactionResponse refused(Errors error) {
+    return new Refused(error);
+  }
+
+  private final class LoadedTransactions
+      implements Loading<TransactionRequest, TransactionResponse, TransactionView> {
+    private final int leaderEpoch;
+    private final Map<String, Coordinated<TransactionRequest, TransactionResponse, TransactionView>>
+        found = new HashMap<>();
+
+    LoadedTransactions(int leaderEpoch) {
+      this.leaderEpoch = leaderEpoch;
+    }
+
+    @Override
+    public void record(RecordBatch batch, RecordCursor record) {
+      TransactionRecords.read(record.key(), record.value())
+          .ifPresent(
+              stored -> {
+                if (stored.metadata() == null) {
+                  found.remove(stored.transactionalId());
+                } else {
+                  found.put(
+                      stored.transactionalId(),
+                      new StoredTransaction(
+                          stored.transactionalId(),
+                          leaderEpoch,
+                          TransactionCoordinators.this,
+                          stored.metadata()));
+                }
+              });
+    }
+
+    @Override
+    public Map<String, Coordinated<TransactionRequest, TransactionResponse, TransactionView>>
+        loaded() {
+      return found;
+    }
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Transactional ids for the coordinators' runtime: {@link
- * milena.broker.transaction.TransactionKind} says how they are stored in {@code
+ * milena.broker.transaction.TransactionCoordinators} says how they are stored in {@code
  * __transaction_state} and loaded from it.
  */
 package milena.broker.transaction;

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 import milena.broker.coordinator.CoordinatorHost;
 import milena.broker.coordinator.Coordinators;
-import milena.broker.group.GroupClock;
 import milena.broker.group.GroupContext;
 import milena.broker.group.GroupCoordinators;
 import milena.broker.group.GroupCounters;
@@ -16,6 +15,7 @@ import milena.broker.share.state.ShareStateCoordinators;
 import milena.broker.transaction.TransactionCoordinators;
 import milena.common.config.BrokerConfig;
 import milena.metadata.ImageSource;
+import org.apache.kafka.common.utils.Time;
 
 /** A broker's coordinators of groups, of transactions and of share groups' states. */
 public final class CoordinatorActors {
@@ -36,16 +36,11 @@ public final class CoordinatorActors {
     GroupCounters counters = new GroupCounters();
     this.groups =
         new GroupCoordinators(
-            config.groups(),
-            new GroupContext(GroupClock.SYSTEM, images, core.settings(), counters));
+            config.groups(), new GroupContext(Time.SYSTEM, images, core.settings(), counters));
     this.transactions =
-        new TransactionCoordinators(
-            GroupClock.SYSTEM.wallMs(),
-            GroupClock.SYSTEM.steadyMs(),
-            config.transactions().retryMaxMs());
+        new TransactionCoordinators(Time.SYSTEM, config.transactions().retryMaxMs());
     this.shareStates =
-        new ShareStateCoordinators(
-            config.shareState().updatesPerSnapshot(), GroupClock.SYSTEM.wallMs());
+        new ShareStateCoordinators(Time.SYSTEM, config.shareState().updatesPerSnapshot());
     core.metrics().add(new GroupGauges(groups));
     core.metrics().add(counters);
   }
@@ -83,8 +78,7 @@ public final class CoordinatorActors {
             coordinators,
             topic.loadBufferBytes(),
             Duration.ofMillis(topic.writeTimeoutMs()),
-            GroupClock.SYSTEM.steadyMs(),
-            GroupClock.SYSTEM.wallMs(),
+            Time.SYSTEM,
             DISPATCHER));
   }
 }

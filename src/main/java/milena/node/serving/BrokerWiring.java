@@ -132,7 +132,7 @@ public final class BrokerWiring {
         announced(telemetry.isTaken()),
         List.of(
             DataWiring.apis(parts, verifier, node.throttle(), readAhead),
-            TransactionWiring.apis(parts, coordinators.transactions(), transactions, markers),
+            TransactionWiring.apis(parts, transactions, markers),
             TopicWiring.apis(parts),
             ConfigWiring.apis(parts, false, LogbackLevels.ofThisProcess(), certificates),
             ClusterWiring.apis(parts, new DescribeClusterHandler(parts.nodeId(), parts.images())),

@@ -18,7 +18,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import milena.broker.group.GroupClock;
 import milena.broker.group.GroupContext;
 import milena.broker.group.GroupCoordinators;
 import milena.broker.group.GroupCounters;
@@ -86,7 +85,7 @@ public final class CoordinatorWorld implements AutoCloseable {
         new GroupCoordinators(
             config,
             new GroupContext(
-                new GroupClock(clockMs::get, clockMs::get),
+                new VirtualTime(clockMs::get),
                 images,
                 new EffectiveSettings(CombinedNode.config(), images),
                 new GroupCounters()));
@@ -99,8 +98,7 @@ public final class CoordinatorWorld implements AutoCloseable {
                 groups,
                 1_024,
                 Duration.ofSeconds(5),
-                clockMs::get,
-                clockMs::get,
+                new VirtualTime(clockMs::get),
                 DispatcherSelector.defaultDispatcher())));
   }
 

@@ -3,6 +3,7 @@ package milena.broker.coordinator;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
@@ -76,7 +77,7 @@ record FaultyKind<Q, R, V>(RuntimeWorld world, CoordinatorKind<Q, R, V> real)
     }
 
     @Override
-    public Decision<R> decide(Q request, PendingReply<R> from) {
+    public Decision<R> decide(Q request, CompletableFuture<R> from) {
       if (world.isFaulty(500)) {
         throw new StackOverflowError();
       }

@@ -10,10 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import milena.broker.group.GroupClock;
 import milena.broker.group.GroupContext;
+import milena.broker.group.GroupCoordinators;
 import milena.broker.group.GroupCounters;
-import milena.broker.group.GroupKind;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.TopicIdPartition;
 import milena.common.config.GroupsConfig;
@@ -61,6 +60,7 @@ import milena.record.RecordCursor;
 import milena.testing.CombinedNode;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * Groups that share a partition, and their clients: consumers that commit all the time, classic
@@ -98,10 +98,11 @@ final class SimulatedGroups {
 
   SimulatedGroups(RuntimeWorld world) {
     this.world = world;
-    GroupClock clock = new GroupClock(world.happenings::nowMs, world.happenings::nowMs);
+    Time clock = new VirtualTime(world.happenings::nowMs);
     GroupContext context = new GroupContext(clock, IMAGES, SETTINGS, new GroupCounters());
     leader =
-        new SimulatedLeader<>(world, new GroupKind(CONFIG, context), this::committed, view -> {});
+        new SimulatedLeader<>(
+            world, new GroupCoordinators(CONFIG, context), this::committed, view -> {});
     for (int i = 0; i < CONSUMERS; i++) {
       new SimulatedConsumer(i).start();
     }

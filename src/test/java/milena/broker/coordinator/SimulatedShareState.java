@@ -40,11 +40,11 @@ final class SimulatedShareState {
   SimulatedShareState(RuntimeWorld world) {
     this.world = world;
     Coordinators<ShareStateRequest, ShareStateResponse, ShareStateView> coordinators =
-        new ShareStateCoordinators(3, world.happenings::nowMs);
+        new ShareStateCoordinators(new VirtualTime(world.happenings::nowMs), 3);
     leader =
         new SimulatedLeader<>(
             world,
-            coordinators.kind(),
+            coordinators,
             this::committed,
             view -> check(view.snapshotOffset() <= snapshotOffset, "ReadsAreCommitted", view));
     world.happenings.every(300, this::write);

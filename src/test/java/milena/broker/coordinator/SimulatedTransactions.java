@@ -5,7 +5,7 @@ import static milena.broker.coordinator.RuntimeWorld.check;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import milena.broker.transaction.TransactionKind;
+import milena.broker.transaction.TransactionCoordinators;
 import milena.common.ProducerIdAndEpoch;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
@@ -45,8 +45,8 @@ final class SimulatedTransactions {
 
   SimulatedTransactions(RuntimeWorld world) {
     this.world = world;
-    TransactionKind kind =
-        new TransactionKind(world.happenings::nowMs, world.happenings::nowMs, MARKER_WAIT_MS);
+    TransactionCoordinators kind =
+        new TransactionCoordinators(new VirtualTime(world.happenings::nowMs), MARKER_WAIT_MS);
     leader = new SimulatedLeader<>(world, kind, this::committed, this::shown);
     init();
     init();

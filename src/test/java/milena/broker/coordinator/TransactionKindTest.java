@@ -4,8 +4,9 @@ import static org.junit.Assert.assertEquals;
 
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import milena.broker.transaction.TransactionKind;
+import milena.broker.transaction.TransactionCoordinators;
 import milena.common.ProducerIdAndEpoch;
 import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionRequest;
@@ -35,7 +36,7 @@ public class TransactionKindTest extends JUnitSuite {
 
   private final AtomicLong clockMs = new AtomicLong(1_000);
   private final Coordinated<TransactionRequest, TransactionResponse, TransactionView> id =
-      new TransactionKind(clockMs::get, clockMs::get, MAX_WAIT_MS).create("id", 1);
+      new TransactionCoordinators(new VirtualTime(clockMs::get), MAX_WAIT_MS).create("id", 1);
   private int stored;
 
   @Before
@@ -48,7 +49,7 @@ public class TransactionKindTest extends JUnitSuite {
 
   @Test
   public void itIsAnsweredWithTheLastMarkerAndStoredWithIt() {
-    PendingReply<TransactionResponse> next = ask(addAfterMarkers(SECOND));
+    CompletableFuture<TransactionResponse> next = ask(addAfterMarkers(SECOND));
     markersWritten(FIRST);
     assertEquals(null, next.getNow(null));
     markersWritten(SECOND);
@@ -60,7 +61,7 @@ public class TransactionKindTest extends JUnitSuite {
 
   @Test
   public void itIsRefusedWhenTheMarkersTakeLong() {
-    PendingReply<TransactionResponse> next = ask(addAfterMarkers(FIRST));
+    CompletableFuture<TransactionResponse> next = ask(addAfterMarkers(FIRST));
     clockMs.addAndGet(MAX_WAIT_MS - 1);
     carryOut(id.tick(0));
     assertEquals(null, next.getNow(null));
@@ -93,9 +94,10 @@ public class TransactionKindTest extends JUnitSuite {
   public void aDescriptionNeedsNoWriteToBeCommitted() {
     TransactionMetadata committed = metadata();
     id.decide(
-        new MarkersWritten(committed.updatedMs(), Set.of(FIRST, SECOND)), new PendingReply<>());
+        new MarkersWritten(committed.updatedMs(), Set.of(FIRST, SECOND)),
+        new CompletableFuture<>());
     Decision<TransactionResponse> read =
-        id.decide(new TransactionRequest.Describe(), new PendingReply<>());
+        id.decide(new TransactionRequest.Describe(), new CompletableFuture<>());
     assertEquals(new TransactionResponse.Described(committed), read.replies().get(0).read().get());
   }
 
@@ -107,8 +109,8 @@ public class TransactionKindTest extends JUnitSuite {
     ask(new MarkersWritten(metadata().updatedMs(), Set.of(partition)));
   }
 
-  private PendingReply<TransactionResponse> ask(TransactionRequest request) {
-    PendingReply<TransactionResponse> reply = new PendingReply<>();
+  private CompletableFuture<TransactionResponse> ask(TransactionRequest request) {
+    CompletableFuture<TransactionResponse> reply = new CompletableFuture<>();
     carryOut(id.decide(request, reply));
     return reply;
   }

@@ -16,6 +16,7 @@ import milena.kafka.api.share.group.ShareGroupWiring;
 import milena.kafka.api.share.state.ShareStateWiring;
 import milena.kafka.api.streams.StreamsWiring;
 import milena.kafka.api.telemetry.TelemetryWiring;
+import milena.kafka.api.transaction.TransactionAccess;
 import milena.kafka.api.transaction.TransactionWiring;
 import milena.kafka.api.user.UserWiring;
 import milena.kafka.api.wiring.ApiParts;
@@ -47,7 +48,7 @@ final class IdleApis {
         BrokerWiring.announced(true),
         List.of(
             DataWiring.apis(parts, null, null, null),
-            TransactionWiring.apis(parts, null, null, null),
+            TransactionWiring.apis(parts, new TransactionAccess(null, null), null),
             TopicWiring.apis(parts),
             ConfigWiring.apis(parts, false, null, null),
             ClusterWiring.apis(parts, null),

@@ -93,34 +93,30 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private Errors end = Errors.NOT_LEADER_OR_FOLLOWER;
 
   static Behavior<Command> create(
-      ShareLeaders leaders,
-      ShareLeaders.Setup setup,
-      SharePartitionKey key,
-      PartitionHandle replica,
-      ShareHandle handle) {
+      ShareLeaders leaders, SharePartitionKey key, PartitionHandle replica, ShareHandle handle) {
+
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new ShareLeader(context, timers, leaders, setup, key, replica, handle)));
+                timers -> new ShareLeader(context, timers, leaders, key, replica, handle)));
   }
 
   private ShareLeader(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       ShareLeaders leaders,
-      ShareLeaders.Setup setup,
       SharePartitionKey key,
       PartitionHandle replica,
       ShareHandle handle) {
     super(context);
     this.self = context.getSelf();
     this.leaders = leaders;
-    this.setup = setup;
+    this.setup = leaders.setup;
     this.key = key;
     this.handle = handle;
     this.timers = timers;
     this.replica = replica;
-    this.log = new ShareLog(replica, setup.wallMs());
+    this.log = new ShareLog(replica, setup.time());
     this.leaderEpoch = replica.view().leaderEpoch();
     this.watcher = new Leadership(leaderEpoch, () -> self.tell(Signal.DEPOSED));
     replica.watch(watcher);
@@ -247,8 +243,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       return readAhead(fetch);
     }
     try {
-      Delivery delivery =
-          log.acquire(state, settings, fetch.demand(), fetch.maxBytes(), setup.steadyMs());
+      Delivery delivery = log.acquire(state, settings, fetch.demand(), fetch.maxBytes());
       if (!fetch.reply().complete(delivery)) {
         delivery.close();
       }
@@ -283,7 +278,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       return this;
     }
     state.follow(settings());
-    Errors error = state.acknowledge(command.member(), command.all(), setup.steadyMs().getAsLong());
+    Errors error = state.acknowledge(command.member(), command.all(), setup.time().hiResClockMs());
     if (error != Errors.NONE) {
       command.reply().complete(error);
       return this;
@@ -303,7 +298,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   private Behavior<Command> onLockEnds() {
     timerMs = Long.MAX_VALUE;
-    endedLocks += state.endLocks(setup.steadyMs().getAsLong());
+    endedLocks += state.endLocks(setup.time().hiResClockMs());
     return next();
   }
 
@@ -316,7 +311,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     OptionalLong lockEnd = state.nextLockEndMs();
     if (lockEnd.isPresent() && lockEnd.getAsLong() < timerMs) {
       timerMs = lockEnd.getAsLong();
-      long delayMs = Math.max(1, timerMs - setup.steadyMs().getAsLong());
+      long delayMs = Math.max(1, timerMs - setup.time().hiResClockMs());
       timers.startSingleTimer(Signal.LOCK_ENDS, Duration.ofMillis(delayMs));
     }
     boolean isIdle = !state.isWriting() && lockEnd.isEmpty();

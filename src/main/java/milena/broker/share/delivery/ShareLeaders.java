@@ -7,11 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.share.state.ShareStates;
 import milena.share.delivery.ShareSettings;
 import milena.share.state.SharePartitionKey;
+import org.apache.kafka.common.utils.Time;
 
 /** The share groups' leaders on this node. Thread-safe. */
 public final class ShareLeaders {
@@ -27,18 +27,13 @@ public final class ShareLeaders {
    * @param states stores what must outlive the leader
    * @param settings the settings in force of a group
    * @param disk runs blocking reads
-   * @param steadyMs monotonic time, for locks
-   * @param wallMs milliseconds since 1970, for timestamps of records
+   * @param time locks use its monotonic clock
    */
   public record Setup(
-      ShareStates states,
-      Function<String, ShareSettings> settings,
-      Executor disk,
-      LongSupplier steadyMs,
-      LongSupplier wallMs) {}
+      ShareStates states, Function<String, ShareSettings> settings, Executor disk, Time time) {}
 
   private final ActorSystem<?> system;
-  private final Setup setup;
+  final Setup setup;
   private final Map<SharePartitionKey, ShareHandle> leaders = new ConcurrentHashMap<>();
 
   public ShareLeaders(ActorSystem<?> system, Setup setup) {
@@ -72,7 +67,7 @@ public final class ShareLeaders {
         replica.view().name(),
         handle ->
             system.systemActorOf(
-                ShareLeader.create(this, setup, key, replica, handle),
+                ShareLeader.create(this, key, replica, handle),
                 "share-leader-" + STARTED.incrementAndGet(),
                 DISPATCHER));
   }

@@ -3,7 +3,6 @@ package milena.broker.share.delivery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.function.LongSupplier;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.common.config.FirstOffset;
@@ -16,13 +15,11 @@ import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
+import org.apache.kafka.common.utils.Time;
 
-/**
- * The partition's log, as a share group reads it.
- *
- * @param wallMs milliseconds since 1970
- */
-record ShareLog(PartitionHandle replica, LongSupplier wallMs) {
+/** The partition's log, as a share group reads it. */
+record ShareLog(PartitionHandle replica, Time time) {
+
   /** Where a group begins that has never used the partition; blocks. */
   long firstOffset(ShareStateResponse read, ShareSettings settings) {
     PartitionView view = replica.view();
@@ -33,7 +30,7 @@ record ShareLog(PartitionHandle replica, LongSupplier wallMs) {
     if (settings.firstOffset() instanceof FirstOffset.Ago ago) {
       try {
         return view.log()
-            .offsetForTimestamp(wallMs.getAsLong() - ago.duration().toMillis())
+            .offsetForTimestamp(time.milliseconds() - ago.duration().toMillis())
             .map(TimestampAndOffset::offset)
             .orElse(view.highWatermark());
       } catch (IOException e) {
@@ -49,7 +46,7 @@ record ShareLog(PartitionHandle replica, LongSupplier wallMs) {
   boolean isOld(SharePartition state) {
     PartitionView view = replica.view();
     long from = state.nextOffset();
-    return from < view.highWatermark() && !view.log().isRecent(from, wallMs.getAsLong());
+    return from < view.highWatermark() && !view.log().isRecent(from, time.milliseconds());
   }
 
   /** Loads records into the page cache; blocks. */
@@ -63,12 +60,7 @@ record ShareLog(PartitionHandle replica, LongSupplier wallMs) {
   }
 
   /** Acquires the next records that a consumer may read, and reads their batches. */
-  Delivery acquire(
-      SharePartition state,
-      ShareSettings settings,
-      Demand demand,
-      int maxBytes,
-      LongSupplier steadyMs)
+  Delivery acquire(SharePartition state, ShareSettings settings, Demand demand, int maxBytes)
       throws IOException {
     PartitionView view = replica.view();
     state.logStartsAt(view.log().logStartOffset());
@@ -86,7 +78,7 @@ record ShareLog(PartitionHandle replica, LongSupplier wallMs) {
               : List.of();
       long upTo = Math.max(from, state.endOffset()) + demand.recordsMax();
       ReadBatches read = new ReadBatches(slice, upTo, aborted);
-      List<Acquired> acquired = state.acquire(demand, from, read.batches(), steadyMs.getAsLong());
+      List<Acquired> acquired = state.acquire(demand, from, read.batches(), time.hiResClockMs());
       isDelivered = !acquired.isEmpty();
       return isDelivered
           ? new Delivery(

@@ -1,11 +1,11 @@
 package milena.broker.share.state;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.Decision;
 import milena.broker.coordinator.Decision.Reply;
 import milena.broker.coordinator.Decision.StoredRecord;
-import milena.broker.coordinator.PendingReply;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareState;
 import milena.share.state.ShareStateDecision;
@@ -21,7 +21,7 @@ import milena.share.state.ShareStateResponse;
 final class StoredShareState
     implements Coordinated<ShareStateRequest, ShareStateResponse, ShareStateView> {
   private final SharePartitionKey key;
-  private final ShareStateKind kind;
+  private final ShareStateCoordinators kind;
 
   /** As last decided; null if there is none. */
   private ShareState state;
@@ -29,7 +29,7 @@ final class StoredShareState
   /** As committed; null if nothing is. */
   private ShareStateView view;
 
-  StoredShareState(SharePartitionKey key, ShareStateKind kind) {
+  StoredShareState(SharePartitionKey key, ShareStateCoordinators kind) {
     this.key = key;
     this.kind = kind;
   }
@@ -48,10 +48,10 @@ final class StoredShareState
 
   @Override
   public Decision<ShareStateResponse> decide(
-      ShareStateRequest request, PendingReply<ShareStateResponse> from) {
+      ShareStateRequest request, CompletableFuture<ShareStateResponse> from) {
     ShareStateDecision decided =
         ShareStateDecisions.decide(
-            state, request, kind.updatesPerSnapshot(), kind.wallMs().getAsLong());
+            state, request, kind.updatesPerSnapshot, kind.time.milliseconds());
     List<Reply<ShareStateResponse>> replies = List.of(new Reply<>(from, decided.response()));
     ShareStateEvent event = decided.event();
     if (event == null) {

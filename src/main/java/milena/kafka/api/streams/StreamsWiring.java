@@ -2,7 +2,6 @@ package milena.kafka.api.streams;
 
 import java.util.List;
 import java.util.Set;
-import milena.broker.group.GroupClock;
 import milena.broker.group.GroupCoordinators;
 import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.group.GroupProtocols;
@@ -13,6 +12,7 @@ import milena.kafka.api.wiring.ApiParts;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /** The APIs for streams groups (KIP-1071). */
@@ -25,7 +25,7 @@ public final class StreamsWiring {
         new InternalTopicCreation(
             TopicWiring.createTopics(parts),
             parts.authorizer().map(StreamsWiring::creatable).orElse(CreatableTopics.ALL),
-            GroupClock.SYSTEM::nowMs);
+            Time.SYSTEM::hiResClockMs);
     return List.of(
         Api.of(
             ApiKeys.STREAMS_GROUP_HEARTBEAT,

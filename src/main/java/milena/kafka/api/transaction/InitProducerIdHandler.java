@@ -34,7 +34,8 @@ record InitProducerIdHandler(TransactionAccess transactions, int maxTimeoutMs)
     }
     if (request.transactionalId() == null) {
       return transactions
-          .newProducerId()
+          .producerIds()
+          .get()
           .thenApply(id -> answer(new ProducerIdAndEpoch(id, (short) 0)));
     }
     int timeoutMs = request.transactionTimeoutMs();

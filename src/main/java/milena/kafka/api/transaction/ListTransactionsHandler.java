@@ -7,11 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import milena.broker.coordinator.Coordinators;
+import milena.broker.transaction.TransactionCoordinators;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.transaction.message.TransactionRequest;
-import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionState;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
@@ -20,9 +18,7 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ListTransactions: the transactional ids that this node coordinates. */
-record ListTransactionsHandler(
-    Coordinators<TransactionRequest, TransactionResponse, TransactionView> coordinators,
-    LongSupplier clockMs)
+record ListTransactionsHandler(TransactionCoordinators coordinators, LongSupplier clockMs)
     implements ApiHandler<ListTransactionsRequestData> {
 
   @Override

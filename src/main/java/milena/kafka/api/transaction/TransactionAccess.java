@@ -4,38 +4,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import milena.broker.coordinator.Coordinators;
+import milena.broker.transaction.TransactionCoordinators;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.WithProducerId;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.NeedsProducerId;
 import milena.transaction.message.TransactionResponse.Refused;
-import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sends requests to the transactional ids that this node coordinates. */
-public final class TransactionAccess {
-  private final Coordinators<TransactionRequest, TransactionResponse, TransactionView> coordinators;
-  private final Supplier<CompletionStage<Long>> producerIds;
-
-  /**
-   * @param producerIds new ids, unique in the cluster
-   */
-  public TransactionAccess(
-      Coordinators<TransactionRequest, TransactionResponse, TransactionView> coordinators,
-      Supplier<CompletionStage<Long>> producerIds) {
-    this.coordinators = coordinators;
-    this.producerIds = producerIds;
-  }
-
-  Coordinators<TransactionRequest, TransactionResponse, TransactionView> coordinators() {
-    return coordinators;
-  }
-
-  /** A producer id that nobody has used; fails if the controller doesn't answer. */
-  CompletionStage<Long> newProducerId() {
-    return producerIds.get();
-  }
+/**
+ * Sends requests to the transactional ids that this node coordinates.
+ *
+ * @param producerIds new ids, unique in the cluster; fails if the controller doesn't answer
+ */
+public record TransactionAccess(
+    TransactionCoordinators coordinators, Supplier<CompletionStage<Long>> producerIds) {
 
   /** Asks an id's coordinator, a second time with a new producer id if it needs one. */
   CompletionStage<TransactionResponse> ask(String id, TransactionRequest request) {
@@ -53,7 +36,8 @@ public final class TransactionAccess {
 
   private CompletionStage<TransactionResponse> askWithProducerId(
       String id, TransactionRequest request) {
-    return newProducerId()
+    return producerIds
+        .get()
         .handle(
             (fresh, failure) ->
                 failure == null

@@ -1,7 +1,6 @@
 package milena.kafka.api.transaction;
 
 import java.util.List;
-import milena.broker.transaction.TransactionCoordinators;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.changes.GroupChanges;
 import milena.kafka.api.permission.PermissionCheck;
@@ -21,10 +20,8 @@ public final class TransactionWiring {
    * @param markers shared with the {@link MarkerSender}, for this broker's own partitions
    */
   public static List<Api<?>> apis(
-      ApiParts parts,
-      TransactionCoordinators coordinators,
-      TransactionAccess access,
-      WriteTxnMarkersHandler markers) {
+      ApiParts parts, TransactionAccess access, WriteTxnMarkersHandler markers) {
+
     BrokerConfig config = parts.config();
     return List.of(
         Api.of(
@@ -56,7 +53,7 @@ public final class TransactionWiring {
             TransactionPermissions::describe),
         Api.of(
             ApiKeys.LIST_TRANSACTIONS,
-            new ListTransactionsHandler(coordinators, System::currentTimeMillis),
+            new ListTransactionsHandler(access.coordinators(), System::currentTimeMillis),
             TransactionPermissions::list));
   }
 }

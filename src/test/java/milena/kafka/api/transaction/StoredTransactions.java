@@ -7,8 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import milena.broker.coordinator.Coordinators;
-import milena.broker.transaction.TransactionKind;
+import milena.broker.transaction.TransactionCoordinators;
 import milena.common.ProducerIdAndEpoch;
 import milena.transaction.TransactionDecision;
 import milena.transaction.TransactionDecisions;
@@ -17,10 +16,10 @@ import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Time;
 
 /** Coordinators that store transactional ids in memory, and producer ids from 1 on. */
-final class StoredTransactions
-    extends Coordinators<TransactionRequest, TransactionResponse, TransactionView> {
+final class StoredTransactions extends TransactionCoordinators {
   static final int EPOCH = 7;
   static final int TIMEOUT_MS = 60_000;
 
@@ -34,7 +33,7 @@ final class StoredTransactions
   volatile long nowMs = 1_000;
 
   StoredTransactions() {
-    super(new TransactionKind(() -> 0, () -> 0, 0));
+    super(Time.SYSTEM, 0);
   }
 
   TransactionAccess access() {

@@ -3,14 +3,22 @@ package milena.kafka.api.share.delivery;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import milena.broker.share.delivery.ShareHandle;
+import milena.broker.share.delivery.ShareLeaders;
 import milena.common.TopicIdPartition;
+import milena.kafka.api.Answers;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.data.LeaderHint;
+import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.group.GroupProtocols;
 import milena.metadata.ClusterImage;
+import milena.metadata.TopicImage;
 import milena.share.delivery.Acknowledgement;
+import milena.share.state.SharePartitionKey;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgePartition;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgeTopic;
@@ -21,9 +29,16 @@ import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowl
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 
-/** ShareAcknowledge: takes acknowledgements without a fetch, and may end the session. */
+/**
+ * ShareAcknowledge: hands a consumer's acknowledgements to the leaders of their partitions, and may
+ * end the session. It also takes those that come with a fetch.
+ */
 record ShareAcknowledgeHandler(
-    GroupProtocols protocols, ShareAcknowledgements acknowledgements, ShareSessions sessions)
+    GroupProtocols protocols,
+    ShareLeaders leaders,
+    LocalPartitions partitions,
+    ShareSessions sessions,
+    ShareCounters counters)
     implements ShareApi<ShareAcknowledgeRequestData> {
 
   @Override
@@ -44,8 +59,7 @@ record ShareAcknowledgeHandler(
     if (!closes) {
       session.advance(request.shareSessionEpoch());
     }
-    return acknowledgements
-        .take(consumer, read(request), request.isRenewAck(), mayRead)
+    return take(consumer, read(request), request.isRenewAck(), mayRead)
         .thenApply(
             errors -> {
               if (closes) {
@@ -61,7 +75,7 @@ record ShareAcknowledgeHandler(
     for (AcknowledgeTopic topic : request.topics()) {
       for (AcknowledgePartition partition : topic.partitions()) {
         all.put(
-            ShareAcknowledgements.id(topic.topicId(), partition.partitionIndex()),
+            id(topic.topicId(), partition.partitionIndex()),
             partition.acknowledgementBatches().stream()
                 .map(
                     each ->
@@ -77,7 +91,7 @@ record ShareAcknowledgeHandler(
       RequestContext context, String groupId, Map<TopicIdPartition, Errors> errors) {
     ShareAcknowledgeResponseData answer =
         new ShareAcknowledgeResponseData()
-            .setAcquisitionLockTimeoutMs(acknowledgements.leaders().settings(groupId).lockMs());
+            .setAcquisitionLockTimeoutMs(leaders.settings(groupId).lockMs());
     errors.forEach(
         (id, error) -> {
           ShareAcknowledgeTopicResponse topic = answer.responses().find(id.topicId());
@@ -100,7 +114,7 @@ record ShareAcknowledgeHandler(
       TopicIdPartition id,
       PartitionData data,
       ShareAcknowledgeResponseData answer) {
-    ClusterImage image = acknowledgements.partitions().image();
+    ClusterImage image = partitions.image();
     LeaderHint hint =
         LeaderHint.of(image, image.topic(id.topicId()), id.partition(), context.listenerName());
     data.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
@@ -114,5 +128,63 @@ record ShareAcknowledgeHandler(
                   .setPort(hint.endpoint().get().port())
                   .setRack(hint.rack().orElse(null)));
     }
+  }
+
+  /** The partition that a request names. */
+  static TopicIdPartition id(Uuid topicId, int partition) {
+    if (partition < 0) {
+      throw Errors.INVALID_REQUEST.exception("There is no partition " + partition + ".");
+    }
+    return new TopicIdPartition(topicId, partition);
+  }
+
+  /**
+   * Answers for each partition when its acknowledgements are stored.
+   *
+   * @param mayRenew whether the request announces renewals
+   */
+  CompletableFuture<Map<TopicIdPartition, Errors>> take(
+      ShareSession.Key consumer,
+      Map<TopicIdPartition, List<Acknowledgement>> all,
+      boolean mayRenew,
+      Predicate<String> mayRead) {
+    return Answers.byKey(
+        all.keySet(),
+        id -> {
+          List<Acknowledgement> its = all.get(id);
+          Errors error = check(id, its, mayRenew, mayRead);
+          return error == Errors.NONE && !its.isEmpty()
+              ? take(consumer, id, its)
+              : CompletableFuture.completedFuture(error);
+        });
+  }
+
+  private Errors check(
+      TopicIdPartition id, List<Acknowledgement> all, boolean mayRenew, Predicate<String> mayRead) {
+    TopicImage topic = partitions.image().topic(id.topicId());
+    if (topic == null) {
+      return Errors.UNKNOWN_TOPIC_ID;
+    }
+    if (!mayRead.test(topic.name())) {
+      return Errors.TOPIC_AUTHORIZATION_FAILED;
+    }
+    return Acknowledgement.areValid(all, mayRenew) ? Errors.NONE : Errors.INVALID_REQUEST;
+  }
+
+  private CompletableFuture<Errors> take(
+      ShareSession.Key consumer, TopicIdPartition id, List<Acknowledgement> all) {
+    ShareHandle leader = leaders.find(new SharePartitionKey(consumer.groupId(), id));
+    if (leader == null) {
+      return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+    return leader
+        .acknowledge(consumer.member(), all)
+        .handle(
+            (error, failure) -> {
+              if (error == Errors.NONE) {
+                counters.count(all);
+              }
+              return failure == null ? error : Errors.forException(failure);
+            });
   }
 }

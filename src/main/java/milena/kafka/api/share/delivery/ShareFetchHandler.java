@@ -24,35 +24,21 @@ import org.apache.kafka.common.requests.ShareRequestMetadata;
 /**
  * ShareFetch: takes a consumer's acknowledgements, and acquires records for it with a {@link
  * ShareFetchCall}.
+ *
+ * @param maxBytes the largest response
  */
-final class ShareFetchHandler implements ShareApi<ShareFetchRequestData> {
+record ShareFetchHandler(
+    GroupProtocols protocols,
+    ShareLeaders leaders,
+    LocalPartitions partitions,
+    ShareSessions sessions,
+    ShareAcknowledgeHandler acknowledgements,
+    int maxBytes)
+    implements ShareApi<ShareFetchRequestData> {
   private static final byte RECORD_LIMIT = 1;
 
   /** A refusal waits no longer, whatever the client says: the client may be gone by then. */
   private static final int REFUSAL_MS_MAX = 10_000;
-
-  private final GroupProtocols protocols;
-  private final ShareAcknowledgements acknowledgements;
-  private final ShareLeaders leaders;
-  private final LocalPartitions partitions;
-  private final ShareSessions sessions;
-  private final int maxBytes;
-
-  /**
-   * @param maxBytes the largest response
-   */
-  ShareFetchHandler(
-      GroupProtocols protocols,
-      ShareAcknowledgements acknowledgements,
-      ShareSessions sessions,
-      int maxBytes) {
-    this.protocols = protocols;
-    this.acknowledgements = acknowledgements;
-    this.leaders = acknowledgements.leaders();
-    this.partitions = acknowledgements.partitions();
-    this.sessions = sessions;
-    this.maxBytes = maxBytes;
-  }
 
   @Override
   public String groupId(ShareFetchRequestData request) {
@@ -113,7 +99,8 @@ final class ShareFetchHandler implements ShareApi<ShareFetchRequestData> {
       Map<TopicIdPartition, List<Acknowledgement>> acknowledged) {
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition partition : topic.partitions()) {
-        TopicIdPartition id = ShareAcknowledgements.id(topic.topicId(), partition.partitionIndex());
+        TopicIdPartition id =
+            ShareAcknowledgeHandler.id(topic.topicId(), partition.partitionIndex());
         named.add(id);
         if (!partition.acknowledgementBatches().isEmpty()) {
           acknowledged.put(
@@ -134,7 +121,7 @@ final class ShareFetchHandler implements ShareApi<ShareFetchRequestData> {
         .flatMap(
             topic ->
                 topic.partitions().stream()
-                    .map(partition -> ShareAcknowledgements.id(topic.topicId(), partition)))
+                    .map(partition -> ShareAcknowledgeHandler.id(topic.topicId(), partition)))
         .toList();
   }
 

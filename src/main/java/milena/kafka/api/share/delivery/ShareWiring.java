@@ -3,7 +3,6 @@ package milena.kafka.api.share.delivery;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import milena.broker.share.delivery.ShareGauges;
 import milena.broker.share.delivery.ShareLeaders;
 import milena.broker.share.state.ShareStates;
@@ -19,6 +18,7 @@ import milena.share.delivery.ShareSettings;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.utils.Time;
 
 /** The APIs of share consumers, at the leaders of partitions. */
 public final class ShareWiring {
@@ -39,27 +39,22 @@ public final class ShareWiring {
         new ShareLeaders(
             parts.system(),
             new ShareLeaders.Setup(
-                states,
-                group -> settings(parts, group),
-                readAhead,
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
-                System::currentTimeMillis));
+                states, group -> settings(parts, group), readAhead, Time.SYSTEM));
     ShareSessions sessions =
         new ShareSessions(parts.config().groups().share().sessionsMax(), leaders);
     ShareCounters counters = new ShareCounters(sessions);
-    ShareAcknowledgements acknowledgements =
-        new ShareAcknowledgements(
-            leaders, new LocalPartitions(parts.images(), parts.replicas()), counters);
+    LocalPartitions partitions = new LocalPartitions(parts.images(), parts.replicas());
+    ShareAcknowledgeHandler acknowledgements =
+        new ShareAcknowledgeHandler(protocols, leaders, partitions, sessions, counters);
     metrics.add(counters);
     metrics.add(new ShareGauges(leaders));
     int maxBytes = parts.config().network().fetchMaxBytes();
     return List.of(
         checked(
             ApiKeys.SHARE_FETCH,
-            new ShareFetchHandler(protocols, acknowledgements, sessions, maxBytes)),
-        checked(
-            ApiKeys.SHARE_ACKNOWLEDGE,
-            new ShareAcknowledgeHandler(protocols, acknowledgements, sessions)));
+            new ShareFetchHandler(
+                protocols, leaders, partitions, sessions, acknowledgements, maxBytes)),
+        checked(ApiKeys.SHARE_ACKNOWLEDGE, acknowledgements));
   }
 
   private static <Q extends ApiMessage> Api<Q> checked(ApiKeys key, ShareApi<Q> handler) {

@@ -47,6 +47,7 @@ import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.Time;
 import org.junit.After;
 import org.junit.AfterClass;
 import org.junit.Assert;
@@ -93,20 +94,15 @@ public class ShareApisTest extends JUnitSuite {
     partition = topics.host("t", 0);
     leaders =
         new ShareLeaders(
-            kit.system(),
-            new ShareLeaders.Setup(
-                states,
-                group -> settings,
-                loop,
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
-                System::currentTimeMillis));
+            kit.system(), new ShareLeaders.Setup(states, group -> settings, loop, Time.SYSTEM));
     ShareSessions sessions = new ShareSessions(3, leaders);
     counters = new ShareCounters(sessions);
-    ShareAcknowledgements shared =
-        new ShareAcknowledgements(leaders, topics.partitions(), counters);
     GroupProtocols protocols = topics.groupProtocols();
-    fetches = new ShareFetchHandler(protocols, shared, sessions, 1 << 20);
-    acknowledgements = new ShareAcknowledgeHandler(protocols, shared, sessions);
+    acknowledgements =
+        new ShareAcknowledgeHandler(protocols, leaders, topics.partitions(), sessions, counters);
+    fetches =
+        new ShareFetchHandler(
+            protocols, leaders, topics.partitions(), sessions, acknowledgements, 1 << 20);
   }
 
   @After
