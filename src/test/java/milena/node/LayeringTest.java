@@ -14,6 +14,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.BeforeClass;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -97,6 +99,16 @@ public class LayeringTest extends JUnitSuite {
         .beFreeOfCycles()
         .because("of two packages that need each other, neither can be read or changed alone")
         .check(classes);
+  }
+
+  @Test
+  public void aPackageHasFewEnoughFilesToTakeInAtOnce() {
+    Map<String, Long> files =
+        classes.stream()
+            .filter(JavaClass::isTopLevelClass)
+            .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
+    files.values().removeIf(count -> count <= 40);
+    assertEquals(Map.of(), files);
   }
 
   @Test
