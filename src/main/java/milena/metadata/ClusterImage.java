@@ -1,8 +1,11 @@
 package milena.metadata;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -79,6 +82,21 @@ public record ClusterImage(
     return topic == null || topic.partition(index) == null
         ? null
         : new TopicIdPartition(topic.id(), index);
+  }
+
+  /**
+   * The indexes of these partitions by their topics' names, in order. Leaves out deleted topics.
+   */
+  public SortedMap<String, List<Integer>> byName(Collection<TopicIdPartition> partitions) {
+    SortedMap<String, List<Integer>> named = new TreeMap<>();
+    TopicIdPartition.byTopic(partitions)
+        .forEach(
+            (id, indexes) -> {
+              if (topic(id) != null) {
+                named.put(topic(id).name(), indexes);
+              }
+            });
+    return named;
   }
 
   /** Whether this incarnation of the broker is the registered one. */

@@ -20,6 +20,7 @@ import milena.group.message.GroupResponse.Described;
 import milena.group.message.GroupResponse.HeartbeatAnswered;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Left;
+import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -51,7 +52,8 @@ public class ClassicGroupTest extends JUnitSuite {
         Errors.UNKNOWN_MEMBER_ID,
         g.synced(g.send(new Sync("m", null, 1, null, null, Map.of()))).error());
     assertEquals(
-        Errors.UNKNOWN_MEMBER_ID, g.answer(g.leave("m"), Left.class).members().get(0).error());
+        Errors.UNKNOWN_MEMBER_ID.code(),
+        g.answer(g.leave("m"), Left.class).members().get(0).errorCode());
     assertEquals(Errors.UNKNOWN_MEMBER_ID, g.joined(g.send(g.join("m", null))).error());
     assertFalse(g.group().exists());
   }
@@ -489,8 +491,8 @@ public class ClassicGroupTest extends JUnitSuite {
     Left left =
         g.answer(
             g.send(new Leave(List.of(new Leaver("", "i2"), new Leaver("", "i1")))), Left.class);
-    assertEquals(Errors.UNKNOWN_MEMBER_ID, left.members().get(0).error());
-    assertEquals(Errors.NONE, left.members().get(1).error());
+    assertEquals(Errors.UNKNOWN_MEMBER_ID.code(), left.members().get(0).errorCode());
+    assertEquals(Errors.NONE.code(), left.members().get(1).errorCode());
     assertEquals("Empty", state());
   }
 
@@ -534,7 +536,7 @@ public class ClassicGroupTest extends JUnitSuite {
     assertEquals("Stable", described.state());
     assertEquals("range", described.protocolName());
     assertEquals(alone.memberId(), described.members().get(0).memberId());
-    assertArrayEquals(new byte[] {7}, described.members().get(0).assignment());
+    assertArrayEquals(new byte[] {7}, described.members().get(0).memberAssignment());
     assertEquals(
         Errors.GROUP_ID_NOT_FOUND,
         other.answer(other.send(new Describe()), Described.class).error());
@@ -549,7 +551,10 @@ public class ClassicGroupTest extends JUnitSuite {
     assertEquals(
         List.of(slow.memberId()),
         described.members().stream()
-            .filter(member -> member.isAwaited())
+            .filter(
+                member ->
+                    member.unknownTaggedFields().stream()
+                        .anyMatch(field -> field.tag() == Described.AWAITED_TAG))
             .map(member -> member.memberId())
             .toList());
   }
@@ -588,6 +593,6 @@ public class ClassicGroupTest extends JUnitSuite {
   }
 
   private static List<String> membersOf(Joined joined) {
-    return joined.members().stream().map(Joined.JoinedMember::memberId).toList();
+    return joined.members().stream().map(JoinGroupResponseMember::memberId).toList();
   }
 }

@@ -298,8 +298,8 @@ public class ConsumerGroupTest extends JUnitSuite {
     group.play("topic t 2", "a.x joins t -> 1 t0 t1", "b joins t -> 2 none");
     Leave leave = new Leave(List.of(new Leaver("", "nobody"), new Leaver("", "x")));
     Left left = (Left) group.driver.ask(leave);
-    assertEquals(Errors.UNKNOWN_MEMBER_ID, left.members().get(0).error());
-    assertEquals(Errors.NONE, left.members().get(1).error());
+    assertEquals(Errors.UNKNOWN_MEMBER_ID.code(), left.members().get(0).errorCode());
+    assertEquals(Errors.NONE.code(), left.members().get(1).errorCode());
     group.play("b at 2 -> 3 t0 t1");
   }
 

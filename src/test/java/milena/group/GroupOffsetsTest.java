@@ -12,7 +12,6 @@ import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupRequest.DeleteOffsets;
-import milena.group.message.GroupRequest.DeleteOffsets.TopicAndPartition;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupRequest.Join;
@@ -22,6 +21,7 @@ import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsDeleted;
 import milena.group.message.GroupResponse.OffsetsFetched;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.Errors;
@@ -115,7 +115,7 @@ public class GroupOffsetsTest extends JUnitSuite {
         g.answer(
             g.send(
                 new DeleteOffsets(
-                    List.of(new TopicAndPartition("read", 0), new TopicAndPartition("left", 0)))),
+                    List.of(new TopicPartition("read", 0), new TopicPartition("left", 0)))),
             OffsetsDeleted.class);
     assertEquals(List.of(Errors.GROUP_SUBSCRIBED_TO_TOPIC, Errors.NONE), deleted.partitions());
     assertEquals(1, g.committed("read"));
@@ -141,7 +141,7 @@ public class GroupOffsetsTest extends JUnitSuite {
                     false,
                     false)));
     g.sync(member, Map.of());
-    DeleteOffsets delete = new DeleteOffsets(List.of(new TopicAndPartition("t", 0)));
+    DeleteOffsets delete = new DeleteOffsets(List.of(new TopicPartition("t", 0)));
     assertEquals(Errors.NON_EMPTY_GROUP, g.answer(g.send(delete), OffsetsDeleted.class).error());
     g.leave(member.memberId());
     assertEquals(Errors.NONE, g.answer(g.send(delete), OffsetsDeleted.class).error());

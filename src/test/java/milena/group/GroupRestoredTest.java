@@ -83,7 +83,7 @@ public class GroupRestoredTest extends JUnitSuite {
         g.group().view().toString(),
         described.protocolName(),
         described.members().stream()
-            .map(m -> m.memberId() + Arrays.toString(m.assignment()))
+            .map(m -> m.memberId() + Arrays.toString(m.memberAssignment()))
             .toList()
             .toString(),
         g.answer(g.send(new FetchOffsets(null, false, null, -1)), OffsetsFetched.class).toString(),

@@ -17,10 +17,10 @@ import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse.HeartbeatAnswered;
 import milena.group.message.GroupResponse.Joined;
-import milena.group.message.GroupResponse.Joined.JoinedMember;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.Synced;
 import milena.testing.SeedRule;
+import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Rule;
 import org.junit.Test;
@@ -244,7 +244,7 @@ public class GroupSimulationTest extends JUnitSuite {
       }
     }
 
-    private Map<String, byte[]> assign(List<JoinedMember> members) {
+    private Map<String, byte[]> assign(List<JoinGroupResponseMember> members) {
       Map<String, byte[]> assignments = new HashMap<>();
       int start = random.nextInt(PARTITIONS);
       for (int m = 0; m < members.size(); m++) {

@@ -19,7 +19,6 @@ import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupRequest.DeleteOffsets;
-import milena.group.message.GroupRequest.DeleteOffsets.TopicAndPartition;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupRequest.TopicsDeleted;
@@ -29,6 +28,7 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
 import milena.testing.SeedRule;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Rule;
@@ -116,8 +116,7 @@ public class GroupTransactionsTest extends JUnitSuite {
     commit(PRODUCER, "b", 2);
     commit(PRODUCER, "c", 2);
     commit(PRODUCER, "d", 2);
-    g.send(
-        new DeleteOffsets(List.of(new TopicAndPartition("a", 0), new TopicAndPartition("b", 0))));
+    g.send(new DeleteOffsets(List.of(new TopicPartition("a", 0), new TopicPartition("b", 0))));
     g.send(new TopicsDeleted("c"::equals));
     g.end(PRODUCER, true);
     assertEquals(-1, g.committed("a"));

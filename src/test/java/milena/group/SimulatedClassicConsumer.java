@@ -21,12 +21,12 @@ import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.HeartbeatAnswered;
 import milena.group.message.GroupResponse.Joined;
-import milena.group.message.GroupResponse.Joined.JoinedMember;
 import milena.group.message.GroupResponse.Synced;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -198,7 +198,7 @@ final class SimulatedClassicConsumer implements SimulatedMember {
     plannedVersion = driver.topics.version();
     Map<TopicPartition, String> owners = new HashMap<>();
     TreeSet<String> members = new TreeSet<>();
-    for (JoinedMember member : joined.members()) {
+    for (JoinGroupResponseMember member : joined.members()) {
       members.add(member.memberId());
       ConsumerProtocol.deserializeSubscription(ByteBuffer.wrap(member.metadata()))
           .ownedPartitions()

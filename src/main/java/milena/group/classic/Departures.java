@@ -5,27 +5,20 @@ import java.util.List;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupResponse.Left;
-import milena.group.message.GroupResponse.Left.LeftMember;
 import milena.group.message.GroupTurn;
+import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Lets members leave, or an administrator remove them. */
-final class Departures<A> {
-  private final Membership<A> members;
-  private final Rebalance<A> rebalance;
-
-  Departures(Membership<A> members, Rebalance<A> rebalance) {
-    this.members = members;
-    this.rebalance = rebalance;
-  }
+record Departures<A>(Membership<A> members, Rebalance<A> rebalance) {
 
   void leave(Leave leave, A from, GroupTurn<A> turn) {
     boolean anyLeft = false;
-    List<LeftMember> left = new ArrayList<>(leave.leavers().size());
+    List<MemberResponse> left = new ArrayList<>(leave.leavers().size());
     for (Leaver leaver : leave.leavers()) {
       Errors error = leaveOne(leaver, turn);
       anyLeft |= error == Errors.NONE;
-      left.add(new LeftMember(leaver.memberId(), leaver.instanceId(), error));
+      left.add(leaver.answer(error));
     }
     if (anyLeft && rebalance.state() != ClassicState.EMPTY) {
       rebalance.startOrComplete(turn);

@@ -1,32 +1,38 @@
 package milena.group.classic;
 
 import milena.group.message.GroupResponse.Described;
-import milena.group.message.GroupResponse.Described.DescribedMember;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** Describes a group as DescribeGroups shows it. */
 record Description<A>(Membership<A> members, Generation<A> generation, ClassicState state) {
 
   Described describe() {
-    boolean isStable = state == ClassicState.STABLE;
-    String protocol = isStable ? generation.protocolName() : "";
     return new Described(
         Errors.NONE,
         state.displayName(),
         generation.protocolType() == null ? "" : generation.protocolType(),
-        protocol,
-        members.all().stream()
-            .map(
-                m ->
-                    new DescribedMember(
-                        m.id(),
-                        m.instanceId(),
-                        m.clientId(),
-                        m.clientHost(),
-                        isStable ? m.metadata(protocol) : Member.NOTHING,
-                        m.assignment(),
-                        isAwaited(m)))
-            .toList());
+        state == ClassicState.STABLE ? generation.protocolName() : "",
+        members.all().stream().map(this::describe).toList());
+  }
+
+  private DescribedGroupMember describe(Member<A> member) {
+    DescribedGroupMember described =
+        new DescribedGroupMember()
+            .setMemberId(member.id())
+            .setGroupInstanceId(member.instanceId())
+            .setClientId(member.clientId())
+            .setClientHost(member.clientHost())
+            .setMemberAssignment(member.assignment());
+    if (state == ClassicState.STABLE) {
+      described.setMemberMetadata(member.metadata(generation.protocolName()));
+    } else if (isAwaited(member)) {
+      described
+          .unknownTaggedFields()
+          .add(new RawTaggedField(Described.AWAITED_TAG, Member.NOTHING));
+    }
+    return described;
   }
 
   private boolean isAwaited(Member<A> member) {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupResponse.Joined;
-import milena.group.message.GroupResponse.Joined.JoinedMember;
 import milena.group.message.GroupResponse.Synced;
+import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The group's current generation, as members are told and as it is stored. */
@@ -61,11 +61,16 @@ final class Generation<A> {
 
   /** The answer to a member's join. */
   Joined joined(Member<A> member, boolean withMembers, String leader, boolean skipAssignment) {
-    List<JoinedMember> told =
+    List<JoinGroupResponseMember> told =
         !withMembers
             ? List.of()
             : members.all().stream()
-                .map(m -> new JoinedMember(m.id(), m.instanceId(), m.metadata(protocolName)))
+                .map(
+                    m ->
+                        new JoinGroupResponseMember()
+                            .setMemberId(m.id())
+                            .setGroupInstanceId(m.instanceId())
+                            .setMetadata(m.metadata(protocolName)))
                 .toList();
     return new Joined(
         Errors.NONE, member.id(), number, protocolType, protocolName, leader, told, skipAssignment);

@@ -20,7 +20,6 @@ import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.HeartbeatAnswered;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Left;
-import milena.group.message.GroupResponse.Left.LeftMember;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
@@ -29,6 +28,7 @@ import milena.group.modern.Assignment.State;
 import milena.group.modern.Draft;
 import milena.group.modern.ModernGroup;
 import milena.group.modern.Timers;
+import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -36,25 +36,12 @@ import org.apache.kafka.common.protocol.Errors;
  * looks as if another member were the leader: a heartbeat tells them to rejoin, a join is their
  * step towards the target, and a sync brings the result. Their generation is their member epoch.
  */
-final class ClassicMembers {
-  private final ConsumerConfig config;
-  private final ModernGroup<?, ConsumerMember, TopicIdPartition> group;
-  private final ConsumerState state;
-  private final StaticMembers staticMembers;
-  private final Timers timers;
-
-  ClassicMembers(
-      ConsumerConfig config,
-      ModernGroup<?, ConsumerMember, TopicIdPartition> group,
-      ConsumerState state,
-      StaticMembers staticMembers,
-      Timers timers) {
-    this.config = config;
-    this.group = group;
-    this.state = state;
-    this.staticMembers = staticMembers;
-    this.timers = timers;
-  }
+record ClassicMembers(
+    ConsumerConfig config,
+    ModernGroup<?, ConsumerMember, TopicIdPartition> group,
+    ConsumerState state,
+    StaticMembers staticMembers,
+    Timers timers) {
 
   /** Answers a request of the classic protocol, and refuses any other. */
   GroupResponse answer(GroupRequest request, Draft<ConsumerMember, TopicIdPartition> draft) {
@@ -225,7 +212,7 @@ final class ClassicMembers {
   /** An administrator may also remove members with the consumer protocol. */
   private Left leave(Leave leave, Draft<ConsumerMember, TopicIdPartition> draft) {
     Set<String> leaving = new TreeSet<>();
-    List<LeftMember> answers = new ArrayList<>();
+    List<MemberResponse> answers = new ArrayList<>();
     for (Leaver leaver : leave.leavers()) {
       Errors error = Errors.NONE;
       String id = leaver.memberId();
@@ -243,7 +230,7 @@ final class ClassicMembers {
       if (error == Errors.NONE) {
         leaving.add(id);
       }
-      answers.add(new LeftMember(leaver.memberId(), leaver.instanceId(), error));
+      answers.add(leaver.answer(error));
     }
     if (!leaving.isEmpty()) {
       group.remove(leaving, draft);

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import milena.record.VerificationGuard;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A request to a group. As in Kafka, missing instance ids are null, missing member ids empty.
@@ -91,7 +94,14 @@ public interface GroupRequest {
     }
 
     /** A static member may be identified by its instance id alone, with an empty member id. */
-    public record Leaver(String memberId, String instanceId) {}
+    public record Leaver(String memberId, String instanceId) {
+      public MemberResponse answer(Errors error) {
+        return new MemberResponse()
+            .setMemberId(memberId)
+            .setGroupInstanceId(instanceId)
+            .setErrorCode(error.code());
+      }
+    }
   }
 
   /**
@@ -154,12 +164,10 @@ public interface GroupRequest {
   }
 
   /** OffsetDelete: deletes offsets of topics that the group no longer reads (KIP-496). */
-  record DeleteOffsets(List<TopicAndPartition> partitions) implements GroupRequest {
+  record DeleteOffsets(List<TopicPartition> partitions) implements GroupRequest {
     public DeleteOffsets {
       partitions = List.copyOf(partitions);
     }
-
-    public record TopicAndPartition(String topic, int partition) {}
   }
 
   /**

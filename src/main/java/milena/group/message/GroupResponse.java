@@ -5,6 +5,9 @@ import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Sync;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
+import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
+import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -52,15 +55,13 @@ public interface GroupResponse {
       String protocolType,
       String protocolName,
       String leader,
-      List<JoinedMember> members,
+      List<JoinGroupResponseMember> members,
       boolean skipAssignment)
       implements GroupResponse {
 
     public static Joined failed(Errors error, String memberId) {
       return new Joined(error, memberId, -1, null, null, "", List.of(), false);
     }
-
-    public record JoinedMember(String memberId, String instanceId, byte[] metadata) {}
   }
 
   /** A member's part of the generation's assignment. */
@@ -76,13 +77,10 @@ public interface GroupResponse {
   record HeartbeatAnswered(Errors error) implements GroupResponse {}
 
   /** One answer for each leaver, in order. */
-  record Left(List<LeftMember> members) implements GroupResponse {
+  record Left(List<MemberResponse> members) implements GroupResponse {
     public Left {
       members = List.copyOf(members);
     }
-
-    /** Identified as in the request. */
-    public record LeftMember(String memberId, String instanceId, Errors error) {}
   }
 
   /** One answer for each offset, in order; or none, with an error for all. */
@@ -112,30 +110,23 @@ public interface GroupResponse {
     }
   }
 
+  /** The members' metadata is empty while the group is between two generations. */
   record Described(
       Errors error,
       String state,
       String protocolType,
       String protocolName,
-      List<DescribedMember> members)
+      List<DescribedGroupMember> members)
       implements GroupResponse {
+    /**
+     * An empty tagged field of a member for whom a rebalance waits. Kafka doesn't tell, and its
+     * clients ignore tags that they don't know.
+     */
+    public static final int AWAITED_TAG = 10_000;
+
     public Described {
       members = List.copyOf(members);
     }
-
-    /**
-     * The metadata is empty while the group is between two generations.
-     *
-     * @param isAwaited whether the next generation waits for this member's request
-     */
-    public record DescribedMember(
-        String memberId,
-        String instanceId,
-        String clientId,
-        String clientHost,
-        byte[] metadata,
-        byte[] assignment,
-        boolean isAwaited) {}
   }
 
   record Deleted(Errors error) implements GroupResponse {}

@@ -22,7 +22,6 @@ import milena.group.message.GroupRequest.CommitInTransaction;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.DeleteOffsets;
-import milena.group.message.GroupRequest.DeleteOffsets.TopicAndPartition;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupResponse.OffsetsCommitted;
@@ -30,6 +29,7 @@ import milena.group.message.GroupResponse.OffsetsDeleted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
 import milena.group.message.GroupTurn;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -42,11 +42,11 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class CommittedOffsets {
   private static final int NO_OFFSET = -1;
-  private static final Comparator<TopicAndPartition> BY_NAME =
-      Comparator.comparing(TopicAndPartition::topic).thenComparingInt(TopicAndPartition::partition);
+  private static final Comparator<TopicPartition> BY_NAME =
+      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
   private final OffsetsConfig config;
-  private final Map<TopicAndPartition, PlacedOffset> committed = new TreeMap<>(BY_NAME);
+  private final Map<TopicPartition, PlacedOffset> committed = new TreeMap<>(BY_NAME);
   private final PendingOffsets pending = new PendingOffsets();
 
   public CommittedOffsets(OffsetsConfig config) {
@@ -123,7 +123,7 @@ public final class CommittedOffsets {
           (at, offset) -> answers.add(fetched(at, offset.offset(), fetch.requireStable())));
     } else {
       for (OffsetQuery query : fetch.partitions()) {
-        TopicAndPartition at = new TopicAndPartition(query.topic(), query.partition());
+        TopicPartition at = new TopicPartition(query.topic(), query.partition());
         PlacedOffset found = committed.get(at);
         boolean isOfThisTopic =
             found != null
@@ -136,8 +136,7 @@ public final class CommittedOffsets {
     return new OffsetsFetched(answers);
   }
 
-  private FetchedOffset fetched(
-      TopicAndPartition at, CommittedOffset offset, boolean requireStable) {
+  private FetchedOffset fetched(TopicPartition at, CommittedOffset offset, boolean requireStable) {
     boolean isUnstable = requireStable && pending.contains(at);
     return offset == null || isUnstable
         ? new FetchedOffset(
@@ -159,7 +158,7 @@ public final class CommittedOffsets {
   /** Deletes offsets, except those of topics in use. */
   public OffsetsDeleted delete(DeleteOffsets delete, Predicate<String> isInUse, GroupTurn<?> turn) {
     List<Errors> answers = new ArrayList<>(delete.partitions().size());
-    for (TopicAndPartition at : delete.partitions()) {
+    for (TopicPartition at : delete.partitions()) {
       if (isInUse.test(at.topic())) {
         answers.add(Errors.GROUP_SUBSCRIBED_TO_TOPIC);
         continue;
@@ -179,8 +178,8 @@ public final class CommittedOffsets {
    * @param isGone gets the topic's name and the offset
    */
   public void remove(BiPredicate<String, CommittedOffset> isGone, GroupTurn<?> turn) {
-    Map<TopicAndPartition, Boolean> allGone = new TreeMap<>(BY_NAME);
-    BiConsumer<TopicAndPartition, PlacedOffset> check =
+    Map<TopicPartition, Boolean> allGone = new TreeMap<>(BY_NAME);
+    BiConsumer<TopicPartition, PlacedOffset> check =
         (at, placed) ->
             allGone.merge(at, isGone.test(at.topic(), placed.offset()), Boolean::logicalAnd);
     committed.forEach(check);
@@ -205,8 +204,8 @@ public final class CommittedOffsets {
       ToLongFunction<CommittedOffset> retentionStart,
       GroupTurn<?> turn) {
     boolean noneLeft = pending.isEmpty();
-    for (Map.Entry<TopicAndPartition, PlacedOffset> entry : committed.entrySet()) {
-      TopicAndPartition at = entry.getKey();
+    for (Map.Entry<TopicPartition, PlacedOffset> entry : committed.entrySet()) {
+      TopicPartition at = entry.getKey();
       CommittedOffset offset = entry.getValue().offset();
       boolean isOver =
           offset.expireTimestampMs() != CommittedOffset.NEVER
@@ -234,18 +233,18 @@ public final class CommittedOffsets {
       pending.add(
           waiting.producerId(), at(stored), new PlacedOffset(stored.offset(), recordOffset));
     } else if (event instanceof OffsetRemoved removed) {
-      TopicAndPartition at = new TopicAndPartition(removed.topic(), removed.partition());
+      TopicPartition at = new TopicPartition(removed.topic(), removed.partition());
       committed.remove(at);
       pending.remove(at);
     } else if (event instanceof TransactionEnded ended) {
-      Map<TopicAndPartition, PlacedOffset> offsets = pending.end(ended.producerId());
+      Map<TopicPartition, PlacedOffset> offsets = pending.end(ended.producerId());
       if (ended.committed()) {
         offsets.forEach((at, offset) -> committed.merge(at, offset, PlacedOffset::later));
       }
     }
   }
 
-  private static TopicAndPartition at(OffsetStored stored) {
-    return new TopicAndPartition(stored.topic(), stored.partition());
+  private static TopicPartition at(OffsetStored stored) {
+    return new TopicPartition(stored.topic(), stored.partition());
   }
 }

@@ -4,11 +4,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import milena.group.message.GroupRequest.DeleteOffsets.TopicAndPartition;
+import org.apache.kafka.common.TopicPartition;
 
 /** Offsets committed in open transactions, by producer id. */
 final class PendingOffsets {
-  private final Map<Long, Map<TopicAndPartition, PlacedOffset>> byProducer = new HashMap<>();
+  private final Map<Long, Map<TopicPartition, PlacedOffset>> byProducer = new HashMap<>();
 
   boolean isEmpty() {
     return byProducer.isEmpty();
@@ -19,11 +19,11 @@ final class PendingOffsets {
   }
 
   /** Whether any open transaction has an offset of the partition. */
-  boolean contains(TopicAndPartition at) {
+  boolean contains(TopicPartition at) {
     return byProducer.values().stream().anyMatch(offsets -> offsets.containsKey(at));
   }
 
-  void forEach(BiConsumer<TopicAndPartition, PlacedOffset> action) {
+  void forEach(BiConsumer<TopicPartition, PlacedOffset> action) {
     byProducer.values().forEach(offsets -> offsets.forEach(action));
   }
 
@@ -31,18 +31,18 @@ final class PendingOffsets {
     byProducer.forEach((id, offsets) -> other.byProducer.put(id, new HashMap<>(offsets)));
   }
 
-  void add(long producerId, TopicAndPartition at, PlacedOffset offset) {
+  void add(long producerId, TopicPartition at, PlacedOffset offset) {
     byProducer.computeIfAbsent(producerId, id -> new HashMap<>()).put(at, offset);
   }
 
   /** Drops the partition's offsets of all transactions. */
-  void remove(TopicAndPartition at) {
+  void remove(TopicPartition at) {
     byProducer.values().removeIf(offsets -> offsets.remove(at) != null && offsets.isEmpty());
   }
 
   /** Removes and returns the offsets of the producer's transaction, which has ended. */
-  Map<TopicAndPartition, PlacedOffset> end(long producerId) {
-    Map<TopicAndPartition, PlacedOffset> ended = byProducer.remove(producerId);
+  Map<TopicPartition, PlacedOffset> end(long producerId) {
+    Map<TopicPartition, PlacedOffset> ended = byProducer.remove(producerId);
     return ended == null ? Map.of() : ended;
   }
 }

@@ -120,7 +120,8 @@ record ModernFormat(GroupType kind) {
   private static <V> Codec<V> versioned(Function<FieldCursor<V>, V> layout) {
     return Codec.struct(
         fields -> {
-          fields.version(any -> 0, 0);
+          fields.version(any -> 0, Short.MIN_VALUE); // flexible in any version
+
           return layout.apply(fields);
         });
   }

@@ -10,6 +10,7 @@ import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
+import milena.group.message.GroupResponse.Acknowledged;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
@@ -20,7 +21,6 @@ import milena.group.streams.StickyAssignor.Candidate;
 import milena.group.streams.StreamsRequest.Heartbeat;
 import milena.group.streams.StreamsRequest.Leave;
 import milena.group.streams.StreamsResponse.Described;
-import milena.group.streams.StreamsResponse.Left;
 import milena.group.streams.TopologyView.Endpoints;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
@@ -155,7 +155,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
       endedBy = leave.memberId();
     }
     remove(List.of(leave.memberId()), draft);
-    return new Left();
+    return new Acknowledged();
   }
 
   // Rebalances ------------------------------------------------------------------------------

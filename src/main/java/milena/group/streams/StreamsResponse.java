@@ -32,9 +32,6 @@ public sealed interface StreamsResponse extends GroupResponse {
     }
   }
 
-  /** The member has left. */
-  record Left() implements StreamsResponse {}
-
   /**
    * @param topology with the numbers of partitions if the topics are as they must be
    */

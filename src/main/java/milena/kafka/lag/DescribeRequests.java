@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import milena.group.message.GroupResponse.Described;
 import milena.kafka.api.RequestSender;
-import milena.kafka.api.group.DescribeGroupsHandler;
 import milena.kafka.lag.GroupDescription.Member;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -79,7 +79,7 @@ record DescribeRequests(RequestSender brokers, int coordinator) {
         member.clientHost(),
         partitions(member.memberAssignment()),
         member.unknownTaggedFields().stream()
-            .anyMatch(field -> field.tag() == DescribeGroupsHandler.AWAITED_TAG));
+            .anyMatch(field -> field.tag() == Described.AWAITED_TAG));
   }
 
   /** Kafka's consumers agree on this format; members of other kinds have no partitions here. */

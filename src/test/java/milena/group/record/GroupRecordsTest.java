@@ -17,6 +17,9 @@ import milena.group.message.GroupEvent.OffsetRemoved;
 import milena.group.message.GroupEvent.OffsetStored;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupMetadata.MemberMetadata;
+import milena.group.message.GroupType;
+import milena.group.modern.ModernEvent.TargetEpoch;
+import milena.group.modern.ModernEvent.TargetEpochStored;
 import org.apache.kafka.common.Uuid;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -46,6 +49,16 @@ public class GroupRecordsTest extends JUnitSuite {
           + "372e302e302e31000493e00000afc8030102020300036d3203693202630b2f3132372e302e302e31"
           + "000000010000000201010000";
   private static final String GROUP_EMPTY = "0003000000000001ffffffff000000000000000900000000";
+
+  @Test
+  public void valuesOfNewerGroupsAreReadAlikeInAnyVersion() {
+    GroupEvent event = new TargetEpochStored(GroupType.CONSUMER, new TargetEpoch(3, 1_000));
+    for (short version : new short[] {-1, 0, 7}) {
+      ByteBuffer value = GroupRecords.value(event).putShort(0, version);
+      assertEquals(
+          event, GroupRecords.read(GroupRecords.key("g", event), value).orElseThrow().event());
+    }
+  }
 
   @Test
   public void writesOffsetsAsKafkaDoes() {

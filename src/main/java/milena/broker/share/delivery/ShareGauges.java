@@ -1,5 +1,6 @@
 package milena.broker.share.delivery;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,41 +32,31 @@ public record ShareGauges(ShareLeaders leaders) implements Metrics.Source {
           "Records whose consumer didn't answer in time.",
           LABELS);
 
-  /** The values of one partition, or the sums of a topic's. */
-  private record Sum(long records, long batches, long endedLocks) {
-    static Sum of(ShareView view) {
-      return new Sum(view.records(), view.batches(), view.endedLocks());
-    }
-
-    Sum plus(Sum other) {
-      return new Sum(
-          records + other.records, batches + other.batches, endedLocks + other.endedLocks);
-    }
-  }
-
   @Override
   public void read(Samples samples) {
-    Map<List<String>, Sum> sums = new HashMap<>();
+    Map<List<String>, List<ShareView>> shown = new HashMap<>();
     leaders
         .all()
         .forEach(
             (key, handle) -> {
               String topic = handle.partition().topic();
               String partition = Integer.toString(handle.partition().partition());
-              Sum own = Sum.of(handle.view());
+              ShareView view = handle.view();
               if (samples.wantsPartitionsOf(topic)) {
-                sums.put(List.of(key.groupId(), topic, partition), own);
+                shown.put(List.of(key.groupId(), topic, partition), List.of(view));
               }
               if (samples.wantsSumsOf(topic)) {
-                sums.merge(List.of(key.groupId(), topic), own, Sum::plus);
+                shown
+                    .computeIfAbsent(List.of(key.groupId(), topic), any -> new ArrayList<>())
+                    .add(view);
               }
             });
-    sums.forEach(
-        (labels, sum) -> {
+    shown.forEach(
+        (labels, views) -> {
           String[] values = labels.toArray(String[]::new);
-          samples.add(RECORDS, sum.records, values);
-          samples.add(BATCHES, sum.batches, values);
-          samples.add(ENDED_LOCKS, sum.endedLocks, values);
+          samples.add(RECORDS, views.stream().mapToLong(ShareView::records).sum(), values);
+          samples.add(BATCHES, views.stream().mapToLong(ShareView::batches).sum(), values);
+          samples.add(ENDED_LOCKS, views.stream().mapToLong(ShareView::endedLocks).sum(), values);
         });
   }
 }

@@ -2,10 +2,7 @@ package milena.kafka.api.group;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
@@ -20,7 +17,6 @@ import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
-import milena.metadata.TopicImage;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignment;
@@ -96,23 +92,17 @@ record ConsumerGroupDescribeHandler(
         .setMemberType(said.classic() == null ? CONSUMER_MEMBER : CLASSIC_MEMBER);
   }
 
-  /** Leaves out topics that were deleted meanwhile. */
   private static Assignment assignment(Set<TopicIdPartition> partitions, ClusterImage image) {
-    Map<String, Set<Integer>> topics = new TreeMap<>();
-    for (TopicIdPartition each : partitions) {
-      TopicImage topic = image.topic(each.topicId());
-      if (topic != null) {
-        topics.computeIfAbsent(topic.name(), name -> new TreeSet<>()).add(each.partition());
-      }
-    }
-    List<TopicPartitions> all = new ArrayList<>(topics.size());
-    topics.forEach(
-        (name, indexes) ->
-            all.add(
-                new TopicPartitions()
-                    .setTopicId(image.topicIds().get(name))
-                    .setTopicName(name)
-                    .setPartitions(List.copyOf(indexes))));
+    List<TopicPartitions> all = new ArrayList<>();
+    image
+        .byName(partitions)
+        .forEach(
+            (name, its) ->
+                all.add(
+                    new TopicPartitions()
+                        .setTopicId(image.topicIds().get(name))
+                        .setTopicName(name)
+                        .setPartitions(its)));
     return new Assignment().setTopicPartitions(all);
   }
 }

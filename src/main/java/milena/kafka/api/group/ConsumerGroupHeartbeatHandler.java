@@ -3,10 +3,7 @@ package milena.kafka.api.group;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
@@ -140,14 +137,9 @@ record ConsumerGroupHeartbeatHandler(
   }
 
   private static Assignment assignment(Set<TopicIdPartition> partitions) {
-    Map<Uuid, Set<Integer>> topics = new TreeMap<>();
-    for (TopicIdPartition each : partitions) {
-      topics.computeIfAbsent(each.topicId(), id -> new TreeSet<>()).add(each.partition());
-    }
-    List<TopicPartitions> all = new ArrayList<>(topics.size());
-    topics.forEach(
-        (id, indexes) ->
-            all.add(new TopicPartitions().setTopicId(id).setPartitions(List.copyOf(indexes))));
+    List<TopicPartitions> all = new ArrayList<>();
+    TopicIdPartition.byTopic(partitions)
+        .forEach((id, its) -> all.add(new TopicPartitions().setTopicId(id).setPartitions(its)));
     return new Assignment().setTopicPartitions(all);
   }
 

@@ -4,7 +4,6 @@ import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse.Described;
-import milena.group.message.GroupResponse.Described.DescribedMember;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
@@ -12,23 +11,15 @@ import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
-import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 
 /** DescribeGroups: the members of classic groups. */
-public record DescribeGroupsHandler(GroupCoordinators groups)
+record DescribeGroupsHandler(GroupCoordinators groups)
     implements ApiHandler<DescribeGroupsRequestData> {
   private static final short WITH_AUTHORIZED_OPERATIONS = 3;
   private static final short WITH_GROUP_NOT_FOUND = 6;
   private static final short WITH_TAGS = 5;
-
-  /**
-   * An empty tagged field of a member for whom a rebalance waits. Kafka doesn't tell, and its
-   * clients ignore tags that they don't know.
-   */
-  public static final int AWAITED_TAG = 10_000;
 
   @Override
   public CompletionStage<DescribeGroupsResponseData> handle(
@@ -59,10 +50,12 @@ public record DescribeGroupsHandler(GroupCoordinators groups)
             .setGroupState(described.state())
             .setProtocolType(described.protocolType())
             .setProtocolData(described.protocolName())
-            .setMembers(
-                described.members().stream().map(member -> member(member, version)).toList())
+            .setMembers(described.members())
             .setAuthorizedOperations(
                 wantsOperations ? AuthorizedOperations.GROUP : AuthorizedOperations.UNKNOWN);
+    if (version < WITH_TAGS) {
+      group.members().forEach(member -> member.unknownTaggedFields().clear());
+    }
     // Older API versions report a missing group as a group in state Dead.
     if (described.error() == Errors.GROUP_ID_NOT_FOUND && version >= WITH_GROUP_NOT_FOUND) {
       group
@@ -70,20 +63,5 @@ public record DescribeGroupsHandler(GroupCoordinators groups)
           .setErrorMessage("Group " + groupId + " not found.");
     }
     return group;
-  }
-
-  private static DescribedGroupMember member(DescribedMember member, short version) {
-    DescribedGroupMember answer =
-        new DescribedGroupMember()
-            .setMemberId(member.memberId())
-            .setGroupInstanceId(member.instanceId())
-            .setClientId(member.clientId())
-            .setClientHost(member.clientHost())
-            .setMemberMetadata(member.metadata())
-            .setMemberAssignment(member.assignment());
-    if (member.isAwaited() && version >= WITH_TAGS) {
-      answer.unknownTaggedFields().add(new RawTaggedField(AWAITED_TAG, new byte[0]));
-    }
-    return answer;
   }
 }

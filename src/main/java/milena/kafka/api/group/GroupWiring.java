@@ -12,7 +12,6 @@ import milena.kafka.api.permission.GroupPermissions;
 import milena.kafka.api.permission.OffsetFetchCheck;
 import milena.kafka.api.permission.PermissionCheck;
 import milena.kafka.api.permission.TransactionPermissions;
-import milena.kafka.api.transaction.PatientVerifier;
 import milena.kafka.api.transaction.TransactionVerifier;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
@@ -84,7 +83,7 @@ public final class GroupWiring {
   public static List<Api<?>> ofOffsets(
       ApiParts parts, GroupCoordinators groups, TransactionVerifier verifier) {
     ImageSource images = parts.images();
-    TransactionVerifier patient = new PatientVerifier(verifier, parts.config().transactions());
+    TransactionVerifier patient = verifier.patient(parts.config().transactions());
     return List.of(
         Api.of(
                 ApiKeys.OFFSET_COMMIT,

@@ -11,13 +11,11 @@ import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupResponse.Joined;
-import milena.group.message.GroupResponse.Joined.JoinedMember;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
-import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -100,14 +98,6 @@ record JoinGroupHandler(GroupCoordinators groups, ClassicConfig config, Supplier
     if (protocolName == null && version < WITH_NULLABLE_PROTOCOL) {
       protocolName = "";
     }
-    List<JoinGroupResponseMember> members = new ArrayList<>(joined.members().size());
-    for (JoinedMember member : joined.members()) {
-      members.add(
-          new JoinGroupResponseMember()
-              .setMemberId(member.memberId())
-              .setGroupInstanceId(member.instanceId())
-              .setMetadata(member.metadata()));
-    }
     return new JoinGroupResponseData()
         .setErrorCode(joined.error().code())
         .setGenerationId(joined.generation())
@@ -116,6 +106,6 @@ record JoinGroupHandler(GroupCoordinators groups, ClassicConfig config, Supplier
         .setLeader(joined.leader() == null ? "" : joined.leader())
         .setSkipAssignment(joined.skipAssignment() && version >= WITH_SKIPPED_ASSIGNMENT)
         .setMemberId(joined.memberId())
-        .setMembers(members);
+        .setMembers(joined.members());
   }
 }

@@ -11,7 +11,6 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
-import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /** LeaveGroup: one member leaves or, from version 3, several. */
@@ -35,21 +34,11 @@ record LeaveGroupHandler(GroupCoordinators groups) implements ApiHandler<LeaveGr
         request.groupId(),
         new Leave(leavers),
         Left.class,
-        left -> isBatch ? answer(left) : failed(left.members().get(0).error()),
+        left ->
+            isBatch
+                ? new LeaveGroupResponseData().setMembers(left.members())
+                : new LeaveGroupResponseData().setErrorCode(left.members().get(0).errorCode()),
         LeaveGroupHandler::failed);
-  }
-
-  private static LeaveGroupResponseData answer(Left left) {
-    return new LeaveGroupResponseData()
-        .setMembers(
-            left.members().stream()
-                .map(
-                    member ->
-                        new MemberResponse()
-                            .setMemberId(member.memberId())
-                            .setGroupInstanceId(member.instanceId())
-                            .setErrorCode(member.error().code()))
-                .toList());
   }
 
   private static LeaveGroupResponseData failed(Errors error) {

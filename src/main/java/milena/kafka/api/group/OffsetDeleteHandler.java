@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.DeleteOffsets;
-import milena.group.message.GroupRequest.DeleteOffsets.TopicAndPartition;
 import milena.group.message.GroupResponse.OffsetsDeleted;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
@@ -27,7 +27,7 @@ record OffsetDeleteHandler(GroupCoordinators groups, ImageSource images)
   public CompletionStage<OffsetDeleteResponseData> handle(
       RequestContext context, OffsetDeleteRequestData request) {
     OffsetDeleteResponseData response = new OffsetDeleteResponseData();
-    List<TopicAndPartition> partitions = new ArrayList<>();
+    List<TopicPartition> partitions = new ArrayList<>();
     List<OffsetDeleteResponsePartition> asked = new ArrayList<>();
     for (OffsetDeleteRequestTopic topic : request.topics()) {
       OffsetDeleteResponseTopic answer = new OffsetDeleteResponseTopic().setName(topic.name());
@@ -42,7 +42,7 @@ record OffsetDeleteHandler(GroupCoordinators groups, ImageSource images)
           result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         } else {
           asked.add(result);
-          partitions.add(new TopicAndPartition(topic.name(), index));
+          partitions.add(new TopicPartition(topic.name(), index));
         }
       }
     }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import milena.group.streams.Topology.InternalTopic;
 import milena.kafka.api.ApiHandler;
@@ -39,7 +40,7 @@ final class InternalTopicCreation {
   private static final int ATTEMPTS_MAX = 10_000;
 
   private final ApiHandler<CreateTopicsRequestData> creator;
-  private final CreatableTopics creatable;
+  private final BiFunction<RequestContext, List<String>, Set<String>> creatable;
   private final LongSupplier nowMs;
   private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
 
@@ -51,10 +52,13 @@ final class InternalTopicCreation {
 
   /**
    * @param creator serves CreateTopics
+   * @param creatable those of the topics that a request's sender may create
    * @param nowMs a monotonic clock
    */
   InternalTopicCreation(
-      ApiHandler<CreateTopicsRequestData> creator, CreatableTopics creatable, LongSupplier nowMs) {
+      ApiHandler<CreateTopicsRequestData> creator,
+      BiFunction<RequestContext, List<String>, Set<String>> creatable,
+      LongSupplier nowMs) {
     this.creator = creator;
     this.creatable = creatable;
     this.nowMs = nowMs;
@@ -75,7 +79,7 @@ final class InternalTopicCreation {
     }
     SortedMap<String, String> failures = new TreeMap<>();
     Set<String> allowed =
-        creatable.among(context, topics.stream().map(InternalTopic::name).toList());
+        creatable.apply(context, topics.stream().map(InternalTopic::name).toList());
     // The creation ends before this time, unless its answer gets lost.
     Attempt underWay = new Attempt(null, now + 2 * TIMEOUT_MS);
     List<InternalTopic> mine = new ArrayList<>();

@@ -3,6 +3,7 @@ package milena.kafka.api.streams;
 import java.util.List;
 import java.util.Set;
 import milena.broker.group.GroupCoordinators;
+import milena.kafka.api.RequestContext;
 import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.permission.Access;
@@ -13,7 +14,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.server.authorizer.Authorizer;
 
 /** The APIs for streams groups (KIP-1071). */
 public final class StreamsWiring {
@@ -24,7 +24,7 @@ public final class StreamsWiring {
     InternalTopicCreation topics =
         new InternalTopicCreation(
             TopicWiring.createTopics(parts),
-            parts.authorizer().map(StreamsWiring::creatable).orElse(CreatableTopics.ALL),
+            (context, names) -> creatable(parts, context, names),
             Time.SYSTEM::hiResClockMs);
     return List.of(
         Api.of(
@@ -37,12 +37,12 @@ public final class StreamsWiring {
             StreamsPermissions::describe));
   }
 
-  private static CreatableTopics creatable(Authorizer authorizer) {
-    return (context, names) -> {
-      Access access = new Access(authorizer, context);
-      return access.allowsOnCluster(AclOperation.CREATE)
-          ? Set.copyOf(names)
-          : access.allowed(AclOperation.CREATE, ResourceType.TOPIC, names);
-    };
+  private static Set<String> creatable(ApiParts parts, RequestContext context, List<String> names) {
+    return parts
+        .authorizer()
+        .map(authorizer -> new Access(authorizer, context))
+        .filter(access -> !access.allowsOnCluster(AclOperation.CREATE))
+        .map(access -> access.allowed(AclOperation.CREATE, ResourceType.TOPIC, names))
+        .orElseGet(() -> Set.copyOf(names));
   }
 }

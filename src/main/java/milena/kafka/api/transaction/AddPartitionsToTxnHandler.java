@@ -6,7 +6,6 @@ import static milena.transaction.message.TransactionRequest.SAME_EPOCH;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import milena.common.ProducerIdAndEpoch;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
@@ -18,12 +17,11 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResultCollection;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
+import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
 
 /**
  * AddPartitionsToTxn: from clients one transaction, from version 4 on the transactions of a broker
@@ -48,14 +46,13 @@ record AddPartitionsToTxnHandler(TransactionPartitions partitions)
       AddPartitionsToTxnRequestData request, boolean knowsFencing) {
     ProducerIdAndEpoch producer =
         new ProducerIdAndEpoch(request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch());
+    String id = request.v3AndBelowTransactionalId();
     return partitions
-        .add(
-            request.v3AndBelowTransactionalId(),
-            new AddPartitions(producer, partitions(request.v3AndBelowTopics()), SAME_EPOCH))
+        .add(id, new AddPartitions(producer, partitions(request.v3AndBelowTopics()), SAME_EPOCH))
         .thenApply(
             errors ->
                 new AddPartitionsToTxnResponseData()
-                    .setResultsByTopicV3AndBelow(results(errors, knowsFencing)));
+                    .setResultsByTopicV3AndBelow(result(id, errors, knowsFencing).topicResults()));
   }
 
   private CompletionStage<AddPartitionsToTxnResponseData> ofBroker(
@@ -75,39 +72,16 @@ record AddPartitionsToTxnHandler(TransactionPartitions partitions)
     return (asked.verifyOnly()
             ? partitions.verify(id, new VerifyPartitions(producer, wanted))
             : partitions.addNow(id, new AddPartitions(producer, wanted, EPOCH_PER_TRANSACTION)))
-        .thenApply(
-            errors ->
-                new AddPartitionsToTxnResult()
-                    .setTransactionalId(id)
-                    .setTopicResults(results(errors, true)));
+        .thenApply(errors -> result(id, errors, true));
   }
 
   private static Set<TopicPartition> partitions(AddPartitionsToTxnTopicCollection topics) {
-    return topics.stream()
-        .flatMap(
-            topic ->
-                topic.partitions().stream().map(index -> new TopicPartition(topic.name(), index)))
-        .collect(Collectors.toUnmodifiableSet());
+    return Set.copyOf(AddPartitionsToTxnRequest.getPartitions(topics));
   }
 
-  private static AddPartitionsToTxnTopicResultCollection results(
-      Map<TopicPartition, Errors> errors, boolean knowsFencing) {
-    AddPartitionsToTxnTopicResultCollection topics = new AddPartitionsToTxnTopicResultCollection();
-    errors.forEach(
-        (partition, error) -> {
-          AddPartitionsToTxnTopicResult topic = topics.find(partition.topic());
-          if (topic == null) {
-            topic = new AddPartitionsToTxnTopicResult().setName(partition.topic());
-            topics.add(topic);
-          }
-          topic
-              .resultsByPartition()
-              .add(
-                  new AddPartitionsToTxnPartitionResult()
-                      .setPartitionIndex(partition.partition())
-                      .setPartitionErrorCode(
-                          TransactionAccess.toClient(error, knowsFencing).code()));
-        });
-    return topics;
+  private static AddPartitionsToTxnResult result(
+      String id, Map<TopicPartition, Errors> errors, boolean knowsFencing) {
+    return AddPartitionsToTxnResponse.resultForTransaction(
+        id, TransactionAccess.toClient(errors, knowsFencing));
   }
 }

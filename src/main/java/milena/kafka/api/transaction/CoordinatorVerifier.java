@@ -1,6 +1,5 @@
 package milena.kafka.api.transaction;
 
-import static java.util.stream.Collectors.toMap;
 import static milena.transaction.message.TransactionRequest.EPOCH_PER_TRANSACTION;
 
 import java.util.Collection;
@@ -85,13 +84,7 @@ public final class CoordinatorVerifier implements TransactionVerifier {
     } else {
       errors = local.add(transactionalId, new AddPartitions(producer, all, EPOCH_PER_TRANSACTION));
     }
-    return errors.thenApply(CoordinatorVerifier::toProducer);
-  }
-
-  private static Map<TopicPartition, Errors> toProducer(Map<TopicPartition, Errors> errors) {
-    return errors.entrySet().stream()
-        .collect(
-            toMap(Map.Entry::getKey, each -> TransactionAccess.toClient(each.getValue(), false)));
+    return errors.thenApply(each -> TransactionAccess.toClient(each, false));
   }
 
   private PendingVerification ask(int broker, PendingVerification asked) {

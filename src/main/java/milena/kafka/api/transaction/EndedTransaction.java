@@ -4,13 +4,13 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionState;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
+import org.apache.kafka.common.utils.CollectionUtils;
 
 /** A transaction whose outcome is fixed, and the partitions that the coordinator still lists. */
 final class EndedTransaction {
@@ -80,17 +80,12 @@ final class EndedTransaction {
             .setTransactionResult(metadata.state() == TransactionState.PREPARE_COMMIT)
             .setCoordinatorEpoch(coordinatorEpoch())
             .setTransactionVersion((byte) metadata.transactionVersion());
-    partitions.stream()
-        .collect(Collectors.groupingBy(TopicPartition::topic))
+    CollectionUtils.groupPartitionsByTopic(partitions)
         .forEach(
             (topic, its) ->
                 marker
                     .topics()
-                    .add(
-                        new WritableTxnMarkerTopic()
-                            .setName(topic)
-                            .setPartitionIndexes(
-                                its.stream().map(TopicPartition::partition).toList())));
+                    .add(new WritableTxnMarkerTopic().setName(topic).setPartitionIndexes(its)));
     return marker;
   }
 }

@@ -1,6 +1,6 @@
 package milena.kafka.api.transaction;
 
-import java.util.HashMap;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -8,11 +8,14 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
-import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
 /** The markers that one broker gets with one request. Owned by the {@link MarkerSender}. */
 final class MarkerBatch {
+  private static final Set<Errors> FINAL =
+      EnumSet.of(Errors.NONE, Errors.UNSUPPORTED_VERSION, Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
+
   /** Ended transactions, and their partitions that the broker leads. */
   private final Map<EndedTransaction, Set<TopicPartition>> markers = new LinkedHashMap<>();
 
@@ -41,33 +44,17 @@ final class MarkerBatch {
    * @param response null if the broker didn't answer
    */
   Map<EndedTransaction, Set<TopicPartition>> marked(WriteTxnMarkersResponseData response) {
-    Map<Long, WritableTxnMarkerResult> results = new HashMap<>();
-    if (response != null) {
-      response.markers().forEach(each -> results.put(each.producerId(), each));
-    }
+    Map<Long, Map<TopicPartition, Errors>> results =
+        response == null ? Map.of() : new WriteTxnMarkersResponse(response).errorsByProducerId();
     Map<EndedTransaction, Set<TopicPartition>> marked = new LinkedHashMap<>();
     markers.forEach(
         (transaction, partitions) -> {
-          Set<TopicPartition> done = marked(results.get(transaction.producerId()));
-          done.retainAll(partitions);
+          Map<TopicPartition, Errors> errors =
+              results.getOrDefault(transaction.producerId(), Map.of());
+          Set<TopicPartition> done = new HashSet<>(partitions);
+          done.removeIf(each -> !FINAL.contains(errors.get(each)));
           marked.put(transaction, done);
         });
-    return marked;
-  }
-
-  private static Set<TopicPartition> marked(WritableTxnMarkerResult result) {
-    Set<TopicPartition> marked = new HashSet<>();
-    if (result != null) {
-      for (var topic : result.topics()) {
-        for (var partition : topic.partitions()) {
-          switch (Errors.forCode(partition.errorCode())) {
-            case NONE, UNSUPPORTED_VERSION, UNSUPPORTED_FOR_MESSAGE_FORMAT ->
-                marked.add(new TopicPartition(topic.name(), partition.partitionIndex()));
-            default -> {}
-          }
-        }
-      }
-    }
     return marked;
   }
 }

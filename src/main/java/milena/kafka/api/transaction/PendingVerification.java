@@ -10,6 +10,8 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitio
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
+import org.apache.kafka.common.utils.CollectionUtils;
 
 /** One transaction's part of an AddPartitionsToTxn request to another broker. */
 final class PendingVerification extends CompletableFuture<Map<TopicPartition, Errors>> {
@@ -44,14 +46,12 @@ final class PendingVerification extends CompletableFuture<Map<TopicPartition, Er
             .setProducerId(producer.producerId())
             .setProducerEpoch(producer.producerEpoch())
             .setVerifyOnly(mode == TransactionVerifier.Mode.VERIFY);
-    for (TopicPartition partition : partitions) {
-      AddPartitionsToTxnTopic topic = request.topics().find(partition.topic());
-      if (topic == null) {
-        topic = new AddPartitionsToTxnTopic().setName(partition.topic());
-        request.topics().add(topic);
-      }
-      topic.partitions().add(partition.partition());
-    }
+    CollectionUtils.groupPartitionsByTopic(partitions)
+        .forEach(
+            (topic, its) ->
+                request
+                    .topics()
+                    .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(its)));
     return request;
   }
 
@@ -66,13 +66,7 @@ final class PendingVerification extends CompletableFuture<Map<TopicPartition, Er
     Map<TopicPartition, Errors> errors =
         new HashMap<>(TransactionPartitions.all(partitions, Errors.UNKNOWN_SERVER_ERROR));
     if (result != null) {
-      for (var topic : result.topicResults()) {
-        for (var each : topic.resultsByPartition()) {
-          errors.put(
-              new TopicPartition(topic.name(), each.partitionIndex()),
-              Errors.forCode(each.partitionErrorCode()));
-        }
-      }
+      errors.putAll(AddPartitionsToTxnResponse.errorsForTransaction(result.topicResults()));
     }
     complete(errors);
   }

@@ -1,5 +1,7 @@
 package milena.kafka.api.transaction;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -10,6 +12,7 @@ import milena.transaction.message.TransactionRequest.WithProducerId;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.NeedsProducerId;
 import milena.transaction.message.TransactionResponse.Refused;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -54,5 +57,12 @@ public record TransactionAccess(
    */
   static Errors toClient(Errors error, boolean knowsFencing) {
     return error == Errors.PRODUCER_FENCED && !knowsFencing ? Errors.INVALID_PRODUCER_EPOCH : error;
+  }
+
+  static Map<TopicPartition, Errors> toClient(
+      Map<TopicPartition, Errors> errors, boolean knowsFencing) {
+    Map<TopicPartition, Errors> told = new HashMap<>(errors);
+    told.replaceAll((partition, error) -> toClient(error, knowsFencing));
+    return told;
   }
 }

@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import milena.common.ProducerIdAndEpoch;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.Backoff;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -34,4 +36,17 @@ public interface TransactionVerifier {
       ProducerIdAndEpoch producer,
       Collection<TopicPartition> partitions,
       Mode mode);
+
+  /**
+   * A verifier that asks again while the coordinator is still ending the producer's last
+   * transaction. That mostly takes a few milliseconds, and the client would wait for 100 before it
+   * repeats its request.
+   */
+  default TransactionVerifier patient(BrokerConfig.Transactions settings) {
+    Backoff backoff = new Backoff(1, settings.retryBackoffMs(), settings.retryMaxMs());
+    return (id, producer, partitions, mode) ->
+        backoff.ask(
+            () -> verify(id, producer, partitions, mode),
+            errors -> errors.containsValue(Errors.CONCURRENT_TRANSACTIONS));
+  }
 }

@@ -30,8 +30,12 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * WriteTxnMarkers: ends transactions in partitions that this node leads. Answered when all markers
  * are committed.
+ *
+ * @param timeoutMs how long a marker waits for the in-sync replicas
  */
-public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequestData> {
+public record WriteTxnMarkersHandler(
+    ImageSource images, PartitionRegistry registry, OffsetsMarkers offsets, int timeoutMs)
+    implements ApiHandler<WriteTxnMarkersRequestData> {
   private static final short ACKS_ALL = -1;
 
   /**
@@ -41,22 +45,6 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
   public interface OffsetsMarkers {
     CompletionStage<Errors> write(
         int partition, ControlRecord marker, ProducerIdAndEpoch producer, int transactionVersion);
-  }
-
-  private final ImageSource images;
-  private final PartitionRegistry registry;
-  private final OffsetsMarkers offsets;
-  private final long timeoutNanos;
-
-  /**
-   * @param timeoutMs how long a marker waits for the in-sync replicas
-   */
-  public WriteTxnMarkersHandler(
-      ImageSource images, PartitionRegistry registry, OffsetsMarkers offsets, int timeoutMs) {
-    this.images = images;
-    this.registry = registry;
-    this.offsets = offsets;
-    this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
   }
 
   @Override
@@ -113,7 +101,7 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
                 ACKS_ALL,
                 new AppendOrigin.Marker(marker.transactionVersion()),
                 -1,
-                System.nanoTime() + timeoutNanos,
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs),
                 result -> written.complete(result.error())));
     return written;
   }

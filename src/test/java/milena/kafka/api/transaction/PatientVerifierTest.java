@@ -36,7 +36,8 @@ public class PatientVerifierTest extends JUnitSuite {
                     "add.partitions.to.txn.retry.backoff.max.ms",
                     maxMs))
             .transactions();
-    return new PatientVerifier(coordinator, settings)
+    return coordinator
+        .patient(settings)
         .verify("id", new ProducerIdAndEpoch(1, (short) 0), List.of(PARTITION), Mode.ADD)
         .toCompletableFuture()
         .get(60, TimeUnit.SECONDS)

@@ -71,27 +71,16 @@ record DescribeShareGroupOffsetsHandler(
         .thenCompose(answer -> answer);
   }
 
-  /** The partitions that the request names, or else all, by their topics' names. */
-  private static Map<String, List<Integer>> wanted(
-      DescribeShareGroupOffsetsRequestGroup request,
-      Set<TopicIdPartition> all,
-      ClusterImage image) {
-    Map<String, List<Integer>> wanted = new HashMap<>();
-    if (request.topics() != null) {
-      for (DescribeShareGroupOffsetsRequestTopic topic : request.topics()) {
-        wanted
-            .computeIfAbsent(topic.topicName(), name -> new ArrayList<>())
-            .addAll(topic.partitions());
-      }
-      return wanted;
+  /** The partitions that a request names, by their topics' names. */
+  private static Map<String, List<Integer>> named(
+      List<DescribeShareGroupOffsetsRequestTopic> topics) {
+    Map<String, List<Integer>> named = new HashMap<>();
+    for (DescribeShareGroupOffsetsRequestTopic topic : topics) {
+      named
+          .computeIfAbsent(topic.topicName(), name -> new ArrayList<>())
+          .addAll(topic.partitions());
     }
-    for (TopicIdPartition each : all) {
-      TopicImage topic = image.topics().get(each.topicId());
-      if (topic != null) {
-        wanted.computeIfAbsent(topic.name(), name -> new ArrayList<>()).add(each.partition());
-      }
-    }
-    return wanted;
+    return named;
   }
 
   /**
@@ -101,7 +90,8 @@ record DescribeShareGroupOffsetsHandler(
       DescribeShareGroupOffsetsRequestGroup request, Set<TopicIdPartition> all) {
     String groupId = request.groupId();
     ClusterImage image = images.current();
-    Map<String, List<Integer>> wanted = wanted(request, all, image);
+    Map<String, List<Integer>> wanted =
+        request.topics() == null ? image.byName(all) : named(request.topics());
     Map<TopicIdPartition, TopicPartition> names = new HashMap<>();
     for (Map.Entry<String, List<Integer>> topic : wanted.entrySet()) {
       for (int each : topic.getValue()) {

@@ -1,9 +1,7 @@
 package milena.kafka.api.share.group;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
@@ -20,8 +18,6 @@ import milena.kafka.api.RequestContext;
 import milena.kafka.api.group.GroupProtocols;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
-import milena.metadata.TopicImage;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Assignment;
@@ -85,24 +81,20 @@ record ShareGroupDescribeHandler(
         .setClientId(member.said().clientId())
         .setClientHost(member.said().clientHost())
         .setSubscribedTopicNames(member.said().topics())
-        .setAssignment(
-            new Assignment().setTopicPartitions(byTopic(member.assignment().held(), image)));
+        .setAssignment(assignment(member.assignment().held(), image));
   }
 
-  /** Leaves out deleted topics, which have no name any more. */
-  private static List<TopicPartitions> byTopic(
-      Set<TopicIdPartition> partitions, ClusterImage image) {
-    Map<Uuid, TopicPartitions> topics = new HashMap<>();
-    for (TopicIdPartition each : partitions) {
-      TopicImage topic = image.topics().get(each.topicId());
-      if (topic != null) {
-        topics
-            .computeIfAbsent(
-                topic.id(), id -> new TopicPartitions().setTopicId(id).setTopicName(topic.name()))
-            .partitions()
-            .add(each.partition());
-      }
-    }
-    return new ArrayList<>(topics.values());
+  private static Assignment assignment(Set<TopicIdPartition> partitions, ClusterImage image) {
+    List<TopicPartitions> all = new ArrayList<>();
+    image
+        .byName(partitions)
+        .forEach(
+            (name, its) ->
+                all.add(
+                    new TopicPartitions()
+                        .setTopicId(image.topicIds().get(name))
+                        .setTopicName(name)
+                        .setPartitions(its)));
+    return new Assignment().setTopicPartitions(all);
   }
 }

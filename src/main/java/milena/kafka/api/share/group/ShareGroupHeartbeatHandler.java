@@ -3,9 +3,7 @@ package milena.kafka.api.share.group;
 import static java.util.stream.Collectors.toMap;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
@@ -17,7 +15,6 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.group.GroupProtocols;
 import milena.share.state.ShareStateRequest;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
@@ -92,20 +89,13 @@ record ShareGroupHeartbeatHandler(
         .setMemberId(memberId)
         .setMemberEpoch(answer.epoch())
         .setHeartbeatIntervalMs(answer.heartbeatIntervalMs())
-        .setAssignment(
-            answer.assignment() == null
-                ? null
-                : new Assignment().setTopicPartitions(byTopic(answer.assignment())));
+        .setAssignment(answer.assignment() == null ? null : assignment(answer.assignment()));
   }
 
-  private static List<TopicPartitions> byTopic(Set<TopicIdPartition> partitions) {
-    Map<Uuid, TopicPartitions> topics = new HashMap<>();
-    for (TopicIdPartition each : partitions) {
-      topics
-          .computeIfAbsent(each.topicId(), id -> new TopicPartitions().setTopicId(id))
-          .partitions()
-          .add(each.partition());
-    }
-    return new ArrayList<>(topics.values());
+  private static Assignment assignment(Set<TopicIdPartition> partitions) {
+    List<TopicPartitions> all = new ArrayList<>();
+    TopicIdPartition.byTopic(partitions)
+        .forEach((id, its) -> all.add(new TopicPartitions().setTopicId(id).setPartitions(its)));
+    return new Assignment().setTopicPartitions(all);
   }
 }
