@@ -6,7 +6,6 @@ import milena.common.config.LogConfig;
 import milena.log.producer.ProducerSnapshots;
 import milena.log.producer.ProducerStates;
 import milena.log.segment.Segment;
-import milena.log.segment.StagedBatches;
 import milena.log.segment.TransactionIndex;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
@@ -24,7 +23,10 @@ final class LogTail {
   private final ProducerStates producers;
   private final ProducerSnapshots snapshots;
   private final RecentWrites recent = new RecentWrites();
-  private final StagedBatches staged = new StagedBatches();
+
+  /** The segment with the staged batches; null if there are none. */
+  private Segment staging;
+
   private long stagedEnd;
   private long writtenEnd;
   private long activeSinceMs;
@@ -62,7 +64,7 @@ final class LogTail {
   }
 
   boolean hasStaged() {
-    return !staged.isEmpty();
+    return staging != null;
   }
 
   /**
@@ -88,10 +90,8 @@ final class LogTail {
         segments.active().aborted().append(aborted);
       }
     }
-    segments
-        .active()
-        .stage(lastOffset, batch.maxTimestamp(), size, config.segments().indexIntervalBytes());
-    staged.add(bytes);
+    staging = segments.active();
+    staging.stage(batch, bytes, config.segments().indexIntervalBytes());
     recent.add(baseOffset, size, nowMs);
     stagedEnd = lastOffset + 1;
   }
@@ -155,8 +155,9 @@ final class LogTail {
 
   /** Writes the staged batches. */
   void write() throws IOException {
-    if (!staged.isEmpty()) {
-      staged.writeTo(segments.active());
+    if (hasStaged()) {
+      staging.write();
+      staging = null;
       writtenEnd = stagedEnd;
       epochs.write();
     }
@@ -164,7 +165,10 @@ final class LogTail {
 
   /** Drops the staged batches. */
   void drop() {
-    staged.clear();
+    if (hasStaged()) {
+      staging.dropStaged();
+      staging = null;
+    }
   }
 
   /** The segments were truncated here; nothing is staged. */

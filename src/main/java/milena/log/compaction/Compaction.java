@@ -17,7 +17,6 @@ import milena.log.producer.ProducerStates;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.Segment;
-import milena.log.segment.StagedBatches;
 import milena.log.segment.TransactionIndex;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
@@ -255,8 +254,6 @@ public final class Compaction {
 
   private void copyKept(Segment source, Segment target, BatchCompactor compactor)
       throws IOException {
-    StagedBatches staged = new StagedBatches();
-
     BatchHeaders headers = BatchHeaders.forScan(source.file().channel(), 0, source.size());
     while (headers.next()) {
       RecordBatch batch = headers.readWhole();
@@ -266,22 +263,14 @@ public final class Compaction {
       ByteBuffer kept = compactor.compact(batch);
       moved(batch.sizeInBytes() + (kept == null ? 0 : kept.remaining()));
       if (kept != null) {
-        RecordBatch written = RecordBatch.at(kept, 0);
-        target.stage(
-            written.lastOffset(),
-            written.maxTimestamp(),
-            kept.remaining(),
-            config.segments().indexIntervalBytes());
-        staged.add(kept);
+        target.stage(RecordBatch.at(kept, 0), kept, config.segments().indexIntervalBytes());
         if (target.stagedSize() - target.size() >= WRITE_BYTES) {
-          staged.writeTo(target);
+          target.write();
         }
       }
     }
     headers.requireLimit(source);
-    if (!staged.isEmpty()) {
-      staged.writeTo(target);
-    }
+    target.write();
   }
 
   /** Plans as {@code LogCleanup.planCompaction} says. */

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -22,6 +21,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import milena.common.PartitionOrder;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -55,8 +55,6 @@ public final class LogDirectory implements Closeable {
   private static final Pattern TO_ERASE = Pattern.compile(".+-\\d+\\.\\w+" + DELETE);
   private static final Pattern COPY = Pattern.compile("(.+-\\d+)\\.\\w+" + FUTURE);
   private static final int LONGEST_NAME = 255;
-  private static final Comparator<TopicPartition> BY_NAME =
-      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
   /**
    * The directory's identity ({@code meta.properties}, version 1).
@@ -329,7 +327,7 @@ public final class LogDirectory implements Closeable {
 
   /** Reads a checkpoint; empty if it is missing or invalid. */
   public Map<TopicPartition, Long> readCheckpoint(Checkpoint checkpoint) throws IOException {
-    Map<TopicPartition, Long> offsets = new TreeMap<>(BY_NAME);
+    Map<TopicPartition, Long> offsets = new TreeMap<>(PartitionOrder.BY_NAME);
     try {
       List<String> lines =
           Files.readAllLines(path.resolve(checkpoint.fileName), StandardCharsets.UTF_8);
@@ -348,7 +346,7 @@ public final class LogDirectory implements Closeable {
           "Can't read {}, creating a new one: {}",
           path.resolve(checkpoint.fileName),
           checkpoint.withoutIt);
-      return new TreeMap<>(BY_NAME);
+      return new TreeMap<>(PartitionOrder.BY_NAME);
     }
   }
 

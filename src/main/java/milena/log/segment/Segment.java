@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import milena.log.disk.LogFiles;
+import milena.record.RecordBatch;
 
 /**
  * A file of batches with its indexes. Only a log's last segment is active: the log's writer stages
@@ -13,6 +15,11 @@ import milena.log.disk.LogFiles;
  * size in its view.
  */
 public final class Segment {
+  private static final ByteBuffer[] NONE = new ByteBuffer[0];
+
+  /** Room for more staged batches than this is given up after a write. */
+  private static final int KEPT_ROOM = 1024;
+
   private final long baseOffset;
   private final SegmentFile file;
   private final SegmentIndexes indexes;
@@ -20,6 +27,8 @@ public final class Segment {
   private volatile int size;
   private volatile boolean sealed;
   private volatile boolean cutUnforced;
+  private ByteBuffer[] staged = NONE;
+  private int stagedCount;
   private int stagedSize;
   private long firstTimestampMs = -1;
 
@@ -115,17 +124,32 @@ public final class Segment {
         || stagedSize > 0 && (stagedSize > segmentBytes - batchSize || indexes.areFull(indexBytes));
   }
 
-  /** Stages a batch: adds its size and its index entries. */
-  public void stage(long lastOffset, long maxTimestampMs, int batchSize, int indexIntervalBytes) {
+  /**
+   * Stages a batch for the next {@link #write}, and adds its index entries.
+   *
+   * @param bytes the whole batch, unchanged until it is written
+   */
+  public void stage(RecordBatch batch, ByteBuffer bytes, int indexIntervalBytes) {
+    long timestampMs = batch.maxTimestamp();
+    int batchSize = bytes.remaining();
     if (stagedSize == 0) {
-      firstTimestampMs = maxTimestampMs;
+      firstTimestampMs = timestampMs;
     }
-    indexes.indexer().add(lastOffset, maxTimestampMs, stagedSize, batchSize, indexIntervalBytes);
+    indexes
+        .indexer()
+        .add(batch.lastOffset(), timestampMs, stagedSize, batchSize, indexIntervalBytes);
+    if (stagedCount == staged.length) {
+      staged = Arrays.copyOf(staged, Math.max(4, stagedCount * 2));
+    }
+    staged[stagedCount++] = bytes;
     stagedSize += batchSize;
   }
 
-  /** Writes the first {@code count} buffers, which are all staged batches of this segment. */
-  void write(ByteBuffer[] staged, int count) throws IOException {
+  /** Writes the staged batches, if there are any, with one gathering write. */
+  public void write() throws IOException {
+    if (stagedCount == 0) {
+      return;
+    }
     try (SegmentFile used = file.retain()) {
       FileChannel channel = used.channel();
       if (channel != positioned) {
@@ -135,14 +159,25 @@ public final class Segment {
       long left = stagedSize - size;
       int first = 0;
       while (left > 0) {
-        left -= channel.write(staged, first, count - first);
-        while (first < count && !staged[first].hasRemaining()) {
+        left -= channel.write(staged, first, stagedCount - first);
+        while (first < stagedCount && !staged[first].hasRemaining()) {
           first++;
         }
       }
     }
     size = stagedSize;
     indexes.publishLargest();
+    dropStaged();
+  }
+
+  /** Lets go of the staged batches' buffers. Unless they were written, nothing may follow them. */
+  public void dropStaged() {
+    if (staged.length > KEPT_ROOM) {
+      staged = NONE;
+    } else {
+      Arrays.fill(staged, 0, stagedCount, null);
+    }
+    stagedCount = 0;
   }
 
   /** After recovery: the file is valid up to this size. */
@@ -155,6 +190,7 @@ public final class Segment {
   /** Makes the segment read-only. */
   public void seal() throws IOException {
     indexes.seal();
+    staged = NONE;
     sealed = true;
   }
 

@@ -16,14 +16,13 @@ final class TestSegments {
    */
   static Segment sealed(Path directory, long baseOffset, int count) throws IOException {
     Segment segment = Segment.create(directory, baseOffset, "");
-    ByteBuffer[] batches = new ByteBuffer[count];
     for (int i = 0; i < count; i++) {
-      long timestampMs = TestBatches.NOW + i;
-      batches[i] = TestBatches.plain(timestampMs, "value");
-      RecordBatch.at(batches[i], 0).assign(baseOffset + i, 0);
-      segment.stage(baseOffset + i, timestampMs, batches[i].remaining(), 0);
+      ByteBuffer bytes = TestBatches.plain(TestBatches.NOW + i, "value");
+      RecordBatch batch = RecordBatch.at(bytes, 0);
+      batch.assign(baseOffset + i, 0);
+      segment.stage(batch, bytes, 0);
     }
-    segment.write(batches, count);
+    segment.write();
     segment.seal();
     return segment;
   }
