@@ -114,7 +114,7 @@ final class FollowerRole extends ReplicaRole {
     }
     fetched.fetcher().tell(position());
     log.lowerRecoveryPoint();
-    handle.behind(Math.max(0, fetched.answer().highWatermark() - open.logEndOffset()));
+    handle.behind = Math.max(0, fetched.answer().highWatermark() - open.logEndOffset());
     publish();
     log.saveStart();
     log.flushWhenDue();

@@ -264,7 +264,7 @@ final class LeaderRole extends ReplicaRole {
     unanswered.acknowledge(safeEnd, state.highWatermark());
     deletions.answer();
     scheduleExpiry();
-    handle.needsChecks(!state.isQuiet());
+    handle.needsChecks = !state.isQuiet();
   }
 
   @Override
@@ -307,7 +307,7 @@ final class LeaderRole extends ReplicaRole {
     if (state.onTime(host.nowMs())) {
       publish(); // the high watermark no longer waits for a follower
     }
-    handle.needsChecks(!state.isQuiet());
+    handle.needsChecks = !state.isQuiet();
   }
 
   @Override

@@ -200,12 +200,13 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     handle.enter();
   }
 
+  /** A log that is closed after an error gets the settings when it opens again. */
   private void reconfigure(LogConfig changed) {
     if (log.isOpen()) {
       log.reconfigure(changed);
       role.onReconfigured();
-      config = changed;
     }
+    config = changed;
   }
 
   // Upkeep.
@@ -224,7 +225,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   private void onRetention() throws IOException {
     if (log.isOpen()) {
       role.write();
-      if (log.applyRetention(role.highWatermark())) {
+      if (log.cleanup().applyRetention(role.highWatermark())) {
         role.publish();
         role.tellFetchers(); // the leader sends no consumer here for the deleted records
       }
@@ -234,9 +235,9 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   private void onCompact() throws IOException {
     boolean started = false;
     try {
-      if (log.isOpen() && !log.isCompacting() && pendingDelete == null) {
+      if (log.isOpen() && !log.cleanup().isCompacting() && pendingDelete == null) {
         role.write();
-        started = log.startCompaction(role.highWatermark());
+        started = log.cleanup().startCompaction(role.highWatermark());
       }
     } finally {
       if (!started) {
@@ -246,14 +247,14 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   }
 
   private Behavior<Command> onCompacted(Compacted done) throws IOException {
-    log.compactionEnded();
+    log.cleanup().compactionEnded();
     if (pendingDelete != null) {
       return onDelete(pendingDelete);
     }
-    if (log.compacted(done)) {
+    if (log.cleanup().compacted(done)) {
       role.publish();
     }
-    if (log.retentionWaits()) {
+    if (log.cleanup().retentionWaits()) {
       onRetention();
     }
     return this;
@@ -261,7 +262,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
 
   private void onTakeOver(TakeOver offer) throws IOException {
     if (!log.isOpen() || log.isBusy() || pendingDelete != null) {
-      log.cancelCompaction(); // its result would stay behind
+      log.cleanup().cancelCompaction(); // its result would stay behind
       offer.replyTo().tell(TakeOver.Result.NOT_YET);
       return;
     }
@@ -311,7 +312,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       // Flushes and compactions still write in the directory, and a new partition may reuse its
       // name.
       pendingDelete = delete;
-      log.cancelCompaction();
+      log.cleanup().cancelCompaction();
       role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
       return this;
     }
@@ -343,7 +344,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   @Override
   public Behavior<Command> onSignal(Signal signal) {
     if (signal instanceof PostStop) {
-      host.compactions().withdraw(getContext().getSelf(), log.isCompacting());
+      host.compactions().withdraw(getContext().getSelf(), log.cleanup().isCompacting());
       close(Errors.NOT_LEADER_OR_FOLLOWER);
       handle.leave();
     }

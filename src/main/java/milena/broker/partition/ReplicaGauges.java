@@ -220,11 +220,11 @@ public final class ReplicaGauges implements Metrics.Source {
         sizes.merge(topic, view.log().sizeInBytes(), Long::sum);
       }
       if (handle instanceof ReplicaHandle replica) {
-        uncompactable += replica.isUncompactable() ? 1 : 0;
+        uncompactable += replica.uncompactable ? 1 : 0;
         if (!view.leading()) {
-          maxLag = Math.max(maxLag, replica.behind());
+          maxLag = Math.max(maxLag, replica.behind);
           if (labels != null) {
-            samples.add(LAG, replica.behind(), FOLLOWERS, labels[0], labels[1]);
+            samples.add(LAG, replica.behind, FOLLOWERS, labels[0], labels[1]);
           }
         }
       }

@@ -28,11 +28,21 @@ final class ReplicaHandle implements PartitionHandle {
   private volatile ReplicaDirectory directory;
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet(1);
   private volatile PartitionView view;
-  private volatile long recoveryPoint;
-  private volatile boolean needsChecks;
-  private volatile boolean compacted;
-  private volatile boolean uncompactable;
-  private volatile long behind;
+
+  /** Records below this offset are on disk. */
+  volatile long recoveryPoint;
+
+  /** Whether the replica needs periodic checks of its followers. */
+  volatile boolean needsChecks;
+
+  /** Whether the topic's settings ask for compaction. */
+  volatile boolean compacted;
+
+  /** Whether compaction of the log has stopped after an error. */
+  volatile boolean uncompactable;
+
+  /** How many committed records this follower lacked after its last fetch. */
+  volatile long behind;
 
   /** The log starts of the followers that have deleted more than this leader; usually none. */
   private volatile Map<Integer, Long> laterStarts = Map.of();
@@ -208,49 +218,6 @@ final class ReplicaHandle implements PartitionHandle {
       }
     }
     watchers.clear();
-  }
-
-  boolean isCompacted() {
-    return compacted;
-  }
-
-  void compacted(boolean asked) {
-    compacted = asked;
-  }
-
-  /** Whether compaction of the log has stopped after an error. */
-  boolean isUncompactable() {
-    return uncompactable;
-  }
-
-  void uncompactable(boolean now) {
-    uncompactable = now;
-  }
-
-  /** How many committed records this follower lacked after its last fetch. */
-  long behind() {
-    return behind;
-  }
-
-  void behind(long records) {
-    behind = records;
-  }
-
-  /** Whether the replica needs periodic checks of its followers. */
-  boolean needsChecks() {
-    return needsChecks;
-  }
-
-  void needsChecks(boolean now) {
-    needsChecks = now;
-  }
-
-  long recoveryPoint() {
-    return recoveryPoint;
-  }
-
-  void recoveryPoint(long offset) {
-    recoveryPoint = offset;
   }
 
   /** The name in log lines; before the first decision, the id. */

@@ -3,6 +3,7 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import milena.common.FileErrors;
 import milena.common.config.BrokerConfig.Upkeep;
@@ -124,6 +125,27 @@ public record ReplicaHost(
                 .ifPresent(
                     marked ->
                         blocking.execute(() -> onDisk(directory, () -> directory.erase(marked)))));
+  }
+
+  /**
+   * Runs work on a blocking thread.
+   *
+   * @param took is told the nanoseconds of work that succeeds
+   * @param ended is told the failure, or null
+   */
+  void runBlocking(DiskWork work, LongConsumer took, Consumer<Throwable> ended) {
+    blocking.execute(
+        () -> {
+          Throwable failure = null;
+          long beganNanos = System.nanoTime();
+          try {
+            work.run();
+            took.accept(System.nanoTime() - beganNanos);
+          } catch (IOException | RuntimeException | Error e) {
+            failure = e;
+          }
+          ended.accept(failure);
+        });
   }
 
   int producerIdExpirationMs() {

@@ -6,41 +6,33 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import milena.broker.partition.PartitionReplica.Command;
-import milena.broker.partition.PartitionReplica.Compacted;
 import milena.broker.partition.PartitionReplica.Forced;
 import milena.broker.partition.PartitionReplica.StartSaved;
 import milena.broker.partition.PartitionReplica.TakeOver;
 import milena.common.FileErrors;
 import milena.common.config.LogConfig;
-import milena.log.DeletedSegments;
 import milena.log.LogFlush;
 import milena.log.PartitionLog;
-import milena.log.RetentionPlan;
-import milena.log.compaction.Compaction;
-import milena.log.compaction.CompactionLimits;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.segment.DamagedLogException;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.slf4j.Logger;
 
 /**
- * A replica's log with its upkeep. It opens, moves, closes and deletes the log, and keeps its
- * checkpoints. Flushes and compactions run on blocking threads while appends continue; the
- * replica's actor owns this object and passes their results on.
+ * A replica's log, and what keeps its records safe: it opens, flushes, moves, closes and deletes
+ * the log, and notes its checkpoints. Its {@link ReplicaCleanup} removes old records. The replica's
+ * actor owns this object, and passes on the results of work on blocking threads.
  *
- * <p>The log's folder must not be deleted or moved while such a thread works in it. Retention waits
- * for a running compaction, so that neither starves the other.
+ * <p>The log's folder must not be deleted or moved while such a thread works in it.
  */
 final class ReplicaLog {
   private final ActorContext<Command> context;
   private final ReplicaHost host;
   private final ReplicaHandle handle;
   private final ReplicaTimers timers;
+  private final ReplicaCleanup cleanup;
 
   /** The open log; null while it is closed. */
   private PartitionLog log;
@@ -50,16 +42,11 @@ final class ReplicaLog {
 
   private long committedEnd;
 
-  /** What other threads are doing in the folder, for this opening or for an earlier one. */
+  /** The flushes that run in the folder, for this opening or for an earlier one. */
   private int flushes;
 
-  private boolean compacting;
-
-  /** What they are doing for the open log; null for nothing. */
+  /** The flush of the open log; null for none. */
   private LogFlush flush;
-
-  private Compaction compaction;
-  private boolean retentionWaits;
 
   /** The log start that is saved on disk, and the one being saved. */
   private long savedStart;
@@ -72,6 +59,7 @@ final class ReplicaLog {
     this.host = host;
     this.handle = handle;
     this.timers = timers;
+    this.cleanup = new ReplicaCleanup(context, host, handle);
   }
 
   boolean isOpen() {
@@ -85,11 +73,11 @@ final class ReplicaLog {
 
   /** Whether other threads are working in the folder. */
   boolean isBusy() {
-    return flushes > 0 || compacting;
+    return flushes > 0 || cleanup.isCompacting();
   }
 
-  boolean isCompacting() {
-    return compacting;
+  ReplicaCleanup cleanup() {
+    return cleanup;
   }
 
   /** The high watermark between two roles: as the last one left it, or as it was found on disk. */
@@ -141,17 +129,15 @@ final class ReplicaLog {
   private void use(PartitionLog opened) {
     log = opened;
     flush = null;
-    compaction = null;
-    retentionWaits = false;
+    cleanup.use(opened);
     savedStart = log.logStartOffset();
     savingStart = savedStart;
-    handle.recoveryPoint(log.recoveryPoint());
-    handle.uncompactable(false);
+    handle.recoveryPoint = log.recoveryPoint();
   }
 
   void reconfigure(LogConfig config) {
     log.reconfigure(config);
-    handle.compacted(config.compaction().enabled());
+    handle.compacted = config.compaction().enabled();
   }
 
   /**
@@ -227,7 +213,7 @@ final class ReplicaLog {
     note(Checkpoint.RECOVERY_POINT, recoveryPoint);
     log = null;
     flush = null;
-    compaction = null;
+    cleanup.use(null);
   }
 
   /**
@@ -254,8 +240,8 @@ final class ReplicaLog {
    */
   void lowerRecoveryPoint() throws IOException {
     long safe = log.recoveryPoint();
-    if (safe < handle.recoveryPoint()) {
-      handle.recoveryPoint(safe);
+    if (safe < handle.recoveryPoint) {
+      handle.recoveryPoint = safe;
       handle.directory().lowerRecoveryPoint(log.name(), safe);
     }
   }
@@ -325,34 +311,12 @@ final class ReplicaLog {
     if (flush == null) {
       LogFlush started = log.startFlush();
       flush = started;
-      runBlocking(
+      host.runBlocking(
           () -> started.force(),
           host.counters()::flushed,
           failure -> handle.replica().tell(new Forced(started, failure)));
       flushes++;
     }
-  }
-
-  /**
-   * Runs work on a blocking thread.
-   *
-   * @param took is told the nanoseconds of work that succeeds
-   * @param ended is told the failure, or null
-   */
-  private void runBlocking(DiskWork work, LongConsumer took, Consumer<Throwable> ended) {
-    host.blocking()
-        .execute(
-            () -> {
-              Throwable failure = null;
-              long beganNanos = System.nanoTime();
-              try {
-                work.run();
-                took.accept(System.nanoTime() - beganNanos);
-              } catch (IOException | RuntimeException | Error e) {
-                failure = e;
-              }
-              ended.accept(failure);
-            });
   }
 
   /** A flush of any opening has left the folder. */
@@ -373,127 +337,7 @@ final class ReplicaLog {
       throw new IllegalStateException("The flush failed", forced.failure());
     }
     log.flushed(forced.flush(), host.nowMs());
-    handle.recoveryPoint(log.recoveryPoint());
+    handle.recoveryPoint = log.recoveryPoint();
     return true;
-  }
-
-  // Retention and compaction.
-
-  /** Deletes expired segments; false when there are none, or a compaction must end first. */
-  boolean applyRetention(long highWatermark) throws IOException {
-    long nowMs = host.nowMs();
-    RetentionPlan plan = log.cleanup().planRetention(nowMs, highWatermark);
-    retentionWaits = compaction != null && !plan.isEmpty();
-    if (retentionWaits && plan.segmentCount() >= compaction.segmentCount()) {
-      log.cleanup().cancelCompaction(); // nothing of its result would stay
-    }
-    if (plan.isEmpty() || retentionWaits) {
-      return false;
-    }
-    DeletedSegments deleted = log.cleanup().delete(plan, nowMs);
-    handle.uncompactable(false); // what stopped compaction may be gone
-    context
-        .getLog()
-        .debug(
-            "Deleting the {} oldest segments of {}: {}.",
-            plan.segmentCount(),
-            log.name(),
-            plan.reason());
-    host.retention().deleted(plan.segmentCount());
-    eraseLater(deleted);
-    return true;
-  }
-
-  /** Whether retention was put off for a compaction. */
-  boolean retentionWaits() {
-    return retentionWaits;
-  }
-
-  /** Starts a compaction while none is running; false when there is too little to gain. */
-  boolean startCompaction(long highWatermark) throws IOException {
-    if (handle.isUncompactable()) {
-      return false;
-    }
-    host.compactions().began(host.nowMs());
-    Optional<Compaction> plan =
-        log.cleanup().planCompaction(host.nowMs(), log.lastStableOffset(highWatermark));
-    if (plan.isEmpty()) {
-      return false;
-    }
-    Compaction started = plan.get();
-    compaction = started;
-    CompactionLimits limits = host.compactionLimits(started);
-    runBlocking(
-        () -> started.run(limits),
-        host.compactions()::took,
-        failure -> {
-          host.compactions().done(handle.replica());
-          handle.replica().tell(new Compacted(started, failure));
-        });
-    compacting = true;
-    return true;
-  }
-
-  /** Makes a running compaction end soon and without a result. */
-  void cancelCompaction() {
-    if (log != null) {
-      log.cleanup().cancelCompaction();
-    }
-  }
-
-  /** A compaction of any opening has left the folder. */
-  void compactionEnded() {
-    compacting = false;
-  }
-
-  /**
-   * Replaces segments with their compacted ones. False when the compaction failed, or belongs to an
-   * earlier opening; then the next opening removes its files.
-   */
-  boolean compacted(Compacted done) throws IOException {
-    if (done.compaction() != compaction) {
-      return false;
-    }
-    compaction = null;
-    DeletedSegments replaced = log.cleanup().finishCompaction(done.compaction());
-    if (done.failure() != null) {
-      onCompactionFailed(done.failure());
-      return false;
-    }
-    note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
-    eraseLater(replaced);
-    return true;
-  }
-
-  /** A compaction that fails has changed nothing, so the replica goes on unless its disk failed. */
-  private void onCompactionFailed(Throwable failure) throws IOException {
-    Logger logger = context.getLog();
-    if (!(failure instanceof IOException error)) {
-      handle.uncompactable(true);
-      logger.error("Stopped compacting {} after an unexpected error.", handle, failure);
-      return;
-    }
-    if (host.failIfDisk(handle.directory(), error)) {
-      throw error;
-    }
-    String why = FileErrors.describe(error);
-    if (error instanceof DamagedLogException || error instanceof NoSuchFileException) {
-      handle.uncompactable(true);
-      logger.error("Stopped compacting {}, which can't be read: {}", handle, why);
-    } else {
-      logger.warn("Could not compact {}: {}. Trying again later.", handle, why);
-    }
-  }
-
-  /** Erases later, since readers of older views may still open the files. */
-  private void eraseLater(DeletedSegments segments) {
-    ReplicaDirectory directory = handle.directory();
-    context
-        .getSystem()
-        .scheduler()
-        .scheduleOnce(
-            ReplicaTimers.delay(log.config().segments().deleteDelayMs()),
-            () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)),
-            context.getSystem().executionContext());
   }
 }

@@ -96,7 +96,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
 
   /** Proposes a change of the in-sync replicas to the controller, if one is due. */
   void propose() {
-    handle.needsChecks(false);
+    handle.needsChecks = false;
   }
 
   /** Answers the requests past their deadline; their records may still be committed. */

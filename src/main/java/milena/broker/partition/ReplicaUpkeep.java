@@ -124,11 +124,10 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
       case PRODUCERS -> tellAll(PartitionReplica.Tick.PRODUCERS);
       case COMPACTION -> {
         writeCheckpoint(Checkpoint.CLEANED_UP_TO);
-        forEach(ReplicaHandle::isCompacted, each -> host.compactions().ask(each.replica()));
+        forEach(each -> each.compacted, each -> host.compactions().ask(each.replica()));
       }
       case LAG ->
-          forEach(
-              ReplicaHandle::needsChecks, each -> each.replica().tell(PartitionReplica.Tick.LAG));
+          forEach(each -> each.needsChecks, each -> each.replica().tell(PartitionReplica.Tick.LAG));
       case HIGH_WATERMARKS -> writeCheckpoint(Checkpoint.HIGH_WATERMARK);
       case LOG_STARTS -> writeCheckpoint(Checkpoint.LOG_START);
       case RECOVERY_POINTS -> writeCheckpoint(Checkpoint.RECOVERY_POINT);
@@ -164,7 +163,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
       case HIGH_WATERMARK -> directory.note(checkpoint, name, view.highWatermark());
       case LOG_START ->
           directory.note(checkpoint, name, () -> replica.view().log().logStartOffset());
-      case RECOVERY_POINT -> directory.note(checkpoint, name, replica.recoveryPoint());
+      case RECOVERY_POINT -> directory.note(checkpoint, name, replica.recoveryPoint);
       case CLEANED_UP_TO -> {} // the replica notes it after each compaction
     }
   }

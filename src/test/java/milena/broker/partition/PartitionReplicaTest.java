@@ -30,6 +30,7 @@ import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
 import milena.broker.partition.PartitionReplica.Stopped;
+import milena.broker.partition.PartitionReplica.Tick;
 import milena.broker.partition.Replicas.Answer;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
@@ -334,7 +335,7 @@ public class PartitionReplicaTest extends JUnitSuite {
     for (int i = 0; i < 200; i++) {
       assertEquals(i, answers.get(i).await().baseOffset());
       ReplicaHandle hosted = (ReplicaHandle) node.registry.find(Replicas.id(0));
-      assertTrue(hosted.recoveryPoint() > i);
+      assertTrue(hosted.recoveryPoint > i);
     }
     assertEquals(200, node.view(0).highWatermark());
   }
@@ -619,6 +620,17 @@ public class PartitionReplicaTest extends JUnitSuite {
     } while (next.error() == Errors.NOT_LEADER_OR_FOLLOWER);
     assertEquals(Errors.NONE, next.error());
     assertEquals(List.of("a", "b"), values(node.view(0), 0));
+  }
+
+  @Test
+  public void settingsThatChangeWhileTheLogIsClosedCountWhenItOpens() {
+    ActorRef<Command> leader = node.leader(0, DEFAULT);
+    node.failByItself(leader);
+    leader.tell(new Reconfigure(TestSettings.topic(Map.of("max.message.bytes", 100))));
+    leader.tell(Tick.REOPEN);
+    assertEquals(
+        Errors.MESSAGE_TOO_LARGE,
+        node.append(leader, 1, node.batch("x".repeat(200))).await().error());
   }
 
   @Test

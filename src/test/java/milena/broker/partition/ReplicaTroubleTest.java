@@ -122,7 +122,8 @@ public class ReplicaTroubleTest extends JUnitSuite {
     ActorRef<Command> leader = node.leader(0, COMPACTED_AND_EXPIRING);
     Files.delete(partition.resolve("00000000000000000001.log"));
     node.host.compactions().ask(leader);
-    await(((ReplicaHandle) node.awaitHandle(0))::isUncompactable);
+    ReplicaHandle handle = (ReplicaHandle) node.awaitHandle(0);
+    await(() -> handle.uncompactable);
     assertEquals(Errors.NONE, append(leader, "later").await().error());
   }
 

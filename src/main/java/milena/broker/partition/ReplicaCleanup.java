@@ -1,0 +1,177 @@
+package milena.broker.partition;
+
+import akka.actor.typed.javadsl.ActorContext;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import milena.broker.partition.PartitionReplica.Command;
+import milena.broker.partition.PartitionReplica.Compacted;
+import milena.common.FileErrors;
+import milena.log.DeletedSegments;
+import milena.log.PartitionLog;
+import milena.log.RetentionPlan;
+import milena.log.compaction.Compaction;
+import milena.log.compaction.CompactionLimits;
+import milena.log.disk.LogDirectory.Checkpoint;
+import milena.log.segment.DamagedLogException;
+import org.slf4j.Logger;
+
+/**
+ * Removes a replica's old records, as {@code cleanup.policy} asks. Compactions run on blocking
+ * threads while appends continue. Retention waits for a running one, so that neither starves the
+ * other. Part of the {@link ReplicaLog}.
+ */
+final class ReplicaCleanup {
+  private final ActorContext<Command> context;
+  private final ReplicaHost host;
+  private final ReplicaHandle handle;
+
+  /** The open log; null while it is closed. */
+  private PartitionLog log;
+
+  /** Whether a compaction runs in the log's folder, for this opening or for an earlier one. */
+  private boolean compacting;
+
+  /** The compaction of the open log; null for none. */
+  private Compaction compaction;
+
+  private boolean retentionWaits;
+
+  ReplicaCleanup(ActorContext<Command> context, ReplicaHost host, ReplicaHandle handle) {
+    this.context = context;
+    this.host = host;
+    this.handle = handle;
+  }
+
+  /** Goes on with this log, or with none for null, and ignores compactions of earlier ones. */
+  void use(PartitionLog opened) {
+    log = opened;
+    compaction = null;
+    retentionWaits = false;
+    if (opened != null) {
+      handle.uncompactable = false;
+    }
+  }
+
+  boolean isCompacting() {
+    return compacting;
+  }
+
+  /** Deletes expired segments; false when there are none, or a compaction must end first. */
+  boolean applyRetention(long highWatermark) throws IOException {
+    long nowMs = host.nowMs();
+    RetentionPlan plan = log.cleanup().planRetention(nowMs, highWatermark);
+    retentionWaits = compaction != null && !plan.isEmpty();
+    if (retentionWaits && plan.segmentCount() >= compaction.segmentCount()) {
+      log.cleanup().cancelCompaction(); // nothing of its result would stay
+    }
+    if (plan.isEmpty() || retentionWaits) {
+      return false;
+    }
+    DeletedSegments deleted = log.cleanup().delete(plan, nowMs);
+    handle.uncompactable = false; // what stopped compaction may be gone
+    context
+        .getLog()
+        .debug(
+            "Deleting the {} oldest segments of {}: {}.",
+            plan.segmentCount(),
+            log.name(),
+            plan.reason());
+    host.retention().deleted(plan.segmentCount());
+    eraseLater(deleted);
+    return true;
+  }
+
+  /** Whether retention was put off for a compaction. */
+  boolean retentionWaits() {
+    return retentionWaits;
+  }
+
+  /** Starts a compaction while none is running; false when there is too little to gain. */
+  boolean startCompaction(long highWatermark) throws IOException {
+    if (handle.uncompactable) {
+      return false;
+    }
+    host.compactions().began(host.nowMs());
+    Optional<Compaction> plan =
+        log.cleanup().planCompaction(host.nowMs(), log.lastStableOffset(highWatermark));
+    if (plan.isEmpty()) {
+      return false;
+    }
+    Compaction started = plan.get();
+    compaction = started;
+    CompactionLimits limits = host.compactionLimits(started);
+    host.runBlocking(
+        () -> started.run(limits),
+        host.compactions()::took,
+        failure -> {
+          host.compactions().done(handle.replica());
+          handle.replica().tell(new Compacted(started, failure));
+        });
+    compacting = true;
+    return true;
+  }
+
+  /** Makes a running compaction end soon and without a result. */
+  void cancelCompaction() {
+    if (log != null) {
+      log.cleanup().cancelCompaction();
+    }
+  }
+
+  /** A compaction of any opening has left the folder. */
+  void compactionEnded() {
+    compacting = false;
+  }
+
+  /**
+   * Replaces segments with their compacted ones. False when the compaction failed, or belongs to an
+   * earlier opening; then the next opening removes its files.
+   */
+  boolean compacted(Compacted done) throws IOException {
+    if (done.compaction() != compaction) {
+      return false;
+    }
+    compaction = null;
+    DeletedSegments replaced = log.cleanup().finishCompaction(done.compaction());
+    if (done.failure() != null) {
+      onCompactionFailed(done.failure());
+      return false;
+    }
+    handle.directory().note(Checkpoint.CLEANED_UP_TO, log.name(), log.cleanup().cleanedUpTo());
+    eraseLater(replaced);
+    return true;
+  }
+
+  /** A compaction that fails has changed nothing, so the replica goes on unless its disk failed. */
+  private void onCompactionFailed(Throwable failure) throws IOException {
+    Logger logger = context.getLog();
+    if (!(failure instanceof IOException error)) {
+      handle.uncompactable = true;
+      logger.error("Stopped compacting {} after an unexpected error.", handle, failure);
+      return;
+    }
+    if (host.failIfDisk(handle.directory(), error)) {
+      throw error;
+    }
+    String why = FileErrors.describe(error);
+    if (error instanceof DamagedLogException || error instanceof NoSuchFileException) {
+      handle.uncompactable = true;
+      logger.error("Stopped compacting {}, which can't be read: {}", handle, why);
+    } else {
+      logger.warn("Could not compact {}: {}. Trying again later.", handle, why);
+    }
+  }
+
+  /** Erases later, since readers of older views may still open the files. */
+  private void eraseLater(DeletedSegments segments) {
+    ReplicaDirectory directory = handle.directory();
+    context
+        .getSystem()
+        .scheduler()
+        .scheduleOnce(
+            ReplicaTimers.delay(log.config().segments().deleteDelayMs()),
+            () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)),
+            context.getSystem().executionContext());
+  }
+}
