@@ -13,22 +13,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Decides joins: of new members, which first get an id if their client supports that (KIP-394), of
  * members that rejoin, and of restarted static members (KIP-345).
  */
-final class Admission<A> {
-  private final ClassicConfig config;
-  private final Membership<A> members;
-  private final Generation<A> generation;
-  private final Rebalance<A> rebalance;
-
-  Admission(
-      ClassicConfig config,
-      Membership<A> members,
-      Generation<A> generation,
-      Rebalance<A> rebalance) {
-    this.config = config;
-    this.members = members;
-    this.generation = generation;
-    this.rebalance = rebalance;
-  }
+record Admission<A>(
+    ClassicConfig config, Membership<A> members, Generation<A> generation, Rebalance<A> rebalance) {
 
   void join(Join join, A from, GroupTurn<A> turn) {
     boolean isUnknown = join.memberId().isEmpty();
