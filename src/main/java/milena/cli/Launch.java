@@ -11,16 +11,13 @@ public final class Launch {
   private Launch() {}
 
   public static void main(String[] arguments) {
-    Optional<PlainArguments> plain =
-        arguments.length > 0 && arguments[0].equals("start")
-            ? PlainArguments.read(arguments, 1, "--config")
-            : Optional.empty();
+    Optional<PlainArguments> plain = PlainArguments.read(arguments);
     System.exit(plain.isPresent() ? start(plain.get()) : Main.run(arguments));
   }
 
   private static int start(PlainArguments given) {
     try {
-      return StartCommand.run(given.path("--config"), given.settings());
+      return StartCommand.run(given.file(), given.settings());
     } catch (CannotStart e) {
       System.err.println("milena: " + e.getMessage());
       return 1;

@@ -11,16 +11,10 @@ final class ShutdownSequence {
 
   private final Deque<Part> parts = new ArrayDeque<>();
 
-  private record Part(String name, Close close) {}
+  private record Part(String name, AutoCloseable closing) {}
 
-  /** Closes a part; called once. */
-  @FunctionalInterface
-  interface Close {
-    void close() throws Exception;
-  }
-
-  synchronized void add(String name, Close close) {
-    parts.push(new Part(name, close));
+  synchronized void add(String name, AutoCloseable closing) {
+    parts.push(new Part(name, closing));
   }
 
   /** Closes everything; returns whether all parts closed without errors. */
@@ -29,7 +23,7 @@ final class ShutdownSequence {
     while (!parts.isEmpty()) {
       Part part = parts.pop();
       try {
-        part.close().close();
+        part.closing().close();
       } catch (Exception e) {
         clean = false;
         LOG.warn("Error while closing the {}; closing the rest of the node.", part.name(), e);

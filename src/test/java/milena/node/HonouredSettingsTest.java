@@ -332,6 +332,14 @@ public class HonouredSettingsTest extends JUnitSuite {
     take(config, parts);
     take(LogConfig.of(Map.of(), config.layers()), parts);
     take(ThrottleConfig.of(config.layers()), parts);
+    Stream.<Record>of(
+            config.replication(),
+            config.liveness(),
+            config.offsetsTopic(),
+            config.shareState(),
+            config.tokens())
+        .forEach(group -> take(group, parts));
+    parts.put("BrokerConfig.rack", config.rack());
     parts.put("BrokerConfig.leaderBalance", config.leaderBalance());
     return parts;
   }

@@ -10,8 +10,9 @@ import java.util.Set;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * A node's settings, parsed and checked against one another. Other packages get the records inside.
- * {@link #withDynamic} returns the settings after a change at run time.
+ * A node's settings, parsed and checked against one another. Other packages get the records inside;
+ * methods make those that only starting parts ask for. {@link #withDynamic} returns the settings
+ * after a change at run time.
  *
  * @param security by listener name, with that of the controllers on every node
  * @param layers the sources of the values
@@ -19,7 +20,6 @@ import org.apache.kafka.common.config.types.Password;
 public record BrokerConfig(
     int nodeId,
     Set<Role> roles,
-    Optional<String> rack,
     ListenersConfig listeners,
     Map<String, ListenerSecurity> security,
     QuorumConfig quorum,
@@ -27,13 +27,8 @@ public record BrokerConfig(
     NetworkConfig network,
     Topics topics,
     Upkeep upkeep,
-    Replication replication,
-    Liveness liveness,
     GroupsConfig groups,
-    InternalTopic offsetsTopic,
     Transactions transactions,
-    ShareState shareState,
-    Tokens tokens,
     ConfigLayers layers) {
 
   public BrokerConfig {
@@ -80,6 +75,10 @@ public record BrokerConfig(
 
   public boolean isController() {
     return roles.contains(Role.CONTROLLER);
+  }
+
+  public Optional<String> rack() {
+    return layers.optional("broker.rack");
   }
 
   /** The effective settings of a topic with these settings of its own. */
@@ -155,18 +154,18 @@ public record BrokerConfig(
       Fetching fetching,
       int socketTimeoutMs,
       int receiveBufferBytes,
-      boolean rackAwareFetching) {
-    static Replication of(ConfigLayers layers) {
-      return new Replication(
-          layers.wide("replica.lag.time.max.ms"),
-          Fetching.of(layers),
-          layers.integer("replica.socket.timeout.ms"),
-          layers.integerOr("replica.socket.receive.buffer.bytes", -1),
-          layers
-              .optional("replica.selector.class")
-              .filter(ReplicationSettings.RACK_AWARE::equals)
-              .isPresent());
-    }
+      boolean rackAwareFetching) {}
+
+  public Replication replication() {
+    return new Replication(
+        layers.wide("replica.lag.time.max.ms"),
+        Fetching.of(layers),
+        layers.integer("replica.socket.timeout.ms"),
+        layers.integerOr("replica.socket.receive.buffer.bytes", -1),
+        layers
+            .optional("replica.selector.class")
+            .filter(ReplicationSettings.RACK_AWARE::equals)
+            .isPresent());
   }
 
   /** The fetches of followers. */
@@ -195,16 +194,16 @@ public record BrokerConfig(
    *
    * @param startMs time limit for a node's whole start
    */
-  public record Liveness(int heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {
-    static Liveness of(ConfigLayers layers) {
-      int session = layers.integer("broker.session.timeout.ms");
-      int heartbeat = Math.min(layers.integer("broker.heartbeat.interval.ms"), session / 2);
-      return new Liveness(
-          Math.max(1, heartbeat),
-          session,
-          layers.integer("initial.broker.registration.timeout.ms"),
-          layers.wide("server.max.startup.time.ms"));
-    }
+  public record Liveness(int heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {}
+
+  public Liveness liveness() {
+    int session = layers.integer("broker.session.timeout.ms");
+    int heartbeat = Math.min(layers.integer("broker.heartbeat.interval.ms"), session / 2);
+    return new Liveness(
+        Math.max(1, heartbeat),
+        session,
+        layers.integer("initial.broker.registration.timeout.ms"),
+        layers.wide("server.max.startup.time.ms"));
   }
 
   /**
@@ -228,9 +227,13 @@ public record BrokerConfig(
       boolean verifiesPartitions,
       int retryBackoffMs,
       int retryMaxMs) {
+    /** Clients give up waiting after this time, unless told otherwise. */
+    private static final int WRITE_TIMEOUT_MS = 30_000;
+
     static Transactions of(ConfigLayers layers) {
       return new Transactions(
-          InternalTopic.ofTransactions(layers),
+          InternalTopic.of(
+              layers, "transaction.state.log.", "transaction.state.log.", WRITE_TIMEOUT_MS),
           layers.integer("transaction.max.timeout.ms"),
           layers.integer("transactional.id.expiration.ms"),
           layers.integer("transaction.abort.timed.out.transaction.cleanup.interval.ms"),
@@ -247,13 +250,15 @@ public record BrokerConfig(
    * @param updatesPerSnapshot how many changes of a state are stored before the whole state is
    * @param pruneMs interval of deleting records that are no longer needed
    */
-  public record ShareState(InternalTopic topic, int updatesPerSnapshot, int pruneMs) {
-    static ShareState of(ConfigLayers layers) {
-      return new ShareState(
-          InternalTopic.ofShareStates(layers),
-          layers.integer("share.coordinator.snapshot.update.records.per.snapshot"),
-          layers.integer("share.coordinator.state.topic.prune.interval.ms"));
-    }
+  public record ShareState(InternalTopic topic, int updatesPerSnapshot, int pruneMs) {}
+
+  public ShareState shareState() {
+    int writeTimeoutMs = layers.integer("share.coordinator.write.timeout.ms");
+    return new ShareState(
+        InternalTopic.of(
+            layers, "share.coordinator.state.topic.", "share.coordinator.", writeTimeoutMs),
+        layers.integer("share.coordinator.snapshot.update.records.per.snapshot"),
+        layers.integer("share.coordinator.state.topic.prune.interval.ms"));
   }
 
   /**
@@ -265,14 +270,19 @@ public record BrokerConfig(
    * @param checkMs the interval for removing expired ones
    */
   public record Tokens(
-      Optional<Password> secret, long maxLifetimeMs, long renewalMs, long checkMs) {
-    static Tokens of(ConfigLayers layers) {
-      return new Tokens(
-          Optional.ofNullable((Password) layers.value("delegation.token.secret.key")),
-          layers.wide("delegation.token.max.lifetime.ms"),
-          layers.wide("delegation.token.expiry.time.ms"),
-          layers.wide("delegation.token.expiry.check.interval.ms"));
-    }
+      Optional<Password> secret, long maxLifetimeMs, long renewalMs, long checkMs) {}
+
+  public Tokens tokens() {
+    return new Tokens(
+        Optional.ofNullable((Password) layers.value("delegation.token.secret.key")),
+        layers.wide("delegation.token.max.lifetime.ms"),
+        layers.wide("delegation.token.expiry.time.ms"),
+        layers.wide("delegation.token.expiry.check.interval.ms"));
+  }
+
+  public InternalTopic offsetsTopic() {
+    return InternalTopic.of(
+        layers, "offsets.topic.", "offsets.", layers.integer("offsets.commit.timeout.ms"));
   }
 
   /**
@@ -288,24 +298,6 @@ public record BrokerConfig(
       OptionalInt minInSyncReplicas,
       int loadBufferBytes,
       int writeTimeoutMs) {
-    /** Clients give up waiting after this time, unless told otherwise. */
-    private static final int TRANSACTION_WRITE_TIMEOUT_MS = 30_000;
-
-    static InternalTopic ofOffsets(ConfigLayers layers) {
-      return of(layers, "offsets.topic.", "offsets.", layers.integer("offsets.commit.timeout.ms"));
-    }
-
-    private static InternalTopic ofTransactions(ConfigLayers layers) {
-      String prefix = "transaction.state.log.";
-      return of(layers, prefix, prefix, TRANSACTION_WRITE_TIMEOUT_MS);
-    }
-
-    private static InternalTopic ofShareStates(ConfigLayers layers) {
-      String prefix = "share.coordinator.";
-      return of(
-          layers, prefix + "state.topic.", prefix, layers.integer(prefix + "write.timeout.ms"));
-    }
-
     private static InternalTopic of(
         ConfigLayers layers, String topic, String coordinator, int writeTimeoutMs) {
       boolean hasMinIsr = BrokerSettings.find(topic + "min.isr") != null;

@@ -113,7 +113,6 @@ final class BrokerConfigParser {
     return new BrokerConfig(
         nodeId,
         roles,
-        layers.optional("broker.rack"),
         listeners,
         security,
         quorum,
@@ -121,13 +120,8 @@ final class BrokerConfigParser {
         NetworkConfig.of(layers, listeners),
         BrokerConfig.Topics.of(layers),
         BrokerConfig.Upkeep.of(layers),
-        BrokerConfig.Replication.of(layers),
-        BrokerConfig.Liveness.of(layers),
         GroupsConfig.of(layers),
-        BrokerConfig.InternalTopic.ofOffsets(layers),
         BrokerConfig.Transactions.of(layers),
-        BrokerConfig.ShareState.of(layers),
-        BrokerConfig.Tokens.of(layers),
         layers);
   }
 

@@ -5,11 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The table of all broker settings, with their synonyms and prefixes. */
@@ -17,18 +14,18 @@ public final class BrokerSettings {
   private static final Pattern FOR_LISTENER = Pattern.compile("listener\\.name\\.[^.]+\\.(.+)");
 
   private static final Map<String, Setting> TABLE =
-      Stream.of(
-              NodeSettings.all(),
-              NetworkSettings.all(),
-              LogSettings.all(),
-              ReplicationSettings.all(),
-              CoordinationSettings.all(),
-              NewGroupSettings.all(),
-              SecuritySettings.all(),
-              SaslSettings.all(),
-              TieringSettings.all())
-          .flatMap(List::stream)
-          .collect(Collectors.toMap(Setting::name, Function.identity(), (a, b) -> a, TreeMap::new));
+      Setting.table(
+          Stream.of(
+                  NodeSettings.all(),
+                  NetworkSettings.all(),
+                  LogSettings.all(),
+                  ReplicationSettings.all(),
+                  CoordinationSettings.all(),
+                  NewGroupSettings.all(),
+                  SecuritySettings.all(),
+                  SaslSettings.all(),
+                  TieringSettings.all())
+              .flatMap(List::stream));
 
   /** Settings that can be changed under a listener's prefix for all brokers at once. */
   private static final Set<String> FOR_ALL_ON_A_LISTENER =

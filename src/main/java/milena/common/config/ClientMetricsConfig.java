@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 import milena.common.Outcome;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
@@ -34,7 +34,14 @@ public record ClientMetricsConfig(
 
   private static final int MIN_INTERVAL_MS = 100;
   private static final int MAX_INTERVAL_MS = 3_600_000;
-  private static final Map<String, Setting> TABLE = table();
+  private static final Map<String, Setting> TABLE =
+      Setting.table(
+          Stream.of(
+              list("metrics").doc("The prefixes of the metrics' names; * for all metrics."),
+              integer("interval.ms", DEFAULT_INTERVAL_MS)
+                  .doc("How often clients push metrics, in milliseconds."),
+              list("match")
+                  .doc("Which clients push metrics: attribute=pattern, separated by commas.")));
 
   /** The attributes that tell clients apart. */
   public enum Attribute {
@@ -44,20 +51,6 @@ public record ClientMetricsConfig(
     CLIENT_SOFTWARE_VERSION,
     CLIENT_SOURCE_ADDRESS,
     CLIENT_SOURCE_PORT
-  }
-
-  private static Map<String, Setting> table() {
-    Map<String, Setting> table = new TreeMap<>();
-    for (Setting setting :
-        List.of(
-            list("metrics").doc("The prefixes of the metrics' names; * for all metrics."),
-            integer("interval.ms", DEFAULT_INTERVAL_MS)
-                .doc("How often clients push metrics, in milliseconds."),
-            list("match")
-                .doc("Which clients push metrics: attribute=pattern, separated by commas."))) {
-      table.put(setting.name(), setting);
-    }
-    return table;
   }
 
   /** All settings, sorted by name. */

@@ -1,7 +1,6 @@
 package milena.common.config;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -53,9 +52,9 @@ public record ConfigProviders(Map<String, String> settings) {
         values.putAll(
             new AbstractConfig(new ConfigDef(), texts, settings, false).originalsStrings());
       } catch (KafkaException e) {
-        throw new SettingsException(List.of(SETTING + ": " + e.getMessage()));
+        throw new SettingsException(SETTING + ": " + e.getMessage());
       } catch (RuntimeException | LinkageError e) {
-        throw new SettingsException(List.of(SETTING + ": a provider has failed: " + e));
+        throw new SettingsException(SETTING + ": a provider has failed: " + e);
       }
     }
     values.forEach(ConfigProviders::requireValue);
@@ -66,9 +65,8 @@ public record ConfigProviders(Map<String, String> settings) {
     Matcher reference = ConfigTransformer.DEFAULT_PATTERN.matcher(value);
     if (reference.find()) {
       throw new SettingsException(
-          List.of(
-              "%s refers to %s, which is not there. Check the name and %s"
-                  .formatted(name, reference.group(), SETTING)));
+          "%s refers to %s, which is not there. Check the name and %s"
+              .formatted(name, reference.group(), SETTING));
     }
   }
 

@@ -7,26 +7,56 @@ import static milena.common.config.Setting.small;
 import static milena.common.config.Setting.wide;
 
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Classic groups, committed offsets, producer ids and transactions. */
+/** The coordinators and their topics: classic groups, offsets, transactions and share states. */
 final class CoordinationSettings {
   private static final String ACTORS = "each group has its own actor";
 
   private CoordinationSettings() {}
 
   static List<Setting> all() {
+    return Stream.of(
+            groups(),
+            topic("offsets", "offsets.topic.", "offsets."),
+            transactions(),
+            topic("transaction", "transaction.state.log.", "transaction.state.log."),
+            shareStates(),
+            topic("share state", "share.coordinator.state.topic.", "share.coordinator."))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /**
+   * What each topic of coordinators has, under the prefixes of the topic and of its coordinators.
+   */
+  private static List<Setting> topic(String name, String topic, String coordinator) {
+    return List.of(
+        integer(topic + "num.partitions", 50)
+            .atLeast(1)
+            .doc("Partitions of the " + name + " topic. Don't change it later."),
+        small(topic + "replication.factor", 3)
+            .atLeast(1)
+            .doc("Replicas of the " + name + " topic. It can't be created with fewer brokers."),
+        integer(topic + "segment.bytes", 100 * 1024 * 1024)
+            .atLeast(1)
+            .doc("The segment size of the " + name + " topic."),
+        integer(coordinator + "load.buffer.size", 5 * 1024 * 1024)
+            .atLeast(1)
+            .doc("The buffer for reading the " + name + " topic when a coordinator starts."));
+  }
+
+  private static List<Setting> groups() {
     return List.of(
         list("group.coordinator.rebalance.protocols", "classic", "consumer", "streams")
             .oneOf("consumer", "classic", "share", "streams")
             .doc("The group protocols that the broker serves."),
         integer("group.coordinator.threads", 4)
             .atLeast(1)
-            .high()
             .idle(ACTORS)
             .doc("Threads of the group coordinator."),
         integer("group.coordinator.background.threads", 2)
             .atLeast(1)
-            .high()
             .idle(ACTORS)
             .doc("Threads of the group coordinator's slower work."),
         integer("group.coordinator.append.linger.ms", -1)
@@ -48,102 +78,97 @@ final class CoordinationSettings {
             .atLeast(1)
             .doc("The maximum number of members of a classic group."),
         integer("offset.metadata.max.bytes", 4096)
-            .high()
             .doc("The maximum size of a committed offset's metadata."),
         integer("offsets.commit.timeout.ms", 5000)
             .atLeast(1)
-            .high()
             .doc("How long a commit waits for the offsets topic's replicas."),
-        integer("offsets.load.buffer.size", 5 * 1024 * 1024)
-            .atLeast(1)
-            .high()
-            .doc("The buffer for reading the offsets topic when a coordinator starts."),
         integer("offsets.retention.minutes", 10_080)
             .atLeast(1)
-            .high()
             .doc("How long the offsets of an empty group are kept."),
         wide("offsets.retention.check.interval.ms", 600_000L)
             .atLeast(1)
-            .high()
             .doc("How often expired offsets are deleted."),
-        integer("offsets.topic.num.partitions", 50)
-            .atLeast(1)
-            .high()
-            .doc("Partitions of the offsets topic. Don't change it later."),
-        small("offsets.topic.replication.factor", 3)
-            .atLeast(1)
-            .high()
-            .doc("Replicas of the offsets topic. It can't be created with fewer brokers."),
-        integer("offsets.topic.segment.bytes", 100 * 1024 * 1024)
-            .atLeast(1)
-            .high()
-            .doc("The segment size of the offsets topic."),
         integer("offsets.topic.compression.codec", 0)
-            .high()
             .idle("the offsets topic is not compressed")
-            .doc("The coordinator's compression, as the number in the record format."),
+            .doc("The coordinator's compression, as the number in the record format."));
+  }
+
+  private static List<Setting> transactions() {
+    return List.of(
         integer("producer.id.expiration.ms", 86_400_000)
             .atLeast(1)
             .clusterWide()
-            .low()
             .doc("How long a partition remembers an idle idempotent producer."),
         integer("producer.id.expiration.check.interval.ms", 600_000)
             .atLeast(1)
-            .low()
             .internal()
             .doc("How often partitions remove expired producers."),
         integer("transaction.max.timeout.ms", 900_000)
             .atLeast(1)
-            .high()
             .doc("The longest time-out of a transaction."),
         integer("transactional.id.expiration.ms", 604_800_000)
             .atLeast(1)
-            .high()
             .doc("How long an idle transactional id is remembered."),
-        integer("transaction.state.log.num.partitions", 50)
-            .atLeast(1)
-            .high()
-            .doc("Partitions of the transaction topic. Don't change it later."),
-        small("transaction.state.log.replication.factor", 3)
-            .atLeast(1)
-            .high()
-            .doc("Replicas of the transaction topic. It can't be created with fewer brokers."),
         integer("transaction.state.log.min.isr", 2)
             .atLeast(1)
-            .high()
             .doc("The transaction topic's min.insync.replicas."),
-        integer("transaction.state.log.segment.bytes", 100 * 1024 * 1024)
-            .atLeast(1)
-            .high()
-            .doc("The segment size of the transaction topic."),
-        integer("transaction.state.log.load.buffer.size", 5 * 1024 * 1024)
-            .atLeast(1)
-            .high()
-            .doc("The buffer for reading the transaction topic when a coordinator starts."),
         integer("transaction.abort.timed.out.transaction.cleanup.interval.ms", 10_000)
             .atLeast(1)
-            .low()
             .doc("How often transactions past their time-out are aborted."),
         integer("transaction.remove.expired.transaction.cleanup.interval.ms", 3_600_000)
             .atLeast(1)
-            .low()
             .doc("How often expired transactional ids are dropped."),
         flag("transaction.partition.verification.enable", true)
             .clusterWide()
-            .low()
             .doc("Whether partitions verify transactions with the coordinator before appending."),
         flag("transaction.two.phase.commit.enable", false)
-            .low()
             .idle("no client can ask for it yet")
             .doc("Whether external coordinators can use two-phase commit."),
         integer("add.partitions.to.txn.retry.backoff.ms", 20)
             .atLeast(1)
-            .high()
             .doc(
                 "The longest pause between questions to a coordinator that ends the last transaction."),
         integer("add.partitions.to.txn.retry.backoff.max.ms", 100)
             .atLeast(0)
-            .high()
             .doc("For how long it is asked before the producer has to retry."));
+  }
+
+  private static List<Setting> shareStates() {
+    String actors = "each share group's partition has its own actor";
+    return List.of(
+        small("share.coordinator.state.topic.min.isr", 2)
+            .atLeast(1)
+            .doc("The share state topic's min.insync.replicas."),
+        integer("share.coordinator.state.topic.compression.codec", 0)
+            .idle("the share state topic is not compressed")
+            .doc("Its compression, as the number in the record format."),
+        integer("share.coordinator.state.topic.prune.interval.ms", 300_000)
+            .atLeast(1)
+            .internal()
+            .doc("How often records that are no longer needed are deleted."),
+        integer("share.coordinator.threads", 1)
+            .atLeast(1)
+            .idle(actors)
+            .doc("Threads of the share coordinator."),
+        integer("share.coordinator.write.timeout.ms", 5000)
+            .atLeast(1)
+            .doc("How long a write waits for the share state topic's replicas."),
+        integer("share.coordinator.append.linger.ms", -1)
+            .atLeast(-1)
+            .idle("writes gather while the previous one is in progress")
+            .doc("How long the share coordinator gathers writes; -1 adapts to the load."),
+        integer("share.coordinator.cached.buffer.max.bytes", 1024 * 1024 + 12)
+            .atLeast(512 * 1024)
+            .clusterWide()
+            .idle(actors)
+            .doc("The largest write buffer that the share coordinator reuses."),
+        integer("share.coordinator.snapshot.update.records.per.snapshot", 500)
+            .between(0, 500)
+            .doc("The number of updates between two snapshots."),
+        integer("share.coordinator.cold.partition.snapshot.interval.ms", 300_000)
+            .atLeast(1)
+            .internal()
+            .idle("idle states are stored again when that frees much of the log")
+            .doc("How often idle states are stored again."));
   }
 }

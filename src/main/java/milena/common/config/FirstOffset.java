@@ -20,19 +20,12 @@ public sealed interface FirstOffset {
 
   /** Accepts what {@link #parse} reads. */
   Validator VALID =
-      new Validator() {
-        @Override
-        public void ensureValid(String name, Object value) {
-          try {
-            parse((String) value);
-          } catch (IllegalArgumentException e) {
-            throw new ConfigException(name, value, "it must be " + this);
-          }
-        }
-
-        @Override
-        public String toString() {
-          return "latest, earliest or by_duration:PnDTnHnMn.nS";
+      (name, value) -> {
+        try {
+          parse((String) value);
+        } catch (IllegalArgumentException e) {
+          throw new ConfigException(
+              name, value, "it must be latest, earliest or by_duration:PnDTnHnMn.nS");
         }
       };
 

@@ -3,16 +3,15 @@ package milena.common.config;
 import static milena.common.config.Setting.flag;
 import static milena.common.config.Setting.text;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import milena.common.Outcome;
 import milena.common.config.Setting.Support;
-import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -27,6 +26,7 @@ public record GroupDefaults(
     Map<String, Integer> values, Map<String, Integer> least, Map<String, Integer> most) {
   private static final String BROKER = "group.";
   private static final String STANDBYS = "streams.num.standby.replicas";
+  private static final List<String> KINDS = List.of("consumer", "share", "streams");
   private static final Map<String, Setting> TABLE = table();
 
   public GroupDefaults {
@@ -36,39 +36,32 @@ public record GroupDefaults(
   }
 
   private static Map<String, Setting> table() {
-    Map<String, Setting> table = new TreeMap<>();
-    Stream.of("consumer", "share", "streams")
-        .flatMap(
-            kind ->
-                Stream.of("session.timeout.ms", "heartbeat.interval.ms", "assignment.interval.ms")
-                    .map(name -> kind + "." + name))
-        .forEach(name -> table.put(name, ofBroker(name)));
-    for (String name :
-        List.of(
-            "share.record.lock.duration.ms",
-            "share.delivery.count.limit",
-            "share.partition.max.record.locks",
-            STANDBYS,
-            "streams.initial.rebalance.delay.ms")) {
-      table.put(name, ofBroker(name));
+    List<String> inherited =
+        new ArrayList<>(
+            List.of(
+                "share.record.lock.duration.ms",
+                "share.delivery.count.limit",
+                "share.partition.max.record.locks",
+                STANDBYS,
+                "streams.initial.rebalance.delay.ms"));
+    for (String kind : KINDS) {
+      inherited.add(kind + ".session.timeout.ms");
+      inherited.add(kind + ".heartbeat.interval.ms");
+      inherited.add(kind + ".assignment.interval.ms");
     }
-    for (Setting setting :
-        List.of(
+    Stream<Setting> own =
+        Stream.of(
             text("share.auto.offset.reset", "latest")
                 .valid(FirstOffset.VALID)
                 .doc("Where a share group begins: latest, earliest or by_duration:PnDTnHnMnS."),
             text("share.isolation.level", "read_uncommitted")
-                .valid(ValidString.in("read_committed", "read_uncommitted"))
+                .oneOf("read_committed", "read_uncommitted")
                 .doc("Whether a share group gets records of aborted transactions."),
             flag("share.renew.acknowledge.enable", true)
-                .doc("Whether consumers of a share group may extend a record's lock."))) {
-      table.put(setting.name(), setting);
-    }
-    return table;
-  }
-
-  private static Setting ofBroker(String name) {
-    return BrokerSettings.find(BROKER + name).named(name);
+                .doc("Whether consumers of a share group may extend a record's lock."));
+    return Setting.table(
+        Stream.concat(
+            own, inherited.stream().map(name -> BrokerSettings.find(BROKER + name).named(name))));
   }
 
   /** All settings of groups, sorted by name. */
@@ -155,7 +148,7 @@ public record GroupDefaults(
         return outcome;
       }
     }
-    for (String kind : List.of("consumer", "share", "streams")) {
+    for (String kind : KINDS) {
       String session = kind + ".session.timeout.ms";
       String heartbeat = kind + ".heartbeat.interval.ms";
       if (defaults.inForce(session, settings) <= defaults.inForce(heartbeat, settings)) {

@@ -9,20 +9,10 @@ import static milena.common.config.Setting.type;
 import static milena.common.config.Setting.wide;
 
 import java.util.List;
-import org.apache.kafka.common.config.ConfigDef.Validator;
-import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.record.internal.CompressionType;
 
 /** Defaults and maintenance of logs, and defaults of new topics. */
 final class LogSettings {
-
-  /** -1 for zlib's default, or a level from 1 to 9. */
-  static final Validator GZIP_LEVEL =
-      (name, value) -> {
-        int level = (Integer) value;
-        if (level != -1 && (level < 1 || level > 9)) {
-          throw new ConfigException(name, value, "Value must be between 1 and 9 or equal to -1");
-        }
-      };
 
   private LogSettings() {}
 
@@ -32,27 +22,22 @@ final class LogSettings {
             .atLeast(1)
             .doc("The default number of partitions of a new topic."),
         flag("auto.create.topics.enable", true)
-            .high()
             .doc("Whether a topic is created when a client first asks for it."),
-        flag("delete.topic.enable", true).high().doc("Whether topics may be deleted."),
+        flag("delete.topic.enable", true).doc("Whether topics may be deleted."),
         type("create.topic.policy.class.name", null)
-            .low()
             .doc("The plug-in that validates the creation of topics."),
         type("alter.config.policy.class.name", null)
-            .low()
             .doc("The plug-in that validates changes of settings."),
         integer("message.max.bytes", 1024 * 1024 + 12)
             .atLeast(0)
             .clusterWide()
-            .high()
             .doc("The largest accepted record batch, after compression."),
         text("compression.type", "producer")
             .oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer")
             .clusterWide()
-            .high()
             .doc("The compression of batches in the log; producer keeps the producer's."),
         integer("compression.gzip.level", -1)
-            .valid(GZIP_LEVEL)
+            .valid(CompressionType.GZIP.levelValidator())
             .clusterWide()
             .doc("The level of gzip for the broker's own compression."),
         integer("compression.lz4.level", 9)
@@ -66,37 +51,28 @@ final class LogSettings {
         integer("log.segment.bytes", 1 << 30)
             .atLeast(1024 * 1024)
             .clusterWide()
-            .high()
             .doc("The size at which a segment is rolled."),
         wide("log.roll.ms", null)
             .clusterWide()
-            .high()
             .doc("The age at which a segment is rolled; default log.roll.hours."),
         integer("log.roll.hours", 168)
             .atLeast(1)
-            .high()
             .doc("The same age in hours; log.roll.ms takes precedence."),
         wide("log.roll.jitter.ms", null)
             .clusterWide()
-            .high()
             .doc("The maximum random reduction of that age; default log.roll.jitter.hours."),
         integer("log.roll.jitter.hours", 0)
             .atLeast(0)
-            .high()
             .doc("The same in hours; log.roll.jitter.ms takes precedence."),
         wide("log.retention.ms", null)
             .clusterWide()
-            .high()
             .doc("How long records are kept, -1 for ever; default log.retention.minutes."),
         integer("log.retention.minutes", null)
-            .high()
             .doc("The same in minutes; log.retention.ms takes precedence."),
         integer("log.retention.hours", 168)
-            .high()
             .doc("The same in hours; the two finer settings take precedence."),
         wide("log.retention.bytes", -1L)
             .clusterWide()
-            .high()
             .doc("The size of a partition above which old segments are deleted; -1 for no limit."),
         wide("log.retention.check.interval.ms", 300_000L)
             .atLeast(1)
@@ -112,39 +88,31 @@ final class LogSettings {
         wide("log.flush.interval.messages", Long.MAX_VALUE)
             .atLeast(1)
             .clusterWide()
-            .high()
             .doc("The number of records after which a log is flushed to disk."),
         wide("log.flush.interval.ms", null)
             .clusterWide()
-            .high()
             .doc(
                 "How long records may wait before they are flushed to disk;"
                     + " default log.flush.scheduler.interval.ms."),
         wide("log.flush.scheduler.interval.ms", Long.MAX_VALUE)
-            .high()
             .doc("How often logs are checked for records to flush."),
         integer("log.flush.offset.checkpoint.interval.ms", 60_000)
             .atLeast(0)
-            .high()
             .doc("How often the recovery points are saved."),
         integer("log.flush.start.offset.checkpoint.interval.ms", 60_000)
             .atLeast(0)
-            .high()
             .doc("How often the log start offsets are saved."),
         wide("log.segment.delete.delay.ms", 60_000L)
             .atLeast(0)
             .clusterWide()
-            .high()
             .doc("How long a deleted segment's file stays on disk."),
         wide("log.initial.task.delay.ms", 30_000L)
             .atLeast(0)
-            .low()
             .internal()
             .idle("maintenance starts with the partitions")
             .doc("The pause between the start and the first maintenance."),
         wide("log.dir.failure.timeout.ms", 30_000L)
             .atLeast(1)
-            .low()
             .idle("failed directories are reported at once")
             .doc("How long reports of a failed directory may fail before the broker stops."),
         flag("log.preallocate", false)
@@ -210,11 +178,9 @@ final class LogSettings {
         integer("num.recovery.threads.per.data.dir", 2)
             .atLeast(1)
             .clusterWide()
-            .high()
             .idle("the partitions' actors open the logs in parallel")
             .doc("Threads that open a directory's logs at the start."),
         integer("num.replica.alter.log.dirs.threads", null)
-            .high()
             .idle("each move between directories has its own actor")
             .doc("Threads that move replicas between directories."));
   }

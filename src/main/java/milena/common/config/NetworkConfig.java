@@ -62,23 +62,30 @@ public record NetworkConfig(
    * @param max of all listeners together
    * @param maxPerIpOverrides by address or host name
    * @param maxCreationRate new connections a second on all listeners together
-   * @param ofListeners the limits of each listener, by its name
+   * @param maxOfListeners the limit of each listener, by its name; by default the broker's
+   * @param maxCreationRateOfListeners the same for new connections a second
    */
   public record Connections(
       int max,
       int maxPerIp,
       Map<String, Integer> maxPerIpOverrides,
       int maxCreationRate,
-      Map<String, ListenerLimits> ofListeners) {
+      Map<String, Integer> maxOfListeners,
+      Map<String, Integer> maxCreationRateOfListeners) {
     private static Connections of(ConfigLayers layers, ListenersConfig listeners) {
       return new Connections(
           layers.integer("max.connections"),
           layers.integer("max.connections.per.ip"),
           BrokerConfigParser.counts(layers.text("max.connections.per.ip.overrides")),
           layers.integer("max.connection.creation.rate"),
-          listeners.bound().stream()
-              .map(Listener::name)
-              .collect(toUnmodifiableMap(name -> name, name -> ListenerLimits.of(layers, name))));
+          ofListeners("max.connections", layers, listeners),
+          ofListeners("max.connection.creation.rate", layers, listeners));
+    }
+
+    private static Map<String, Integer> ofListeners(
+        String setting, ConfigLayers layers, ListenersConfig listeners) {
+      return listeners.bound().stream()
+          .collect(toUnmodifiableMap(Listener::name, each -> layers.integer(each.name(), setting)));
     }
   }
 
@@ -95,19 +102,6 @@ public record NetworkConfig(
           layers.wide("queued.max.request.bytes"),
           layers.integer("max.request.partition.size.limit"),
           layers.integer("telemetry.max.bytes"));
-    }
-  }
-
-  /**
-   * A listener's connection limits; by default the broker's.
-   *
-   * @param maxCreationRate new connections a second
-   */
-  public record ListenerLimits(int maxConnections, int maxCreationRate) {
-    private static ListenerLimits of(ConfigLayers layers, String listener) {
-      return new ListenerLimits(
-          layers.integer(listener, "max.connections"),
-          layers.integer(listener, "max.connection.creation.rate"));
     }
   }
 }

@@ -20,15 +20,12 @@ final class NetworkSettings {
   static List<Setting> all() {
     return List.of(
         integer("socket.send.buffer.bytes", 102_400)
-            .high()
             .doc(
                 "The kernel's send buffer of a connection; default 768 KiB, -1 lets the system choose."),
         integer("socket.receive.buffer.bytes", 102_400)
-            .high()
             .doc("The kernel's receive buffer of a connection; -1 lets the system choose."),
         integer("socket.request.max.bytes", 104_857_600)
             .atLeast(1)
-            .high()
             .doc("The largest accepted request; a larger one closes its connection."),
         integer("socket.listen.backlog.size", 50)
             .atLeast(1)
@@ -59,16 +56,14 @@ final class NetworkSettings {
             .doc("How long a SASL session lasts before it must authenticate again."),
         integer("connection.failed.authentication.delay.ms", 100)
             .atLeast(0)
-            .low()
             .doc("The delay before a connection that failed to authenticate is closed."),
         wide("queued.max.request.bytes", -1L)
             .doc("Size of unfinished requests at which reading pauses; -1 lets the node choose."),
         integer("queued.max.requests", 500)
             .atLeast(1)
-            .high()
             .idle("unfinished requests are limited by their size, and for each connection")
             .doc("Number of unfinished requests at which reading pauses."),
-        integer("request.timeout.ms", 30_000).high().doc("Time limit of a request between nodes."),
+        integer("request.timeout.ms", 30_000).doc("Time limit of a request between nodes."),
         integer("max.request.partition.size.limit", 2000)
             .atLeast(1)
             .doc("Maximum number of partitions in a response to DescribeTopicPartitions."),
@@ -81,19 +76,16 @@ final class NetworkSettings {
         integer("num.network.threads", 3)
             .atLeast(1)
             .clusterWide()
-            .high()
             .idle(THREADS)
             .doc("Threads that read and write sockets."),
         integer("num.io.threads", 8)
             .atLeast(1)
             .clusterWide()
-            .high()
             .idle(THREADS)
             .doc("Threads that process requests."),
         integer("background.threads", 10)
             .atLeast(1)
             .clusterWide()
-            .high()
             .idle(THREADS)
             .doc("Threads for background tasks."),
         integer("fetch.purgatory.purge.interval.requests", 1000)
@@ -108,54 +100,41 @@ final class NetworkSettings {
         integer("share.fetch.purgatory.purge.interval.requests", 1000)
             .idle(PARKED)
             .doc("Completed share fetches after which the waiting ones are purged."),
-        type("client.quota.callback.class", null)
-            .low()
-            .doc("The plug-in that decides clients' quotas."),
+        type("client.quota.callback.class", null).doc("The plug-in that decides clients' quotas."),
         integer("quota.window.num", 11)
             .atLeast(1)
-            .low()
             .doc("How many samples a client quota is measured over."),
         integer("quota.window.size.seconds", 1)
             .atLeast(1)
-            .low()
             .doc("How long a sample of a client quota is."),
         integer("controller.quota.window.num", 11)
             .atLeast(1)
-            .low()
             .doc("How many samples a quota of metadata changes is measured over."),
         integer("controller.quota.window.size.seconds", 1)
             .atLeast(1)
-            .low()
             .doc("How long a sample of a quota of metadata changes is."),
         list("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter")
-            .low()
             .doc("Plug-ins that take clients' metrics."),
         list("kafka.metrics.reporters")
-            .low()
             .idle(METRICS)
             .doc("Plug-ins that report the older metrics."),
         integer("kafka.metrics.polling.interval.secs", 10)
             .atLeast(1)
-            .low()
             .idle(METRICS)
             .doc("How often reporters of the older metrics are polled."),
         integer("metrics.num.samples", 2)
             .atLeast(1)
-            .low()
             .idle(METRICS)
             .doc("How many samples a metric is computed from."),
         wide("metrics.sample.window.ms", 30_000L)
             .atLeast(1)
-            .low()
             .idle(METRICS)
             .doc("How long a sample of a metric is."),
         text("metrics.recording.level", "INFO")
-            .low()
             .idle(METRICS)
             .doc("The level of detail of metrics."),
         integer("telemetry.max.bytes", 1024 * 1024)
             .atLeast(1)
-            .low()
             .doc("The largest size of the metrics that a client pushes."));
   }
 }

@@ -7,27 +7,9 @@ import static milena.common.config.Setting.text;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.CaseInsensitiveValidString;
-import org.apache.kafka.common.config.ConfigDef.ValidList;
-import org.apache.kafka.common.config.ConfigDef.Validator;
 
 /** The newer group protocols: consumer, share and streams. */
 final class NewGroupSettings {
-  /** Kafka also takes classes of the user, and so lists no names here. */
-  private static final Validator ASSIGNORS =
-      new Validator() {
-        private final Validator names = ValidList.in("uniform", "range");
-
-        @Override
-        public void ensureValid(String name, Object value) {
-          names.ensureValid(name, value);
-        }
-
-        @Override
-        public String toString() {
-          return "";
-        }
-      };
-
   private NewGroupSettings() {}
 
   static List<Setting> all() {
@@ -36,7 +18,6 @@ final class NewGroupSettings {
             consumer(),
             intervals("share"),
             share(),
-            ShareStateSettings.all(),
             intervals("streams"),
             streams())
         .flatMap(List::stream)
@@ -70,7 +51,7 @@ final class NewGroupSettings {
     return List.of(
         positive("group.consumer.max.size", Integer.MAX_VALUE, "The most members."),
         list("group.consumer.assignors", "uniform", "range")
-            .valid(ASSIGNORS)
+            .oneOf("uniform", "range")
             .doc("The server-side assignors; the first is the default."),
         text("group.consumer.migration.policy", "bidirectional")
             .valid(
@@ -120,7 +101,6 @@ final class NewGroupSettings {
         positive("group.share.max.share.sessions", 2000, "The most share sessions."),
         integer("group.share.initialize.retry.interval.ms", 30_000)
             .atLeast(1)
-            .low()
             .internal()
             .doc(
                 "After this time, a partition's share state is created again if it may be missing."),

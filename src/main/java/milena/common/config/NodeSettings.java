@@ -20,32 +20,27 @@ final class NodeSettings {
         list("process.roles")
             .valid(ValidList.in(false, "broker", "controller"))
             .required()
-            .high()
             .doc("This node's roles: broker, controller, or both."),
         integer("node.id", null)
             .atLeast(0)
             .required()
-            .high()
             .doc("This node's id, unique in the cluster."),
-        integer("broker.id", -1).high().doc("The older name of node.id."),
+        integer("broker.id", -1).doc("The older name of node.id."),
         text("broker.rack", null).doc("This broker's rack; replicas are spread over racks."),
         list("listeners", "PLAINTEXT://:9092")
             .filled()
             .perBroker()
-            .high()
             .doc(
                 "This node's listeners: NAME://host:port, separated by commas; an empty host is"
                     + " every interface."),
         list("advertised.listeners")
             .filled()
             .unset()
-            .high()
             .doc("The addresses for clients; default listeners."),
         text(
                 "listener.security.protocol.map",
                 "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT")
             .perBroker()
-            .low()
             .doc("The security protocol of each listener name."),
         text("inter.broker.listener.name", null)
             .doc("The listener for connections between brokers."),
@@ -55,47 +50,37 @@ final class NodeSettings {
         list("controller.listener.names")
             .filled()
             .required()
-            .high()
             .doc("The controllers' listeners; brokers connect to the first."),
         list("early.start.listeners")
             .unset()
-            .high()
             .idle("listeners open when the node can serve them")
             .doc("Listeners that open before the start is complete."),
         list("controller.quorum.voters")
             .valid(ValidList.anyNonDuplicateValues(true, false))
-            .high()
             .doc("The voters of the metadata log: id@host:port, separated by commas."),
         list("controller.quorum.bootstrap.servers")
             .valid(ValidList.anyNonDuplicateValues(true, false))
-            .high()
             .doc("Addresses at which a controller can be found."),
         flag("controller.quorum.auto.join.enable", false)
-            .low()
             .doc(
                 "Whether a controller formatted with --no-initial-controllers makes itself a voter."),
         integer("controller.quorum.election.timeout.ms", 1000)
             .atLeast(0)
-            .high()
             .doc("How long a voter waits for a leader before it starts an election."),
         integer("controller.quorum.election.backoff.max.ms", 1000)
             .atLeast(0)
-            .high()
             .idle(RAFT)
             .doc("The longest pause before another election."),
         integer("controller.quorum.fetch.timeout.ms", 2000)
             .atLeast(0)
-            .high()
             .idle(RAFT)
             .doc("How long a voter waits for the leader's response before it looks for another."),
         integer("controller.quorum.fetch.max.bytes", 1048576)
             .atLeast(1)
-            .low()
             .idle(RAFT)
             .doc("The maximum size of a fetch of the metadata log."),
         integer("controller.quorum.fetch.snapshot.max.bytes", 1048576)
             .atLeast(1)
-            .low()
             .idle(RAFT)
             .doc("The maximum size of a fetch of a metadata snapshot."),
         integer("controller.quorum.append.linger.ms", 25)
@@ -107,7 +92,6 @@ final class NodeSettings {
             .doc("Time limit of a request to the controllers."),
         integer("controller.quorum.retry.backoff.ms", 20)
             .atLeast(0)
-            .low()
             .idle(RAFT)
             .doc("The pause before a failed request to a controller is retried."),
         wide("controller.performance.sample.period.ms", 60_000L)
@@ -140,75 +124,59 @@ final class NodeSettings {
             .doc("Whether a stopping broker first transfers its leaderships."),
         list("log.dir", "/tmp/kafka-logs")
             .filled()
-            .high()
             .doc("The log directories, if log.dirs is not set."),
-        list("log.dirs").filled().unset().high().doc("The directories of the partitions' logs."),
+        list("log.dirs").filled().unset().doc("The directories of the partitions' logs."),
         list(Cordon.SETTING)
             .perBroker()
             .refused("the one exception is *, set at run time for one broker")
             .doc("Log directories that get no new replicas."),
         text("metadata.log.dir", null)
-            .high()
             .doc("The directory of the metadata log; default the first log directory."),
         wide("metadata.log.max.record.bytes.between.snapshots", 20L * 1024 * 1024)
             .atLeast(1)
-            .high()
             .idle(RAFT)
             .doc("Size of new metadata after which a snapshot is taken."),
         wide("metadata.log.max.snapshot.interval.ms", 3_600_000L)
             .atLeast(0)
-            .high()
             .idle(RAFT)
             .doc("The longest time between two metadata snapshots."),
         integer("metadata.log.segment.bytes", 1 << 30)
             .atLeast(8 * 1024 * 1024)
-            .high()
             .idle(RAFT)
             .doc("The largest size of a metadata log segment."),
         wide("metadata.log.segment.ms", 604_800_000L)
-            .high()
             .idle(RAFT)
             .doc("The age at which a metadata log segment is rolled."),
         wide("metadata.max.retention.bytes", 104_857_600L)
-            .high()
             .idle(RAFT)
             .doc("The maximum size of the old metadata log."),
         wide("metadata.max.retention.ms", 604_800_000L)
-            .high()
             .idle(RAFT)
             .doc("How long the old metadata log is kept."),
         integer("metadata.max.idle.interval.ms", 500)
             .atLeast(0)
-            .low()
             .idle("an idle metadata log stays idle")
             .doc("How often an idle controller writes an empty event."),
         integer("internal.metadata.log.segment.bytes", null)
-            .low()
             .internal()
             .idle(RAFT)
             .doc("The size of a metadata log segment, for tests."),
         integer("internal.metadata.max.batch.size.in.bytes", 8 * 1024 * 1024)
-            .low()
             .internal()
             .idle(RAFT)
             .doc("The largest batch of the metadata log, for tests."),
         wide("internal.metadata.delete.delay.millis", 60_000L)
-            .low()
             .internal()
             .idle(RAFT)
             .doc("How long a deleted metadata segment's file stays, for tests."),
         flag("unstable.api.versions.enable", false)
-            .high()
             .internal()
             .idle("unstable versions are not supported")
             .doc("Whether unstable API versions are enabled."),
         flag("unstable.feature.versions.enable", false)
-            .high()
             .internal()
             .idle("unstable features are not supported")
             .doc("Whether unstable feature levels are enabled."),
-        list("config.providers")
-            .low()
-            .doc("Plug-ins that know the values to which settings refer."));
+        list("config.providers").doc("Plug-ins that know the values to which settings refer."));
   }
 }

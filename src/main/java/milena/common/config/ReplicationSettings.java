@@ -21,11 +21,9 @@ final class ReplicationSettings {
         integer("min.insync.replicas", 1)
             .atLeast(1)
             .clusterWide()
-            .high()
             .doc("How many replicas must have a record before it is acknowledged with acks=all."),
         flag("unclean.leader.election.enable", false)
             .clusterWide()
-            .high()
             .doc("Whether an out-of-sync replica can become leader if no other is left."),
         wide("unclean.leader.election.interval.ms", 300_000L)
             .atLeast(1)
@@ -33,22 +31,17 @@ final class ReplicationSettings {
             .idle("elections start as soon as they are possible")
             .doc("How often partitions without a leader are checked for an unclean election."),
         flag("auto.leader.rebalance.enable", true)
-            .high()
             .doc("Whether leadership returns to the preferred replicas automatically."),
         wide("leader.imbalance.check.interval.seconds", 300L)
             .atLeast(1)
-            .high()
             .doc("How often leadership returns to the preferred replicas."),
         wide("replica.lag.time.max.ms", 30_000L)
-            .high()
             .doc("How long a follower may lag before it counts as out of sync."),
         wide("replica.high.watermark.checkpoint.interval.ms", 5000L)
-            .high()
             .doc("How often the high watermarks are saved."),
         integer("num.replica.fetchers", 1)
             .atLeast(1)
             .clusterWide()
-            .high()
             .idle("one fetcher serves all partitions of a leader")
             .doc("Fetchers from each leading broker."),
         integer("replica.fetch.max.bytes", 1024 * 1024)
@@ -57,20 +50,14 @@ final class ReplicationSettings {
         integer("replica.fetch.response.max.bytes", 10 * 1024 * 1024)
             .atLeast(0)
             .doc("The maximum size of a follower's fetch."),
-        integer("replica.fetch.min.bytes", 1)
-            .high()
-            .doc("The size for which a follower's fetch waits."),
-        integer("replica.fetch.wait.max.ms", 500)
-            .high()
-            .doc("The maximum wait of a follower's fetch."),
+        integer("replica.fetch.min.bytes", 1).doc("The size for which a follower's fetch waits."),
+        integer("replica.fetch.wait.max.ms", 500).doc("The maximum wait of a follower's fetch."),
         integer("replica.fetch.backoff.ms", 1000)
             .atLeast(0)
             .doc("The pause after a follower's fetch has failed."),
         integer("replica.socket.timeout.ms", 30_000)
-            .high()
             .doc("The time-out of a follower's request to the leader."),
         integer("replica.socket.receive.buffer.bytes", 64 * 1024)
-            .high()
             .doc(
                 "The kernel's receive buffer of a follower's connection; by default the system sizes"
                     + " it."),
@@ -82,11 +69,9 @@ final class ReplicationSettings {
             .doc("Whether a new follower starts after the tiered segments."),
         integer("replication.quota.window.num", 11)
             .atLeast(1)
-            .low()
             .doc("How many samples a replication quota is measured over."),
         integer("replication.quota.window.size.seconds", 1)
             .atLeast(1)
-            .low()
             .doc("How long a sample of a replication quota is, in seconds."),
         wide("leader.replication.throttled.rate", Long.MAX_VALUE)
             .atLeast(0)
@@ -105,11 +90,9 @@ final class ReplicationSettings {
             .doc("Bytes a second that are copied between log directories."),
         integer("alter.log.dirs.replication.quota.window.num", 11)
             .atLeast(1)
-            .low()
             .doc("How many samples the quota of moves between directories is measured over."),
         integer("alter.log.dirs.replication.quota.window.size.seconds", 1)
             .atLeast(1)
-            .low()
             .doc("How long a sample of the quota of moves between directories is, in seconds."));
   }
 }

@@ -31,7 +31,6 @@ final class SaslSettings {
             .perBroker()
             .doc("The mechanism between brokers."),
         text("sasl.mechanism.controller.protocol", "GSSAPI")
-            .high()
             .doc("The mechanism by which nodes log in at the controller listener."),
         secret("sasl.jaas.config").perBroker().doc("The login modules and their options."),
         type("sasl.server.callback.handler.class", null)
@@ -65,13 +64,10 @@ final class SaslSettings {
         type("sasl.login.class", null).doc("The plug-in that logs in."),
         type("sasl.login.callback.handler.class", null).doc("The plug-in that a login asks."),
         integer("sasl.login.connect.timeout.ms", null)
-            .low()
             .doc("How long a login waits for its connection."),
-        integer("sasl.login.read.timeout.ms", null)
-            .low()
-            .doc("How long a login waits for an answer."),
-        wide("sasl.login.retry.backoff.ms", 100L).low().doc("The pause after a failed login."),
-        wide("sasl.login.retry.backoff.max.ms", 10_000L).low().doc("The longest such pause."),
+        integer("sasl.login.read.timeout.ms", null).doc("How long a login waits for an answer."),
+        wide("sasl.login.retry.backoff.ms", 100L).doc("The pause after a failed login."),
+        wide("sasl.login.retry.backoff.max.ms", 10_000L).doc("The longest such pause."),
         small("sasl.login.refresh.buffer.seconds", 300)
             .perBroker()
             .doc("How long before a token's end it is refreshed at the latest."),
@@ -89,19 +85,16 @@ final class SaslSettings {
   private static List<Setting> tokens() {
     String oauth = "sasl.oauthbearer.";
     return List.of(
-        text(oauth + "scope.claim.name", "scope").low().doc("The claim that holds the scope."),
-        text(oauth + "sub.claim.name", "sub").low().doc("The claim that holds the subject."),
-        list(oauth + "expected.audience").high().doc("The audiences that a token may be for."),
-        text(oauth + "expected.issuer", null).high().doc("Who must have issued a token."),
-        integer(oauth + "clock.skew.seconds", 30).low().doc("How far clocks may differ."),
+        text(oauth + "scope.claim.name", "scope").doc("The claim that holds the scope."),
+        text(oauth + "sub.claim.name", "sub").doc("The claim that holds the subject."),
+        list(oauth + "expected.audience").doc("The audiences that a token may be for."),
+        text(oauth + "expected.issuer", null).doc("Who must have issued a token."),
+        integer(oauth + "clock.skew.seconds", 30).doc("How far clocks may differ."),
         text(oauth + "jwks.endpoint.url", null).doc("Where the issuer's keys are found."),
-        wide(oauth + "jwks.endpoint.refresh.ms", 3_600_000L).low().doc("How often they are read."),
+        wide(oauth + "jwks.endpoint.refresh.ms", 3_600_000L).doc("How often they are read."),
         wide(oauth + "jwks.endpoint.retry.backoff.ms", 100L)
-            .low()
             .doc("The pause after they could not be read."),
-        wide(oauth + "jwks.endpoint.retry.backoff.max.ms", 10_000L)
-            .low()
-            .doc("The longest such pause."),
+        wide(oauth + "jwks.endpoint.retry.backoff.max.ms", 10_000L).doc("The longest such pause."),
         type(
                 oauth + "jwt.validator.class",
                 "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator")
@@ -136,11 +129,9 @@ final class SaslSettings {
         text(assertion + "claim.aud", null).doc("The audience that an assertion names."),
         integer(assertion + "claim.exp.seconds", 300)
             .between(0, 86_400)
-            .low()
             .doc("How long an assertion is good for."),
         integer(assertion + "claim.nbf.seconds", 60)
             .between(0, 3600)
-            .low()
             .doc("By how much an assertion is dated back."),
         flag(assertion + "claim.jti.include", false)
             .doc("Whether an assertion carries an id of its own."));

@@ -51,12 +51,11 @@ final class SecuritySettings {
         tls(text("ssl.provider", null), "The security provider of TLS."),
         tls(text("ssl.keymanager.algorithm", "SunX509"), "The algorithm of key managers."),
         tls(text("ssl.trustmanager.algorithm", "PKIX"), "The algorithm of trust managers."),
-        tls(text("ssl.secure.random.implementation", null), "The source of random numbers.").low(),
+        tls(text("ssl.secure.random.implementation", null), "The source of random numbers."),
         tls(
-                text("ssl.endpoint.identification.algorithm", "https"),
-                "How the peer's certificate is held against its host name.")
-            .low(),
-        tls(type("ssl.engine.factory.class", null), "The plug-in that makes TLS engines.").low(),
+            text("ssl.endpoint.identification.algorithm", "https"),
+            "How the peer's certificate is held against its host name."),
+        tls(type("ssl.engine.factory.class", null), "The plug-in that makes TLS engines."),
         tls(text("ssl.client.auth", "none"), "Whether clients must show a certificate.")
             .oneOf("required", "requested", "none"));
   }
@@ -64,14 +63,11 @@ final class SecuritySettings {
   private static List<Setting> access() {
     return List.of(
         text("ssl.principal.mapping.rules", "DEFAULT")
-            .low()
             .doc("How a certificate's name becomes a principal."),
-        flag("ssl.allow.dn.changes", false).low().doc("Whether a new key may carry another name."),
+        flag("ssl.allow.dn.changes", false).doc("Whether a new key may carry another name."),
         flag("ssl.allow.san.changes", false)
-            .low()
             .doc("Whether a new key may lack alternative names of the old one."),
         text("authorizer.class.name", "")
-            .low()
             .doc("The plug-in that authorizes requests; all are allowed where it is empty."),
         text("super.users", "")
             .doc("Principals that may do everything, as User:name, with a semicolon between two."),
@@ -82,7 +78,7 @@ final class SecuritySettings {
                 "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder")
             .perBroker()
             .doc("The plug-in that makes principals of authenticated connections."),
-        text("security.providers", null).low().doc("Plug-ins that add security providers."),
+        text("security.providers", null).doc("Plug-ins that add security providers."),
         secret("delegation.token.secret.key")
             .doc("The secret that delegation tokens are signed with."),
         wide("delegation.token.max.lifetime.ms", 604_800_000L)
@@ -93,7 +89,6 @@ final class SecuritySettings {
             .doc("How long a delegation token is good without renewal."),
         wide("delegation.token.expiry.check.interval.ms", 3_600_000L)
             .atLeast(1)
-            .low()
             .doc("How often expired delegation tokens are dropped."));
   }
 

@@ -1,10 +1,12 @@
 package milena.common.config;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.ValidList;
@@ -26,7 +28,6 @@ public record Setting(
     Type type,
     Object defaultValue,
     Validator validator,
-    Importance importance,
     Scope scope,
     Support support,
     String note,
@@ -34,18 +35,9 @@ public record Setting(
     String doc) {
 
   private static final Validator FILLED =
-      new Validator() {
-        @Override
-        public void ensureValid(String name, Object value) {
-          if (value instanceof List<?> entries
-              && (entries.isEmpty() || entries.stream().anyMatch(""::equals))) {
-            throw new ConfigException(name + " is given without a value");
-          }
-        }
-
-        @Override
-        public String toString() {
-          return "";
+      (name, value) -> {
+        if (value instanceof List<?> entries && (entries.isEmpty() || entries.contains(""))) {
+          throw new ConfigException(name + " is given without a value");
         }
       };
 
@@ -94,7 +86,7 @@ public record Setting(
     return of(name, Type.PASSWORD, null);
   }
 
-  /** A class name, kept as text because Milena loads no classes. */
+  /** A class name, kept as text: only the part that uses the class loads it. */
   static Setting type(String name, String defaultValue) {
     return of(name, Type.CLASS, defaultValue);
   }
@@ -105,22 +97,19 @@ public record Setting(
 
   static Setting of(String name, Type type, Object defaultValue) {
     return new Setting(
-        name,
-        type,
-        defaultValue,
-        null,
-        Importance.MEDIUM,
-        Scope.READ_ONLY,
-        Support.HONOURED,
-        "",
-        false,
-        "");
+        name, type, defaultValue, null, Scope.READ_ONLY, Support.HONOURED, "", false, "");
+  }
+
+  /** A table of these settings, sorted by name. */
+  static Map<String, Setting> table(Stream<Setting> settings) {
+    Map<String, Setting> table = new TreeMap<>();
+    settings.forEach(setting -> table.put(setting.name(), setting));
+    return table;
   }
 
   /** The same setting under another name. */
   Setting named(String other) {
-    return new Setting(
-        other, type, defaultValue, validator, importance, scope, support, note, hidden, doc);
+    return new Setting(other, type, defaultValue, validator, scope, support, note, hidden, doc);
   }
 
   Setting atLeast(Number min) {
@@ -141,72 +130,43 @@ public record Setting(
   }
 
   Setting valid(Validator check) {
-    return with(defaultValue, check, importance, scope, support, note, hidden, doc);
+    return new Setting(name, type, defaultValue, check, scope, support, note, hidden, doc);
   }
 
   Setting required() {
     Object none = ConfigDef.NO_DEFAULT_VALUE;
-    return with(none, validator, importance, scope, support, note, hidden, doc);
+    return new Setting(name, type, none, validator, scope, support, note, hidden, doc);
   }
 
   Setting unset() {
-    return with(null, validator, importance, scope, support, note, hidden, doc);
-  }
-
-  Setting high() {
-    return with(defaultValue, validator, Importance.HIGH, scope, support, note, hidden, doc);
-  }
-
-  Setting low() {
-    return with(defaultValue, validator, Importance.LOW, scope, support, note, hidden, doc);
+    return new Setting(name, type, null, validator, scope, support, note, hidden, doc);
   }
 
   Setting clusterWide() {
     Scope wide = Scope.CLUSTER_WIDE;
-    return with(defaultValue, validator, importance, wide, support, note, hidden, doc);
+    return new Setting(name, type, defaultValue, validator, wide, support, note, hidden, doc);
   }
 
   Setting perBroker() {
     Scope single = Scope.PER_BROKER;
-    return with(defaultValue, validator, importance, single, support, note, hidden, doc);
+    return new Setting(name, type, defaultValue, validator, single, support, note, hidden, doc);
   }
 
   Setting idle(String why) {
-    return with(defaultValue, validator, importance, scope, Support.IDLE, why, hidden, doc);
+    return new Setting(name, type, defaultValue, validator, scope, Support.IDLE, why, hidden, doc);
   }
 
   Setting refused(String why) {
-    return with(defaultValue, validator, importance, scope, Support.REFUSED, why, hidden, doc);
+    return new Setting(
+        name, type, defaultValue, validator, scope, Support.REFUSED, why, hidden, doc);
   }
 
   Setting internal() {
-    return with(defaultValue, validator, importance, scope, support, note, true, doc);
+    return new Setting(name, type, defaultValue, validator, scope, support, note, true, doc);
   }
 
   Setting doc(String sentence) {
-    return with(defaultValue, validator, importance, scope, support, note, hidden, sentence);
-  }
-
-  private Setting with(
-      Object newDefault,
-      Validator newValidator,
-      Importance newImportance,
-      Scope newScope,
-      Support newSupport,
-      String newNote,
-      boolean nowHidden,
-      String newDoc) {
-    return new Setting(
-        name,
-        type,
-        newDefault,
-        newValidator,
-        newImportance,
-        newScope,
-        newSupport,
-        newNote,
-        nowHidden,
-        newDoc);
+    return new Setting(name, type, defaultValue, validator, scope, support, note, hidden, sentence);
   }
 
   public boolean isRequired() {

@@ -50,7 +50,7 @@ final class SettingsChecks {
       if (each.broker().isEmpty() || setting.validator() == null) {
         continue;
       }
-      String broker = each.broker().get(0).name();
+      String broker = each.broker().get(0);
       try {
         setting.validator().ensureValid(broker, value);
       } catch (ConfigException e) {

@@ -11,6 +11,10 @@ public final class SettingsException extends RuntimeException {
     this.problems = List.copyOf(problems);
   }
 
+  public SettingsException(String problem) {
+    this(List.of(problem));
+  }
+
   /** The errors, each a sentence that names the setting. */
   public List<String> problems() {
     return problems;

@@ -65,20 +65,17 @@ final class TieringSettings {
             .atLeast(1)
             .clusterWide()
             .doc("Threads that follow what leaders have copied."),
-        wide(tasks + "task.interval.ms", 30_000L).atLeast(1).low().doc("How often tasks run."),
+        wide(tasks + "task.interval.ms", 30_000L).atLeast(1).doc("How often tasks run."),
         wide(tasks + "task.retry.backoff.ms", 500L)
             .atLeast(1)
-            .low()
             .internal()
             .doc("The pause after a failed task."),
         wide(tasks + "task.retry.backoff.max.ms", 30_000L)
             .atLeast(1)
-            .low()
             .internal()
             .doc("The longest such pause."),
         real(tasks + "task.retry.jitter", 0.2)
             .between(0, 0.5)
-            .low()
             .internal()
             .doc("By how much such pauses are spread."),
         integer("remote.log.reader.threads", 10)
@@ -108,16 +105,13 @@ final class TieringSettings {
         wide("remote.log.index.file.cache.total.size.bytes", 1L << 30)
             .atLeast(1)
             .clusterWide()
-            .low()
             .doc("How much disk the copies of remote indexes may take."),
         wide("remote.log.index.file.cache.ttl.ms", 900_000L)
             .atLeast(-1)
-            .low()
             .internal()
             .doc("How long such a copy is kept unused."),
         integer("remote.log.metadata.custom.metadata.max.bytes", 128)
             .atLeast(0)
-            .low()
             .doc("How much the store may note about a segment."),
         integer("remote.fetch.max.wait.ms", 500)
             .atLeast(1)

@@ -5,7 +5,6 @@ import static milena.common.config.Setting.integer;
 import static milena.common.config.Setting.list;
 import static milena.common.config.Setting.wide;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +15,8 @@ import org.apache.kafka.common.config.ConfigException;
 
 /** The table of all topic settings, with the broker settings that provide their defaults. */
 public final class TopicSettings {
-  private static final long HOUR = 3_600_000L;
+  private static final long MINUTE = 60_000L;
+  private static final long HOUR = 60 * MINUTE;
   private static final String TIERED = "there is no tiered storage";
 
   /** A list of {@code partition:broker} pairs, or {@code *} for all of them. */
@@ -36,16 +36,11 @@ public final class TopicSettings {
   private TopicSettings() {}
 
   /**
-   * A topic setting with its broker settings in order of precedence.
+   * A topic setting with the broker settings that give its default, in order of precedence.
    *
    * @param broker empty for settings that only topics have
    */
-  public record Entry(Setting setting, List<Synonym> broker) {}
-
-  /**
-   * A broker setting with the same meaning; {@code scale} converts it to the topic setting's unit.
-   */
-  public record Synonym(String name, long scale) {}
+  public record Entry(Setting setting, List<String> broker) {}
 
   public static Collection<Entry> all() {
     return TABLE.values();
@@ -60,9 +55,7 @@ public final class TopicSettings {
   /** The broker setting that provides the topic setting's default, if there is one. */
   public static Optional<String> brokerName(String name) {
     Entry entry = TABLE.get(name);
-    return entry == null || entry.broker().isEmpty()
-        ? Optional.empty()
-        : Optional.of(entry.broker().get(0).name());
+    return entry == null ? Optional.empty() : entry.broker().stream().findFirst();
   }
 
   /**
@@ -81,18 +74,19 @@ public final class TopicSettings {
         // An older version accepted this value: ignore it.
       }
     }
-    for (Synonym synonym : entry.broker()) {
-      Object value = broker.value(synonym.name());
+    for (String synonym : entry.broker()) {
+      Object value = broker.value(synonym);
       if (value != null) {
-        return entry.broker().size() == 1 ? value : scaled((Number) value, synonym.scale());
+        return entry.broker().size() == 1 ? value : inMs((Number) value, synonym);
       }
     }
     return setting.defaultValue();
   }
 
-  /** Negative numbers mean no limit. */
-  private static long scaled(Number value, long scale) {
-    return value.longValue() < 0 ? -1 : value.longValue() * scale;
+  /** Converts a time from the unit that its setting's name ends in. Negative ones mean no limit. */
+  private static long inMs(Number time, String name) {
+    long unitMs = name.endsWith(".hours") ? HOUR : name.endsWith(".minutes") ? MINUTE : 1;
+    return time.longValue() < 0 ? -1 : time.longValue() * unitMs;
   }
 
   /** The topic's effective settings by name, as text, without those that have no value. */
@@ -110,15 +104,10 @@ public final class TopicSettings {
 
   /** The first error in a topic's own settings, in one sentence; empty if there is none. */
   public static Optional<String> problem(Map<String, String> own, ConfigLayers broker) {
-    List<String> nulls = new ArrayList<>();
-    own.forEach(
-        (name, value) -> {
-          if (value == null) {
-            nulls.add(name);
-          }
-        });
+    List<String> nulls =
+        own.keySet().stream().filter(name -> own.get(name) == null).sorted().toList();
     if (!nulls.isEmpty()) {
-      nulls.sort(null);
+
       return Optional.of("Null value not supported for topic configs: " + String.join(",", nulls));
     }
     for (Map.Entry<String, String> each : own.entrySet()) {
@@ -131,11 +120,8 @@ public final class TopicSettings {
     long most = (Long) value("max.compaction.lag.ms", own, broker);
     if (least > most) {
       return Optional.of(
-          "min.compaction.lag.ms ("
-              + least
-              + ") is larger than max.compaction.lag.ms ("
-              + most
-              + ")");
+          "min.compaction.lag.ms (%s) is larger than max.compaction.lag.ms (%s)"
+              .formatted(least, most));
     }
     return Optional.empty();
   }
@@ -151,43 +137,30 @@ public final class TopicSettings {
 
   private static Map<String, Entry> table() {
     Map<String, Entry> table = new LinkedHashMap<>();
-    logged(table, "cleanup.policy", "log.cleanup.policy");
+    inherit(table, "cleanup.policy", "log.cleanup.policy");
     same(table, "compression.type", "compression.gzip.level", "compression.lz4.level");
     same(table, "compression.zstd.level", "min.insync.replicas", "unclean.leader.election.enable");
-    logged(table, "segment.bytes", "log.segment.bytes");
-    chained(table, "segment.ms", "log.roll.ms", "log.roll.hours");
-    chained(table, "segment.jitter.ms", "log.roll.jitter.ms", "log.roll.jitter.hours");
-    logged(table, "segment.index.bytes", "log.index.size.max.bytes");
-    logged(table, "index.interval.bytes", "log.index.interval.bytes");
-    logged(table, "flush.messages", "log.flush.interval.messages");
-    put(
-        table,
-        wide("flush.ms", Long.MAX_VALUE).atLeast(0),
-        "log.flush.interval.ms",
-        List.of(
-            new Synonym("log.flush.interval.ms", 1),
-            new Synonym("log.flush.scheduler.interval.ms", 1)));
-    logged(table, "retention.bytes", "log.retention.bytes");
-    put(
-        table,
-        wide("retention.ms", 168 * HOUR).atLeast(-1),
-        "log.retention.ms",
-        List.of(
-            new Synonym("log.retention.ms", 1),
-            new Synonym("log.retention.minutes", 60_000),
-            new Synonym("log.retention.hours", HOUR)));
-    logged(table, "max.message.bytes", "message.max.bytes");
-    logged(table, "delete.retention.ms", "log.cleaner.delete.retention.ms");
-    logged(table, "file.delete.delay.ms", "log.segment.delete.delay.ms");
-    logged(table, "min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio");
-    logged(table, "min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms");
-    logged(table, "max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms");
-    logged(table, "preallocate", "log.preallocate");
-    logged(table, "message.timestamp.type", "log.message.timestamp.type");
-    logged(table, "message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms");
-    logged(table, "message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms");
-    logged(table, "local.retention.ms", "log.local.retention.ms");
-    logged(table, "local.retention.bytes", "log.local.retention.bytes");
+    inherit(table, "segment.bytes", "log.segment.bytes");
+    put(table, wide("segment.ms", 168 * HOUR).atLeast(1), "log.roll.ms");
+    put(table, wide("segment.jitter.ms", 0L).atLeast(0), "log.roll.jitter.ms");
+    inherit(table, "segment.index.bytes", "log.index.size.max.bytes");
+    inherit(table, "index.interval.bytes", "log.index.interval.bytes");
+    inherit(table, "flush.messages", "log.flush.interval.messages");
+    put(table, wide("flush.ms", Long.MAX_VALUE).atLeast(0), "log.flush.interval.ms");
+    inherit(table, "retention.bytes", "log.retention.bytes");
+    put(table, wide("retention.ms", 168 * HOUR).atLeast(-1), "log.retention.ms");
+    inherit(table, "max.message.bytes", "message.max.bytes");
+    inherit(table, "delete.retention.ms", "log.cleaner.delete.retention.ms");
+    inherit(table, "file.delete.delay.ms", "log.segment.delete.delay.ms");
+    inherit(table, "min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio");
+    inherit(table, "min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms");
+    inherit(table, "max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms");
+    inherit(table, "preallocate", "log.preallocate");
+    inherit(table, "message.timestamp.type", "log.message.timestamp.type");
+    inherit(table, "message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms");
+    inherit(table, "message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms");
+    inherit(table, "local.retention.ms", "log.local.retention.ms");
+    inherit(table, "local.retention.bytes", "log.local.retention.bytes");
     List<Setting> topicsOnly =
         List.of(
             list(ThrottledReplicas.LEADERS)
@@ -214,39 +187,26 @@ public final class TopicSettings {
 
   private static void same(Map<String, Entry> table, String... names) {
     for (String name : names) {
-      logged(table, name, name);
+      inherit(table, name, name);
     }
   }
 
   /** Adds a topic setting with the type, limits and default of its broker setting. */
-  private static void logged(Map<String, Entry> table, String name, String brokerName) {
+  private static void inherit(Map<String, Entry> table, String name, String brokerName) {
     Setting broker = BrokerSettings.find(brokerName);
     Setting setting =
         Setting.of(name, broker.type(), broker.defaultValue()).valid(broker.validator());
-    put(table, setting, brokerName, List.of(new Synonym(brokerName, 1)));
+    put(table, setting, brokerName);
   }
 
-  /** Adds a time whose broker setting has an older synonym in hours. */
-  private static void chained(
-      Map<String, Entry> table, String name, String brokerMillis, String brokerHours) {
-    Setting hours = BrokerSettings.find(brokerHours);
-    Setting setting =
-        wide(name, ((Number) hours.defaultValue()).longValue() * HOUR).valid(hours.validator());
-    put(
-        table,
-        setting,
-        brokerMillis,
-        List.of(new Synonym(brokerMillis, 1), new Synonym(brokerHours, HOUR)));
-  }
-
-  private static void put(
-      Map<String, Entry> table, Setting setting, String brokerName, List<Synonym> synonyms) {
+  /** Adds a topic setting whose default and description come from a broker setting. */
+  private static void put(Map<String, Entry> table, Setting setting, String brokerName) {
     Setting broker = BrokerSettings.find(brokerName);
     Setting described = setting.doc(broker.doc());
     table.put(
         setting.name(),
         new Entry(
             broker.support() == Setting.Support.IDLE ? described.idle(broker.note()) : described,
-            synonyms));
+            BrokerSettings.synonyms(brokerName)));
   }
 }

@@ -1,7 +1,6 @@
 package milena.kafka.authentication;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosPrincipal;
@@ -59,9 +58,8 @@ record BrokerAccount(
         login.close();
       }
       throw new SettingsException(
-          List.of(
-              "Listener %s is for brokers, but this one can't log in with %s: %s"
-                  .formatted(settings.listener(), mechanism, SecurityValues.reason(e))));
+          "Listener %s is for brokers, but this one can't log in with %s: %s"
+              .formatted(settings.listener(), mechanism, SecurityValues.reason(e)));
     }
   }
 

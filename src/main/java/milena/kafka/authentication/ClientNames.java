@@ -2,7 +2,6 @@ package milena.kafka.authentication;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
@@ -41,9 +40,8 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
               subjectRules(settings)));
     } catch (RuntimeException | LinkageError e) {
       throw new SettingsException(
-          List.of(
-              "Listener %s can't name its clients: %s"
-                  .formatted(settings.listener(), SecurityValues.reason(e))));
+          "Listener %s can't name its clients: %s"
+              .formatted(settings.listener(), SecurityValues.reason(e)));
     }
   }
 
@@ -96,7 +94,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
       return Optional.of(user(subjectRules(settings).getName(self.subject().orElseThrow())));
     } catch (IOException e) {
       throw new SettingsException(
-          List.of("ssl.principal.mapping.rules: no rule names this broker's own certificate"));
+          "ssl.principal.mapping.rules: no rule names this broker's own certificate");
     }
   }
 

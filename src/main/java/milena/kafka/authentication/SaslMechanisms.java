@@ -90,13 +90,12 @@ final class SaslMechanisms implements AutoCloseable {
             && !reason.contains("sasl.")
             && !reason.contains("JAAS");
     return new SettingsException(
-        List.of(
-            "Listener %s can't offer SASL mechanism %s: %s%s"
-                .formatted(
-                    settings.listener(),
-                    mechanism,
-                    isAboutKeys ? "can't read " + settings.text(KEYS).get() + ": " : "",
-                    reason)));
+        "Listener %s can't offer SASL mechanism %s: %s%s"
+            .formatted(
+                settings.listener(),
+                mechanism,
+                isAboutKeys ? "can't read " + settings.text(KEYS).get() + ": " : "",
+                reason));
   }
 
   private Mechanism mechanism(String name, String listener, CompletableFuture<ImageSource> images) {

@@ -115,10 +115,9 @@ public final class TlsEngines implements AutoCloseable {
     if (Stream.of("ssl.keystore.location", "ssl.keystore.key", "ssl.engine.factory.class")
         .noneMatch(settings.values()::containsKey)) {
       throw new SettingsException(
-          List.of(
-              "Listener "
-                  + settings.listener()
-                  + " has no certificate: set ssl.keystore.location or ssl.keystore.key"));
+          "Listener "
+              + settings.listener()
+              + " has no certificate: set ssl.keystore.location or ssl.keystore.key");
     }
   }
 
@@ -126,26 +125,20 @@ public final class TlsEngines implements AutoCloseable {
     String reason = SecurityValues.reason(e);
     int end = reason.indexOf(SELF_TEST);
     return new SettingsException(
-        List.of(
-            "Listener "
-                + listener
-                + " can't use its certificates: "
-                + (end < 0
-                    ? reason
-                    : "nodes with the same settings would refuse them, since "
-                        + reason.substring(0, end))));
+        "Listener "
+            + listener
+            + " can't use its certificates: "
+            + (end < 0
+                ? reason
+                : "nodes with the same settings would refuse them, since "
+                    + reason.substring(0, end)));
   }
 
   /**
-   * An engine of Java for one connection.
+   * The fastest engine for a Netty channel, whose {@code SslHandler} must release it.
    *
    * @param peerHost the name or address that was dialled; on a listener the client's address
    */
-  public SSLEngine create(String peerHost, int peerPort) {
-    return source.java().createSslEngine(peerHost, peerPort);
-  }
-
-  /** The fastest engine for a Netty channel, whose {@code SslHandler} must release it. */
   SSLEngine createForChannel(String peerHost, int peerPort) {
     synchronized (sourceLock) {
       if (source.library().isEmpty()) {

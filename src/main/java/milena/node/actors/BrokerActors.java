@@ -114,7 +114,7 @@ public final class BrokerActors {
   /** Called when the controller's gateway, the images and the listeners exist. */
   void begin(NodeCore present, Endpoints shown) {
     core = present;
-    coordinators = new CoordinatorActors(core, registry);
+    coordinators = CoordinatorActors.of(core, registry);
     core.metrics().add(host.counters());
     core.metrics()
         .add(

@@ -14,47 +14,34 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.share.state.ShareStateCoordinators;
 import milena.broker.transaction.TransactionCoordinators;
 import milena.common.config.BrokerConfig;
-import milena.metadata.ImageSource;
 import org.apache.kafka.common.utils.Time;
 
 /** A broker's coordinators of groups, of transactions and of share groups' states. */
-public final class CoordinatorActors {
+public record CoordinatorActors(
+    NodeCore core,
+    PartitionRegistry replicas,
+    GroupCoordinators groups,
+    TransactionCoordinators transactions,
+    ShareStateCoordinators shareStates) {
   private static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("milena.coordinator-dispatcher");
 
-  private final BrokerConfig config;
-  private final ImageSource images;
-  private final PartitionRegistry replicas;
-  private final GroupCoordinators groups;
-  private final TransactionCoordinators transactions;
-  private final ShareStateCoordinators shareStates;
+  static CoordinatorActors of(NodeCore core, PartitionRegistry replicas) {
+    BrokerConfig config = core.config();
 
-  CoordinatorActors(NodeCore core, PartitionRegistry replicas) {
-    this.config = core.config();
-    this.images = core.images();
-    this.replicas = replicas;
     GroupCounters counters = new GroupCounters();
-    this.groups =
+    GroupCoordinators groups =
         new GroupCoordinators(
-            config.groups(), new GroupContext(Time.SYSTEM, images, core.settings(), counters));
-    this.transactions =
-        new TransactionCoordinators(Time.SYSTEM, config.transactions().retryMaxMs());
-    this.shareStates =
-        new ShareStateCoordinators(Time.SYSTEM, config.shareState().updatesPerSnapshot());
+            config.groups(),
+            new GroupContext(Time.SYSTEM, core.images(), core.settings(), counters));
     core.metrics().add(new GroupGauges(groups));
     core.metrics().add(counters);
-  }
-
-  public GroupCoordinators groups() {
-    return groups;
-  }
-
-  public TransactionCoordinators transactions() {
-    return transactions;
-  }
-
-  public ShareStateCoordinators shareStates() {
-    return shareStates;
+    return new CoordinatorActors(
+        core,
+        replicas,
+        groups,
+        new TransactionCoordinators(Time.SYSTEM, config.transactions().retryMaxMs()),
+        new ShareStateCoordinators(Time.SYSTEM, config.shareState().updatesPerSnapshot()));
   }
 
   /**
@@ -63,6 +50,7 @@ public final class CoordinatorActors {
    * @param spawn starts an actor under a name
    */
   void start(BiConsumer<Behavior<CoordinatorHost.Command>, String> spawn) {
+    BrokerConfig config = core.config();
     spawn.accept(host(groups, config.offsetsTopic()), "groups");
     spawn.accept(host(transactions, config.transactions().topic()), "transactions");
     spawn.accept(host(shareStates, config.shareState().topic()), "share-states");
@@ -72,8 +60,8 @@ public final class CoordinatorActors {
       Coordinators<Q, R, V> coordinators, BrokerConfig.InternalTopic topic) {
     return CoordinatorHost.create(
         new CoordinatorHost.Setup<>(
-            config.nodeId(),
-            images,
+            core.config().nodeId(),
+            core.images(),
             replicas,
             coordinators,
             topic.loadBufferBytes(),

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
@@ -14,12 +15,6 @@ import milena.record.RecordCursor;
 /** Reads the segments of a log that nobody writes. */
 final class SegmentFiles {
   private SegmentFiles() {}
-
-  /** Receives a record; key and value are good during the call only. */
-  @FunctionalInterface
-  interface Reader {
-    void read(ByteBuffer key, ByteBuffer value);
-  }
 
   /** The files of a directory whose names end so, in the order of their offsets. */
   static List<Path> list(Path directory, String ending) throws IOException {
@@ -37,9 +32,10 @@ final class SegmentFiles {
   /**
    * Reads all records of a log but the control records.
    *
+   * @param reader gets each key and value, which are good during the call only
    * @throws IOException when some can't be read
    */
-  static void read(Path log, Reader reader) throws IOException {
+  static void read(Path log, BiConsumer<ByteBuffer, ByteBuffer> reader) throws IOException {
     for (Path segment : list(log, ".log")) {
       try (RecordCursor records = new RecordCursor()) {
         RecordBatches batches = new RecordBatches().wrap(map(segment));
@@ -47,7 +43,7 @@ final class SegmentFiles {
           if (!batches.batch().isControl()) {
             records.start(batches.batch());
             while (records.next()) {
-              reader.read(records.key(), records.value());
+              reader.accept(records.key(), records.value());
             }
           }
         }

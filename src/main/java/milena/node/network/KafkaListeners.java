@@ -105,22 +105,16 @@ public final class KafkaListeners {
     NetworkConfig.Connections connections = config.network().connections();
     boolean several = config.listeners().forClients().size() > 1;
     String protectedListener = several ? config.listeners().interBroker() : "";
-    Map<String, Integer> byListener = new HashMap<>();
-    Map<String, Integer> rates = new HashMap<>();
-    connections
-        .ofListeners()
-        .forEach(
-            (name, its) -> {
-              byListener.put(name, its.maxConnections());
-              rates.put(name, its.maxCreationRate());
-            });
     return new ServerConfig.Limits(
         connections.max(),
         protectedListener,
-        byListener,
+        connections.maxOfListeners(),
         connections.maxPerIp(),
         byAddress(connections.maxPerIpOverrides()),
-        new ConnectionRates.Limits(connections.maxCreationRate(), protectedListener, rates));
+        new ConnectionRates.Limits(
+            connections.maxCreationRate(),
+            protectedListener,
+            connections.maxCreationRateOfListeners()));
   }
 
   private static Map<InetAddress, Integer> byAddress(Map<String, Integer> byHost) {

@@ -311,17 +311,17 @@ public class BrokerConfigTest extends JUnitSuite {
             .config();
     assertEquals(10, config.network().connections().max());
     assertEquals(
-        Map.of(
-            "PLAINTEXT", new NetworkConfig.ListenerLimits(7, 5),
-            "CONTROLLER", new NetworkConfig.ListenerLimits(10, Integer.MAX_VALUE)),
-        config.network().connections().ofListeners());
+        Map.of("PLAINTEXT", 7, "CONTROLLER", 10), config.network().connections().maxOfListeners());
+    assertEquals(
+        Map.of("PLAINTEXT", 5, "CONTROLLER", Integer.MAX_VALUE),
+        config.network().connections().maxCreationRateOfListeners());
     BrokerConfig changed =
         config
             .withDynamic(Map.of("listener.name.plaintext.max.connections", "8"), Map.of())
             .config();
+    assertEquals(8, (int) changed.network().connections().maxOfListeners().get("PLAINTEXT"));
     assertEquals(
-        new NetworkConfig.ListenerLimits(8, 5),
-        changed.network().connections().ofListeners().get("PLAINTEXT"));
+        5, (int) changed.network().connections().maxCreationRateOfListeners().get("PLAINTEXT"));
   }
 
   @Test
@@ -339,7 +339,7 @@ public class BrokerConfigTest extends JUnitSuite {
     assertEquals(
         List.of(plaintext("", 9092), new Listener("EXTRA", "", 9094, SecurityProtocol.PLAINTEXT)),
         more.listeners().forClients());
-    assertTrue(more.network().connections().ofListeners().containsKey("EXTRA"));
+    assertTrue(more.network().connections().maxOfListeners().containsKey("EXTRA"));
     assertEquals(
         config.listeners(),
         config.withDynamic(Map.of(), Map.of("listeners", "nonsense")).config().listeners());

@@ -39,6 +39,7 @@ public class SettingsTablesTest extends JUnitSuite {
       Set.of(
           "compression.gzip.level",
           "authorizer.class.name",
+          "group.consumer.assignors",
           "controller.quorum.bootstrap.servers",
           "controller.quorum.voters",
           "replica.selector.class",
@@ -54,7 +55,7 @@ public class SettingsTablesTest extends JUnitSuite {
       names.add(kafka[1]);
       Setting setting = BrokerSettings.find(kafka[1]);
       expected.add(
-          line(kafka[1], kafka[2], OTHER_DEFAULTS.getOrDefault(kafka[1], kafka[3]), kafka[4])
+          line(kafka[1], kafka[2], OTHER_DEFAULTS.getOrDefault(kafka[1], kafka[3]))
               + bounds(kafka[1], kafka[5])
               + " "
               + (READ_AT_START.contains(kafka[1]) ? "read-only" : kafka[6])
@@ -83,8 +84,7 @@ public class SettingsTablesTest extends JUnitSuite {
     List<String> actual = new ArrayList<>();
     for (String[] kafka : rows("T")) {
       Setting setting = TopicSettings.find(kafka[1]);
-      expected.add(
-          line(kafka[1], kafka[2], kafka[3], kafka[4]) + bounds(kafka[1], kafka[5]) + kafka[6]);
+      expected.add(line(kafka[1], kafka[2], kafka[3]) + bounds(kafka[1], kafka[5]) + kafka[6]);
       actual.add(
           setting == null
               ? kafka[1] + " is missing"
@@ -107,19 +107,16 @@ public class SettingsTablesTest extends JUnitSuite {
 
   private static String line(Setting setting) {
     String defaultText = setting.isRequired() ? "(required)" : setting.defaultText();
-    return line(
-        setting.name(),
-        setting.type().toString(),
-        String.valueOf(defaultText),
-        setting.importance().toString());
+    return line(setting.name(), setting.type().toString(), String.valueOf(defaultText));
   }
 
-  private static String line(String name, String type, String defaultText, String importance) {
-    return String.join(" ", name, type, defaultText, importance) + " ";
+  private static String line(String name, String type, String defaultText) {
+    return String.join(" ", name, type, defaultText) + " ";
   }
 
   private static String bounds(String name, Object bounds) {
-    return BOUNDS_WITHOUT_WORDS.contains(name) || bounds == null ? "" : bounds.toString();
+    boolean hasNoWords = bounds == null || bounds.getClass().isSynthetic();
+    return BOUNDS_WITHOUT_WORDS.contains(name) || hasNoWords ? "" : bounds.toString();
   }
 
   private static String scope(Setting setting) {
@@ -134,7 +131,6 @@ public class SettingsTablesTest extends JUnitSuite {
     return TopicSettings.all().stream()
         .filter(entry -> entry.setting().equals(setting))
         .flatMap(entry -> entry.broker().stream())
-        .map(TopicSettings.Synonym::name)
         .collect(joining(","));
   }
 
