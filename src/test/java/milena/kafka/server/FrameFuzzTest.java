@@ -30,7 +30,6 @@ import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.data.LocalTopics;
 import milena.kafka.api.data.OffsetForLeaderEpochHandler;
 import milena.kafka.api.data.ProduceHandler;
-import milena.kafka.api.data.ProduceTransactions;
 import milena.kafka.authentication.ListenerSettings;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.limits.Logins;
@@ -86,14 +85,12 @@ public class FrameFuzzTest extends JUnitSuite {
             new ProduceHandler(
                 partitions,
                 1,
-                new ProduceTransactions(
-                    (id, producer, asked, mode) ->
-                        CompletableFuture.completedFuture(
-                            asked.stream()
-                                .collect(
-                                    Collectors.toMap(
-                                        each -> each, each -> Errors.INVALID_TXN_STATE))),
-                    CombinedNode.config().transactions())),
+                (id, producer, asked, mode) ->
+                    CompletableFuture.completedFuture(
+                        asked.stream()
+                            .collect(
+                                Collectors.toMap(each -> each, each -> Errors.INVALID_TXN_STATE))),
+                CombinedNode.config().transactions()),
             ApiKeys.FETCH,
             topics.fetchHandler(5),
             ApiKeys.LIST_OFFSETS,

@@ -27,7 +27,6 @@ public final class DataWiring {
       Executor readAhead) {
     BrokerConfig config = parts.config();
     LocalPartitions partitions = new LocalPartitions(parts.images(), parts.replicas());
-    ProduceTransactions transactions = new ProduceTransactions(verifier, config.transactions());
     FetchHandler fetch =
         new FetchHandler(
             partitions,
@@ -39,7 +38,7 @@ public final class DataWiring {
     return List.of(
         Api.of(
             ApiKeys.PRODUCE,
-            new ProduceHandler(partitions, parts.nodeId(), transactions),
+            new ProduceHandler(partitions, parts.nodeId(), verifier, config.transactions()),
             () -> DataPermissions.produce(parts.images())),
         Api.askingItself(ApiKeys.FETCH, fetch, authorizer -> new FetchCheck(authorizer, fetch)),
         Api.of(

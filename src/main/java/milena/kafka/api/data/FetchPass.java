@@ -35,14 +35,19 @@ final class FetchPass {
   /** A position at the end of the view that was read. */
   record Exhausted(FetchPosition position, PartitionHandle handle, PartitionView view) {}
 
+  /**
+   * A partition in the answer.
+   *
+   * @param replica null if it isn't here
+   */
+  private record Listed(FetchPosition position, PartitionHandle replica, PartitionData data) {}
+
   private final FetchParams params;
   private final boolean changesOnly;
   private final List<Exhausted> exhausted = new ArrayList<>();
   private final FetchAnswer answer = new FetchAnswer();
   private final List<FetchPosition> served = new ArrayList<>();
-  private final List<FetchPosition> positionsAnswered = new ArrayList<>();
-  private final List<PartitionData> dataAnswered = new ArrayList<>();
-  private final List<PartitionHandle> replicasAnswered = new ArrayList<>();
+  private final List<Listed> listed = new ArrayList<>();
   private PartitionHandle replica; // that is being read; null if it isn't here
   private FetchableTopicResponse topicResponse;
   private final Map<String, Boolean> readable = new HashMap<>();
@@ -115,10 +120,10 @@ final class FetchPass {
     if (readers.isIdle()) {
       return;
     }
-    for (int i = 0; i < dataAnswered.size(); i++) {
-      if (dataAnswered.get(i).records() instanceof RecordsSlice records) {
+    for (Listed each : listed) {
+      if (each.data.records() instanceof RecordsSlice records) {
         readers.answered(
-            replicasAnswered.get(i).id(),
+            each.replica.id(),
             params.context(),
             isSent ? records.sizeInBytes() : 0,
             records.slice().nextOffset(),
@@ -355,22 +360,20 @@ final class FetchPass {
       answer.responses().add(topicResponse);
     }
     topicResponse.partitions().add(data);
-    positionsAnswered.add(position);
-    dataAnswered.add(data);
-    replicasAnswered.add(replica);
+    listed.add(new Listed(position, replica, data));
   }
 
   /** Remembers what the client knows from this answer. */
   private void rememberSent() {
-    for (int i = 0; i < dataAnswered.size(); i++) {
-      PartitionData data = dataAnswered.get(i);
-      if (replicasAnswered.get(i) != null) {
-        count(replicasAnswered.get(i), data.records().sizeInBytes());
+    for (Listed each : listed) {
+      PartitionData data = each.data;
+      if (each.replica != null) {
+        count(each.replica, data.records().sizeInBytes());
       }
       if (data.errorCode() == Errors.NONE.code()) {
-        positionsAnswered.get(i).sent(data.highWatermark(), data.logStartOffset());
+        each.position.sent(data.highWatermark(), data.logStartOffset());
       } else {
-        positionsAnswered.get(i).sentError();
+        each.position.sentError();
       }
     }
   }

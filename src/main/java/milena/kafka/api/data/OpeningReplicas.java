@@ -12,6 +12,7 @@ import milena.broker.partition.PartitionReplica.Append;
 import milena.common.TopicIdPartition;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Queues appends to replicas that this node leads but has not opened yet, as after the creation of
@@ -28,14 +29,7 @@ public final class OpeningReplicas {
       new ConcurrentHashMap<>();
 
   /** A queued append, which either reaches its replica or expires. */
-  private static final class Queued {
-    final Append append;
-    final AtomicBoolean settled = new AtomicBoolean();
-
-    Queued(Append append) {
-      this.append = append;
-    }
-  }
+  private record Queued(Append append, AtomicBoolean settled) {}
 
   OpeningReplicas(int nodeId, PartitionRegistry registry) {
     this.nodeId = nodeId;
@@ -55,17 +49,10 @@ public final class OpeningReplicas {
   }
 
   /**
-   * Sends the append when the replica is open, after earlier ones.
-   *
-   * @param expired runs on the executor if the replica takes too long
+   * Sends the append when the replica is open, after earlier ones, or refuses it on the executor.
    */
-  void append(
-      TopicIdPartition id,
-      Append append,
-      long waitNanos,
-      ScheduledExecutorService executor,
-      Runnable expired) {
-    Queued one = new Queued(append);
+  void append(TopicIdPartition id, Append append, ScheduledExecutorService executor) {
+    Queued one = new Queued(append, new AtomicBoolean());
     queued.compute(
         id,
         (key, others) -> {
@@ -84,10 +71,10 @@ public final class OpeningReplicas {
           () -> {
             if (one.settled.compareAndSet(false, true)) {
               drop(id, one);
-              expired.run();
+              append.refuse(Errors.NOT_LEADER_OR_FOLLOWER);
             }
           },
-          Math.min(waitNanos, OPENING_MAX_NANOS),
+          Math.min(append.deadlineNanos() - System.nanoTime(), OPENING_MAX_NANOS),
           TimeUnit.NANOSECONDS);
     }
   }
@@ -96,7 +83,7 @@ public final class OpeningReplicas {
     queued.computeIfPresent(
         id,
         (key, all) -> {
-          all.remove(one);
+          all.removeIf(each -> each == one);
           return all.isEmpty() ? null : all;
         });
   }

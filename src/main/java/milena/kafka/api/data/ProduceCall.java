@@ -10,10 +10,12 @@ import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import milena.record.BatchValidator.InvalidRecord;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -34,31 +36,42 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
 
   private final RequestContext context;
   private final short acks;
-  private final ProduceResponseData response;
+  private final ProduceResponseData response = new ProduceResponseData();
   private final ClusterImage image;
-  private final AtomicInteger missing;
+
+  /** The parts without an answer, and one more until {@link #allSent}. */
+  private final AtomicInteger missing = new AtomicInteger(1);
+
   private volatile Errors anyError = Errors.NONE;
 
-  ProduceCall(
-      RequestContext context,
-      short acks,
-      int parts,
-      ProduceResponseData response,
-      ClusterImage image) {
+  ProduceCall(RequestContext context, short acks, ClusterImage image) {
+
     this.context = context;
     this.acks = acks;
-    this.response = response;
     this.image = image;
-    this.missing = new AtomicInteger(parts);
   }
 
-  Part part(PartitionProduceResponse answer) {
+  /** Adds a topic to the response. */
+  TopicProduceResponse topic(TopicProduceData data) {
+    TopicProduceResponse topic =
+        new TopicProduceResponse().setName(data.name()).setTopicId(data.topicId());
+    response.responses().add(topic);
+    return topic;
+  }
+
+  /** Adds a partition to the response, which then waits for it. */
+  Part part(TopicProduceResponse topic, int partition) {
+    PartitionProduceResponse answer =
+        new PartitionProduceResponse().setIndex(partition).setBaseOffset(-1);
+    topic.partitionResponses().add(answer);
+    missing.incrementAndGet();
     return new Part(answer);
   }
 
-  /** The response; null with acks=0. */
-  ProduceResponseData answer() {
-    return acks == 0 ? null : response;
+  /** No further part follows. The call completes with the response, or with null for acks=0. */
+  ProduceCall allSent() {
+    oneDone(Errors.NONE);
+    return this;
   }
 
   private void oneDone(Errors error) {
@@ -79,7 +92,7 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
       }
       addLeaderHints();
     }
-    complete(answer());
+    complete(acks == 0 ? null : response);
   }
 
   private void addLeaderHints() {
@@ -89,10 +102,7 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
     for (var topicResponse : response.responses()) {
       for (var part : topicResponse.partitionResponses()) {
         if (part.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) {
-          TopicImage topic =
-              topicResponse.name().isEmpty()
-                  ? image.topic(topicResponse.topicId())
-                  : image.topic(topicResponse.name());
+          TopicImage topic = image.topic(topicResponse.name(), topicResponse.topicId());
           addHint(part, LeaderHint.of(image, topic, part.index(), context.listenerName()));
         }
       }

@@ -1,14 +1,15 @@
 package milena.kafka.api.data;
 
 import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.common.TopicIdPartition;
+import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.transaction.TransactionVerifier;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import milena.record.AppendOrigin;
@@ -19,10 +20,8 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -38,11 +37,17 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
 
   private final LocalPartitions partitions;
   private final OpeningReplicas opening;
-  private final ProduceTransactions transactions;
+  private final TransactionVerifier verifier;
+  private final BrokerConfig.Transactions transactions;
 
-  public ProduceHandler(LocalPartitions partitions, int nodeId, ProduceTransactions transactions) {
+  public ProduceHandler(
+      LocalPartitions partitions,
+      int nodeId,
+      TransactionVerifier verifier,
+      BrokerConfig.Transactions transactions) {
     this.partitions = partitions;
     this.opening = new OpeningReplicas(nodeId, partitions.registry());
+    this.verifier = verifier;
     this.transactions = transactions;
   }
 
@@ -55,63 +60,44 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
   @Override
   public CompletionStage<ProduceResponseData> handle(
       RequestContext context, ProduceRequestData request) {
-    ProduceResponseData response = new ProduceResponseData();
-    TransactionalAppends transaction = transactions.begin(context, request);
+    TransactionalAppends transaction =
+        TransactionalAppends.of(context, request, verifier, transactions);
     Errors refusal = refusal(request, transaction);
     ClusterImage image = partitions.image();
-    int count = 0;
-    for (TopicProduceData topic : request.topicData()) {
-      count += topic.partitionData().size();
-    }
-    ProduceCall call = new ProduceCall(context, request.acks(), count, response, image);
+    ProduceCall call = new ProduceCall(context, request.acks(), image);
     long deadlineNanos =
         context.receivedNanos() + TimeUnit.MILLISECONDS.toNanos(Math.max(0, request.timeoutMs()));
     for (TopicProduceData data : request.topicData()) {
       TopicImage topic = image.topic(data.name(), data.topicId());
-      TopicProduceResponse topicResponse =
-          new TopicProduceResponse().setName(data.name()).setTopicId(data.topicId());
-      response.responses().add(topicResponse);
+      TopicProduceResponse topicResponse = call.topic(data);
       for (PartitionProduceData partition : data.partitionData()) {
-        PartitionProduceResponse answer =
-            new PartitionProduceResponse().setIndex(partition.index()).setBaseOffset(-1);
-        topicResponse.partitionResponses().add(answer);
-        ProduceCall.Part part = call.part(answer);
-        ByteBuffer records = buffer(partition.records());
-        Errors error = refusal;
-        PartitionHandle handle = null;
-        if (error == Errors.NONE) {
-          handle = partitions.find(topic, partition.index());
-          error = check(context, data, topic, partition, handle, records);
-        }
-        if (error == Errors.NONE) {
-          context.body().retain();
-          Append append =
-              new Append(records, request.acks(), AppendOrigin.CLIENT, -1, deadlineNanos, part);
-          if (transaction != null && ProduceTransactions.isTransactional(records)) {
-            transaction.add(handle, new TopicPartition(topic.name(), partition.index()), append);
-          } else if (handle != null && !opening.isQueueing()) {
-            handle.replica().tell(append);
-          } else {
-            appendWhenOpen(context, new TopicIdPartition(topic.id(), partition.index()), append);
-          }
-        } else {
+        int index = partition.index();
+        ProduceCall.Part part = call.part(topicResponse, index);
+        ByteBuffer records = buffer(partition);
+        PartitionHandle handle = partitions.find(topic, index);
+        Errors error =
+            refusal != Errors.NONE ? refusal : check(context, data, topic, index, handle, records);
+        if (error != Errors.NONE) {
           part.refused(error);
+          continue;
+        }
+        context.body().retain();
+        Append append =
+            new Append(records, request.acks(), AppendOrigin.CLIENT, -1, deadlineNanos, part);
+        if (transaction != null && isTransactional(records)) {
+          transaction.add(handle, new TopicPartition(topic.name(), index), append);
+        } else if (handle != null && !opening.isQueueing()) {
+          handle.replica().tell(append);
+        } else {
+          opening.append(
+              new TopicIdPartition(topic.id(), index), append, context.connection().eventLoop());
         }
       }
     }
     if (transaction != null) {
       transaction.send();
     }
-    return count == 0 ? CompletableFuture.completedFuture(call.answer()) : call;
-  }
-
-  private void appendWhenOpen(RequestContext context, TopicIdPartition id, Append append) {
-    opening.append(
-        id,
-        append,
-        append.deadlineNanos() - System.nanoTime(),
-        context.connection().eventLoop(),
-        () -> append.refuse(Errors.NOT_LEADER_OR_FOLLOWER));
+    return call.allSent();
   }
 
   private static Errors refusal(ProduceRequestData request, TransactionalAppends transaction) {
@@ -120,18 +106,27 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     return error == Errors.NONE && (acks < -1 || acks > 1) ? Errors.INVALID_REQUIRED_ACKS : error;
   }
 
-  /** Whether the records begin with a complete batch header. */
-  static boolean isBatch(ByteBuffer records) {
-    return records != null
-        && records.remaining() >= RecordBatch.HEADER_SIZE
-        && RecordBatch.at(records, records.position()).magic() == RecordBatch.MAGIC_V2;
+  /**
+   * The batch with which the records begin; null without a whole header. Valid ones have no other.
+   */
+  static RecordBatch firstBatch(ByteBuffer records) {
+    if (records == null || records.remaining() < RecordBatch.HEADER_SIZE) {
+      return null;
+    }
+    RecordBatch batch = RecordBatch.at(records, records.position());
+    return batch.magic() == RecordBatch.MAGIC_V2 ? batch : null;
+  }
+
+  private static boolean isTransactional(ByteBuffer records) {
+    RecordBatch batch = firstBatch(records);
+    return batch != null && batch.isTransactional();
   }
 
   private Errors check(
       RequestContext context,
       TopicProduceData data,
       TopicImage topic,
-      PartitionProduceData partition,
+      int partition,
       PartitionHandle handle,
       ByteBuffer records) {
     if (topic != null
@@ -139,22 +134,20 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         && !ADMIN_CLIENT.equals(context.clientId())) {
       return Errors.INVALID_TOPIC_EXCEPTION;
     }
-    if (handle == null && !opening.expects(topic, partition.index())) {
-      return LocalPartitions.whyMissing(topic, data.topicId(), partition.index());
+    if (handle == null && !opening.expects(topic, partition)) {
+      return LocalPartitions.whyMissing(topic, data.topicId(), partition);
     }
     if (records == null) {
       return Errors.INVALID_RECORD;
     }
-    boolean zstd =
-        isBatch(records)
-            && RecordBatch.at(records, records.position()).compressionId()
-                == CompressionType.ZSTD.id;
+    RecordBatch batch = firstBatch(records);
+    boolean zstd = batch != null && batch.compressionId() == CompressionType.ZSTD.id;
     return zstd && context.apiVersion() < ZSTD_SINCE_VERSION
         ? Errors.UNSUPPORTED_COMPRESSION_TYPE
         : Errors.NONE;
   }
 
-  static ByteBuffer buffer(BaseRecords records) {
-    return records == null ? null : ((MemoryRecords) records).buffer();
+  static ByteBuffer buffer(PartitionProduceData partition) {
+    return partition.records() == null ? null : ((MemoryRecords) partition.records()).buffer();
   }
 }

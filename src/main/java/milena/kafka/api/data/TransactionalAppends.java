@@ -17,6 +17,9 @@ import milena.record.AppendOrigin;
 import milena.record.RecordBatch;
 import milena.record.VerificationGuard;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -58,7 +61,7 @@ final class TransactionalAppends {
    * @param transactionalId null if the request names none
    * @param producer of the first of these batches
    */
-  TransactionalAppends(
+  private TransactionalAppends(
       RequestContext context,
       String transactionalId,
       ProducerIdAndEpoch producer,
@@ -72,9 +75,33 @@ final class TransactionalAppends {
     this.adds = context.apiVersion() >= ADDS_PARTITIONS;
   }
 
-  /** Notes another transactional batch of the request. */
-  void include(ProducerIdAndEpoch another) {
-    isMixed |= !another.equals(producer);
+  /**
+   * Finds a request's transactional batches; null if it has none.
+   *
+   * @param verifier is asked before a transaction's first batch in a partition
+   */
+  static TransactionalAppends of(
+      RequestContext context,
+      ProduceRequestData request,
+      TransactionVerifier verifier,
+      BrokerConfig.Transactions settings) {
+    TransactionalAppends appends = null;
+    for (TopicProduceData topic : request.topicData()) {
+      for (PartitionProduceData partition : topic.partitionData()) {
+        RecordBatch batch = ProduceHandler.firstBatch(ProduceHandler.buffer(partition));
+        if (batch != null && batch.isTransactional()) {
+          ProducerIdAndEpoch producer =
+              new ProducerIdAndEpoch(batch.producerId(), batch.producerEpoch());
+          if (appends == null) {
+            appends =
+                new TransactionalAppends(
+                    context, request.transactionalId(), producer, verifier, settings);
+          }
+          appends.isMixed |= !producer.equals(appends.producer);
+        }
+      }
+    }
+    return appends;
   }
 
   /** Why the whole request is refused; NONE if it isn't. */
@@ -146,7 +173,7 @@ final class TransactionalAppends {
   }
 
   private VerificationGuard guard(Waiting one) {
-    RecordBatch batch = RecordBatch.at(one.append().records(), one.append().records().position());
+    RecordBatch batch = ProduceHandler.firstBatch(one.append().records());
     return one.handle()
         .view()
         .log()

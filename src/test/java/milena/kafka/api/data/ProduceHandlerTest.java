@@ -37,13 +37,12 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class ProduceHandlerTest extends JUnitSuite {
-  private static final ProduceTransactions NONE = new ProduceTransactions(null, null);
 
   private final LocalTopics topics = new LocalTopics();
   private final ProduceHandler handler =
-      new ProduceHandler(topics.partitions(), LocalTopics.BROKER + 1, NONE);
+      new ProduceHandler(topics.partitions(), LocalTopics.BROKER + 1, null, null);
   private final ProduceHandler atLeader =
-      new ProduceHandler(topics.partitions(), LocalTopics.BROKER, NONE);
+      new ProduceHandler(topics.partitions(), LocalTopics.BROKER, null, null);
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final AtomicInteger holds = new AtomicInteger();
 

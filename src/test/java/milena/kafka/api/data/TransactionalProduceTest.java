@@ -54,21 +54,20 @@ public class TransactionalProduceTest extends JUnitSuite {
     return new ProduceHandler(
         topics.partitions(),
         LocalTopics.BROKER,
-        new ProduceTransactions(
-            (id, producer, partitions, mode) -> {
-              assertEquals(PRODUCER, producer.producerId());
-              Question question = new Question(id, mode, new CompletableFuture<>());
-              if (prepared.isEmpty()) {
-                asked.add(question);
-              } else {
-                answer(question, prepared.remove());
-              }
-              return question.answer();
-            },
-            CombinedNode.config(
-                    "add.partitions.to.txn.retry.backoff.ms=1",
-                    "add.partitions.to.txn.retry.backoff.max.ms=" + retryMaxMs)
-                .transactions()));
+        (id, producer, partitions, mode) -> {
+          assertEquals(PRODUCER, producer.producerId());
+          Question question = new Question(id, mode, new CompletableFuture<>());
+          if (prepared.isEmpty()) {
+            asked.add(question);
+          } else {
+            answer(question, prepared.remove());
+          }
+          return question.answer();
+        },
+        CombinedNode.config(
+                "add.partitions.to.txn.retry.backoff.ms=1",
+                "add.partitions.to.txn.retry.backoff.max.ms=" + retryMaxMs)
+            .transactions());
   }
 
   private final VerificationGuard guard = new VerificationGuard();
