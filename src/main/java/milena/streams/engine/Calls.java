@@ -10,24 +10,17 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Calls to brokers that always end: with a response or one of Kafka's exceptions. */
+/** Calls to brokers that always end, and their failures as Kafka's exceptions. */
 final class Calls {
   private Calls() {}
 
   /** Calls a broker with a time limit, which also holds for the broker in this JVM. */
   static CompletableFuture<ApiMessage> call(
       BrokerLink link, int broker, ApiMessage request, short version, Duration timeout) {
-    CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
-    link.call(broker, request, version, timeout)
-        .whenComplete(
-            (got, failure) -> {
-              if (failure == null) {
-                answer.complete(got);
-              } else {
-                answer.completeExceptionally(cause(failure));
-              }
-            });
-    return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return link.call(broker, request, version, timeout)
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** The underlying cause as one of Kafka's exceptions. */

@@ -31,7 +31,9 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
  * group's member, and commits offsets. It outlives the stage, so that the stream can still commit
  * the last records.
  */
-final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
+final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
+    implements GroupMembership.Session {
+  private static final String TOPIC_CHECK = "topic check";
   private static final Duration TOPIC_CHECK_INTERVAL = Duration.ofSeconds(5);
 
   /** These never leave the JVM, and a host that checks all messages must know that. */
@@ -66,12 +68,6 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
   /** Runs the continuation of an asynchronous call on the actor. */
   private record Then(Runnable work) implements Command {}
 
-  private enum Due implements Command {
-    MEMBER,
-    COMMIT,
-    TOPICS
-  }
-
   /** Receives the partitions to read, on the actor's thread. */
   interface Listener {
     /** New partitions, whose feeds must be started. */
@@ -85,16 +81,17 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
   }
 
   private final ConsumerSettings<?, ?> settings;
-  private final Subscription subscription;
+
   private final Listener listener;
   private final CompletableFuture<Done> closed;
   private final TimerScheduler<Command> timers;
-  private final Duration backoff;
+
   private final GroupOffsets offsets;
-  private final TransactionalOffsets transactionalOffsets;
+
   private final SourceLeases leases;
   private final GroupMembership membership;
   private final PartitionFeeds partitionFeeds;
+
   private boolean hasFailed;
   private boolean isStopped;
   private boolean isClosing;
@@ -110,14 +107,13 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
     super(context);
     this.timers = timers;
     this.settings = settings;
-    this.subscription = subscription;
+
     this.listener = listener;
     this.closed = closed;
     TopicDirectory topics =
         new TopicDirectory(
             settings.brokers().link(),
             Boolean.parseBoolean(settings.property("allow.auto.create.topics")));
-    this.backoff = Duration.ofMillis(settings.number("retry.backoff.ms"));
     CoordinatorLink coordinator =
         settings
             .groupId()
@@ -129,23 +125,20 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
     this.membership =
         member == null
             ? null
-            : new GroupMembership(member, coordinator, topics, subscription, owner());
+            : new GroupMembership(member, coordinator, topics, subscription, this);
     this.offsets =
         coordinator == null
             ? null
-            : new GroupOffsets(
-                coordinator,
-                settings,
-                member,
-                position -> partitionFeeds().isCurrent(position),
-                this::then,
-                () -> timers.startSingleTimer(Due.COMMIT, Due.COMMIT, backoff));
-    this.partitionFeeds = new PartitionFeeds(settings, topics, offsets, coordinator, feedsOwner());
-    this.transactionalOffsets =
-        new TransactionalOffsets(
-            coordinator, settings, member, partitionFeeds::isCurrent, feedsOwner());
-    this.leases = new SourceLeases(partitionFeeds::isCurrent);
-    begin();
+            : new GroupOffsets(coordinator, settings, member, this::isCurrent, this);
+    this.partitionFeeds = new PartitionFeeds(settings, topics, offsets, listener, this);
+    this.leases = new SourceLeases(this::isCurrent);
+    if (membership == null) {
+      partitionFeeds.begin(subscription);
+    } else {
+      timers.startTimerWithFixedDelay(
+          TOPIC_CHECK, new Then(membership::checkTopics), TOPIC_CHECK_INTERVAL);
+      membership.begin();
+    }
   }
 
   /**
@@ -162,18 +155,6 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
                 timers ->
                     new ConsumerSession(
                         context, timers, settings, subscription, listener, closed)));
-  }
-
-  /**
-   * Validates the settings before the session starts.
-   *
-   * @throws InvalidGroupIdException when the subscription needs a group and there is none
-   */
-  static void check(ConsumerSettings<?, ?> settings, Subscription subscription) {
-    if (subscription instanceof AutoSubscription && settings.groupId().isEmpty()) {
-      throw new InvalidGroupIdException(
-          "This subscription needs a consumer group: set ConsumerSettings.withGroupId");
-    }
   }
 
   private GroupMember memberFor(AutoSubscription auto) {
@@ -196,112 +177,45 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
         .onMessage(Lease.class, this::onLease)
         .onMessage(GiveBack.class, this::onGiveBack)
         .onMessage(Then.class, this::onThen)
-        .onMessage(Due.class, this::onDue)
         .onMessage(CloseIn.class, this::onCloseIn)
         .onMessage(Close.class, close -> onClose())
         .onSignal(PostStop.class, stop -> onStop())
         .build();
   }
 
-  private void begin() {
-    if (membership == null) {
-      partitionFeeds.begin(subscription);
-    } else {
-      timers.startTimerWithFixedDelay(Due.TOPICS, TOPIC_CHECK_INTERVAL);
-      membership.begin();
-    }
+  private boolean isCurrent(Position position) {
+    return partitionFeeds.isCurrent(position);
   }
 
-  private PartitionFeeds partitionFeeds() {
-    return partitionFeeds;
+  @Override
+  public void then(Runnable task) {
+    getContext().getSelf().tell(new Then(task));
   }
 
-  private PartitionFeeds.Owner feedsOwner() {
-    return new PartitionFeeds.Owner() {
-      @Override
-      public void then(Runnable work) {
-        ConsumerSession.this.then(work);
-      }
-
-      @Override
-      public void later(Runnable work) {
-        getContext().scheduleOnce(backoff, getContext().getSelf(), new Then(work));
-      }
-
-      @Override
-      public void added(Collection<PartitionFeed> feeds) {
-        listener.added(feeds);
-      }
-
-      @Override
-      public void gone(Set<TopicPartition> partitions) {
-        listener.gone(partitions);
-      }
-
-      @Override
-      public void failed(Throwable cause) {
-        fail(cause);
-      }
-    };
+  @Override
+  public void later(Duration time, Runnable task) {
+    timers.startSingleTimer(task, new Then(task), time);
   }
 
-  private GroupMembership.Owner owner() {
-    return new GroupMembership.Owner() {
-      @Override
-      public void then(Runnable work) {
-        ConsumerSession.this.then(work);
-      }
-
-      @Override
-      public void wait(Duration time) {
-        timers.startSingleTimer(Due.MEMBER, Due.MEMBER, time);
-      }
-
-      @Override
-      public void pause() {
-        partitionFeeds.pause();
-      }
-
-      @Override
-      public void assigned(GroupMember.Assigned partitions) {
-        partitionFeeds.assigned(partitions);
-        leases.resume();
-        offsets.commitNext();
-      }
-
-      @Override
-      public CompletionStage<Done> endTransactions() {
-        return leases.recall();
-      }
-
-      @Override
-      public void failed(Throwable cause) {
-        fail(cause);
-      }
-    };
+  @Override
+  public void pause() {
+    partitionFeeds.pause();
   }
 
-  // Commands --------------------------------------------------------------------------------
+  @Override
+  public void assigned(GroupMember.Assigned partitions) {
+    partitionFeeds.assigned(partitions);
+    leases.resume();
+    offsets.commitNext();
+  }
 
-  private void then(Runnable work) {
-    getContext().getSelf().tell(new Then(work));
+  @Override
+  public CompletionStage<Done> endTransactions() {
+    return leases.recall();
   }
 
   private Behavior<Command> onThen(Then then) {
     then.work().run();
-    return next();
-  }
-
-  private Behavior<Command> onDue(Due due) {
-    if (due == Due.COMMIT) {
-      offsets.commitNext();
-    } else if (!isClosing) {
-      if (due == Due.MEMBER) {
-        membership.waited();
-      } else {
-        membership.checkTopics();
-      }
-    }
     return next();
   }
 
@@ -323,7 +237,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
     if (offsets == null) {
       add.done().completeExceptionally(withoutGroup());
     } else {
-      transactionalOffsets.add(add.positions(), add.to(), add.done());
+      offsets.add(add.positions(), add.to(), add.done());
     }
     return this;
   }
@@ -348,7 +262,10 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
   private Behavior<Command> onClose() {
     if (!isClosing) {
       isClosing = true;
-      timers.cancel(Due.TOPICS);
+      if (membership != null) {
+        timers.cancel(TOPIC_CHECK);
+        membership.close();
+      }
       partitionFeeds.close();
       leases.recall();
       // Don't wait for ever for a missing coordinator.
@@ -378,7 +295,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> {
     return this;
   }
 
-  private void fail(Throwable cause) {
+  @Override
+  public void failed(Throwable cause) {
     if (!isClosing && !hasFailed) {
       // A second Close would cancel the first one's last commits.
       hasFailed = true;

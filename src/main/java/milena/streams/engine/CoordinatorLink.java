@@ -50,10 +50,7 @@ final class CoordinatorLink {
         .thenApply(
             answer -> {
               Coordinator found = ((FindCoordinatorResponseData) answer).coordinators().get(0);
-              Errors error = Errors.forCode(found.errorCode());
-              if (error != Errors.NONE) {
-                throw error.exception();
-              }
+              Errors.forCode(found.errorCode()).maybeThrow();
               return found.nodeId();
             });
   }

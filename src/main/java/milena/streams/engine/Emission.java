@@ -20,7 +20,9 @@ public interface Emission<K, V, M> {
   M of(ConsumerRecord<K, V> record, PartitionFeed feed, OffsetKeeper keeper);
 
   /** Whether the elements can be committed. */
-  boolean commits();
+  default boolean commits() {
+    return true;
+  }
 
   static <K, V> Emission<K, V, ConsumerRecord<K, V>> plain() {
     return new Emission<>() {
@@ -44,24 +46,15 @@ public interface Emission<K, V, M> {
    */
   static <K, V> Emission<K, V, CommittableMessage<K, V>> committable(
       Function<ConsumerRecord<K, V>, String> metadata) {
-    return new Emission<>() {
-      @Override
-      public CommittableMessage<K, V> of(
-          ConsumerRecord<K, V> record, PartitionFeed feed, OffsetKeeper keeper) {
-        Position next =
-            new Position(
-                feed.partition(),
-                feed.reading(),
-                record.offset() + 1,
-                record.leaderEpoch().orElse(-1),
-                metadata.apply(record));
-        return new CommittableMessage<>(record, new CommittableOffset(feed.key(), next, keeper));
-      }
-
-      @Override
-      public boolean commits() {
-        return true;
-      }
+    return (record, feed, keeper) -> {
+      Position next =
+          new Position(
+              feed.partition(),
+              feed.reading(),
+              record.offset() + 1,
+              record.leaderEpoch().orElse(-1),
+              metadata.apply(record));
+      return new CommittableMessage<>(record, new CommittableOffset(feed.key(), next, keeper));
     };
   }
 }

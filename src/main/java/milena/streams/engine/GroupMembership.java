@@ -20,12 +20,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 final class GroupMembership {
   /** The session that owns this object. */
-  interface Owner {
-    /** Runs a task on the session's actor. */
-    void then(Runnable work);
-
-    /** Calls {@link #waited} after this time. */
-    void wait(Duration time);
+  interface Session extends Owner {
 
     /** Stop delivering records until the next assignment. */
     void pause();
@@ -34,22 +29,21 @@ final class GroupMembership {
 
     /** Ends all transactions that have offsets of this member. */
     CompletionStage<Done> endTransactions();
-
-    /** The membership has failed. */
-    void failed(Throwable cause);
   }
 
   private final GroupMember member;
   private final CoordinatorLink coordinator;
   private final TopicDirectory topics;
   private final Subscription subscription;
-  private final Owner owner;
+  private final Session owner;
+  private final Runnable waited = this::waited;
 
   /** The topics' numbers of partitions at the last assignment by this member. */
   private Map<String, Integer> assignedBy = Map.of();
 
   private Set<String> described = Set.of();
   private long turn;
+  private boolean isClosing;
   private boolean isOver;
 
   GroupMembership(
@@ -57,7 +51,7 @@ final class GroupMembership {
       CoordinatorLink coordinator,
       TopicDirectory topics,
       Subscription subscription,
-      Owner owner) {
+      Session owner) {
     this.member = member;
     this.coordinator = coordinator;
     this.topics = topics;
@@ -73,9 +67,13 @@ final class GroupMembership {
     }
   }
 
-  /** Continues after {@link Owner#wait}. */
-  void waited() {
-    if (!isOver) {
+  /** Sends no more heartbeats or repetitions, since the member is about to {@link #leave}. */
+  void close() {
+    isClosing = true;
+  }
+
+  private void waited() {
+    if (!isClosing) {
       carryOut(member.waited());
     }
   }
@@ -107,7 +105,7 @@ final class GroupMembership {
       } else if (step instanceof GroupMember.Describe describe) {
         describe(describe.topics(), now);
       } else if (step instanceof GroupMember.Wait wait) {
-        owner.wait(Duration.ofMillis(wait.millis()));
+        owner.later(Duration.ofMillis(wait.millis()), waited);
       } else if (step instanceof GroupMember.ForgetCoordinator) {
         coordinator.forget();
       } else if (step instanceof GroupMember.Pause) {
@@ -158,9 +156,6 @@ final class GroupMembership {
 
   /** Reassigns the partitions if the topics have changed. */
   void checkTopics() {
-    if (isOver) {
-      return;
-    }
     if (subscription.matching().isPresent()) {
       findTopics();
     }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import milena.streams.ConsumerSettings;
 import milena.streams.core.GroupMember;
 import milena.streams.core.PendingCommits;
@@ -28,45 +28,52 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Reads and commits one source's offsets. Commits are retried until their time limit while the
- * group rebalances or its coordinator is missing. Owned by the session's actor.
+ * Reads and commits one source's offsets, by themselves or in the transactions of sinks. Commits
+ * are retried until their time limit while the group rebalances or its coordinator is missing.
+ * Owned by the session's actor.
  */
 final class GroupOffsets {
   private static final short COMMIT_VERSION = 8;
   private static final short FETCH_VERSION = 8;
+
+  /** The first version with which the broker adds the group to the transaction. */
+  private static final short TRANSACTIONAL_VERSION = 5;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final CoordinatorLink coordinator;
   private final ConsumerSettings<?, ?> settings;
   private final GroupMember member;
   private final Predicate<Position> isCurrent;
-  private final Consumer<Runnable> onActor;
-  private final Runnable retryLater;
+  private final Owner owner;
+  private final Duration backoff;
+  private final Runnable commitNext = this::commitNext;
   private final PendingCommits<CompletableFuture<Done>> pending = new PendingCommits<>();
 
   /**
    * @param member null if the subscription names partitions
    * @param isCurrent whether an offset belongs to the present assignment
-   * @param onActor runs a task on the session's actor
-   * @param retryLater calls {@link #commitNext} after a pause
    */
   GroupOffsets(
       CoordinatorLink coordinator,
       ConsumerSettings<?, ?> settings,
       GroupMember member,
       Predicate<Position> isCurrent,
-      Consumer<Runnable> onActor,
-      Runnable retryLater) {
+      Owner owner) {
     this.coordinator = coordinator;
     this.settings = settings;
     this.member = member;
     this.isCurrent = isCurrent;
-    this.onActor = onActor;
-    this.retryLater = retryLater;
+    this.owner = owner;
+    this.backoff = Duration.ofMillis(settings.number("retry.backoff.ms"));
   }
 
   /** Whether there is nothing to commit. */
@@ -114,12 +121,12 @@ final class GroupOffsets {
             .setTopics(new ArrayList<>(topics.values()));
     coordinator
         .ask(request, COMMIT_VERSION, TIMEOUT)
-        .whenComplete((answer, failure) -> onActor.accept(() -> onAnswer(answer, failure)));
+        .whenComplete((answer, failure) -> owner.then(() -> onAnswer(answer, failure)));
   }
 
   private void onAnswer(ApiMessage answer, Throwable failure) {
     Errors error =
-        failure == null ? worst((OffsetCommitResponseData) answer) : Calls.error(failure);
+        failure == null ? lastError((OffsetCommitResponseData) answer) : Calls.error(failure);
     if (error == Errors.NONE) {
       pending.end().forEach(done -> done.complete(Done.getInstance()));
       commitNext();
@@ -130,10 +137,10 @@ final class GroupOffsets {
         coordinator.forget();
       }
       pending.retry();
-      retryLater.run();
+      owner.later(backoff, commitNext);
     } else {
       RuntimeException cause =
-          error == Errors.UNKNOWN_MEMBER_ID || error == Errors.ILLEGAL_GENERATION
+          isNoMember(error)
               ? new CommitFailedException(
                   "The group has active members, so a source with assigned partitions can't"
                       + " commit for it")
@@ -145,23 +152,105 @@ final class GroupOffsets {
 
   /** Whether a retry may succeed: a member rejoins its group by itself. */
   private boolean isRetriable(Errors error) {
-    boolean isTheMembers =
-        error == Errors.REBALANCE_IN_PROGRESS
-            || error == Errors.UNKNOWN_MEMBER_ID
-            || error == Errors.ILLEGAL_GENERATION;
+    boolean isTheMembers = error == Errors.REBALANCE_IN_PROGRESS || isNoMember(error);
     return member != null && isTheMembers || error.exception() instanceof RetriableException;
   }
 
-  private static Errors worst(OffsetCommitResponseData answer) {
-    Errors worst = Errors.NONE;
-    for (var topic : answer.topics()) {
-      for (var partition : topic.partitions()) {
-        if (partition.errorCode() != Errors.NONE.code()) {
-          worst = Errors.forCode(partition.errorCode());
-        }
-      }
+  private static boolean isNoMember(Errors error) {
+    return error == Errors.UNKNOWN_MEMBER_ID || error == Errors.ILLEGAL_GENERATION;
+  }
+
+  private static Errors lastError(OffsetCommitResponseData answer) {
+    return lastError(
+        answer.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .map(each -> each.errorCode()));
+  }
+
+  private static Errors lastError(TxnOffsetCommitResponseData answer) {
+    return lastError(
+        answer.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .map(each -> each.errorCode()));
+  }
+
+  private static Errors lastError(Stream<Short> codes) {
+    return codes
+        .map(Errors::forCode)
+        .reduce(Errors.NONE, (last, next) -> next == Errors.NONE ? last : next);
+  }
+
+  /**
+   * Adds offsets to a transaction, with repetitions until the sink gives up. The group takes them
+   * only from a member of its present generation.
+   *
+   * @param done fails if the group has given a partition to another member
+   */
+  void add(Collection<Position> positions, OpenTransaction to, CompletableFuture<Done> done) {
+    if (done.isDone()) {
+      return;
     }
-    return worst;
+    if (!positions.stream().allMatch(isCurrent)) {
+      done.completeExceptionally(lostPartitions());
+      return;
+    }
+    coordinator
+        .ask(request(positions, to), TRANSACTIONAL_VERSION, TIMEOUT)
+        .handle(
+            (answer, failure) ->
+                failure == null
+                    ? lastError((TxnOffsetCommitResponseData) answer)
+                    : Calls.error(failure))
+        .thenAccept(
+            error -> owner.then(() -> onAdded(error, done, () -> add(positions, to, done))));
+  }
+
+  private void onAdded(Errors error, CompletableFuture<Done> done, Runnable again) {
+    if (error == Errors.NONE) {
+      done.complete(Done.getInstance());
+    } else if (error == Errors.CONCURRENT_TRANSACTIONS) {
+      owner.later(backoff, again);
+    } else if (error.exception() instanceof RetriableException) {
+      retryLater(again);
+    } else {
+      done.completeExceptionally(isNoMember(error) ? lostPartitions() : error.exception());
+    }
+  }
+
+  private TxnOffsetCommitRequestData request(Collection<Position> positions, OpenTransaction to) {
+    Map<String, TxnOffsetCommitRequestTopic> topics = new HashMap<>();
+    for (Position each : positions) {
+      topics
+          .computeIfAbsent(
+              each.partition().topic(), name -> new TxnOffsetCommitRequestTopic().setName(name))
+          .partitions()
+          .add(
+              new TxnOffsetCommitRequestPartition()
+                  .setPartitionIndex(each.partition().partition())
+                  .setCommittedOffset(each.offset())
+                  .setCommittedLeaderEpoch(each.leaderEpoch())
+                  .setCommittedMetadata(each.metadata()));
+    }
+    return new TxnOffsetCommitRequestData()
+        .setTransactionalId(to.transactionalId())
+        .setProducerId(to.producer().producerId())
+        .setProducerEpoch(to.producer().producerEpoch())
+        .setGroupId(settings.groupId().orElseThrow())
+        .setMemberId(member == null ? "" : member.memberId())
+        .setGenerationId(member == null ? -1 : member.generation())
+        .setGroupInstanceId(settings.groupInstanceId().orElse(null))
+        .setTopics(new ArrayList<>(topics.values()));
+  }
+
+  private static CommitFailedException lostPartitions() {
+    return new CommitFailedException(
+        "The group has given partitions of the transaction to another member");
+  }
+
+  /** Repeats a request after a pause, with the coordinator looked up again. */
+  void retryLater(Runnable again) {
+    coordinator.forget();
+    owner.later(backoff, again);
   }
 
   /** Fetches the partitions' committed offsets, where there are any. */
@@ -192,11 +281,11 @@ final class GroupOffsets {
   }
 
   private static Map<TopicPartition, Long> committed(OffsetFetchResponseGroup group) {
-    require(Errors.forCode(group.errorCode()));
+    Errors.forCode(group.errorCode()).maybeThrow();
     Map<TopicPartition, Long> committed = new HashMap<>();
     for (var topic : group.topics()) {
       for (var partition : topic.partitions()) {
-        require(Errors.forCode(partition.errorCode()));
+        Errors.forCode(partition.errorCode()).maybeThrow();
         if (partition.committedOffset() >= 0) {
           committed.put(
               new TopicPartition(topic.name(), partition.partitionIndex()),
@@ -205,12 +294,6 @@ final class GroupOffsets {
       }
     }
     return committed;
-  }
-
-  private static void require(Errors error) {
-    if (error != Errors.NONE) {
-      throw error.exception();
-    }
   }
 
   void failAll(RuntimeException cause) {

@@ -1,7 +1,6 @@
 package milena.streams.engine;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,29 +24,11 @@ import org.apache.kafka.common.errors.RetriableException;
  * the group's offsets, and closes them. Owned by the session's actor.
  */
 final class PartitionFeeds {
-  /** The session that owns this object. */
-  interface Owner {
-    /** Runs a task on the session's actor. */
-    void then(Runnable work);
-
-    /** Runs a task on the session's actor after {@code retry.backoff.ms}. */
-    void later(Runnable work);
-
-    /** New partitions, whose feeds must be started. */
-    void added(Collection<PartitionFeed> feeds);
-
-    /** Revoked partitions, whose feeds are closed. */
-    void gone(Set<TopicPartition> partitions);
-
-    /** Reading has failed. */
-    void failed(Throwable cause);
-  }
-
   private final ConsumerSettings<?, ?> settings;
   private final PartitionFeed.ReadSettings readSettings;
   private final OffsetReset reset;
   private final GroupOffsets offsets;
-  private final CoordinatorLink coordinator;
+  private final ConsumerSession.Listener listener;
   private final Owner owner;
   private final Map<TopicPartition, PartitionFeed> feeds = new ConcurrentHashMap<>();
   private long readings;
@@ -55,13 +36,13 @@ final class PartitionFeeds {
   private boolean isOver;
 
   /**
-   * @param offsets null without a group, like {@code coordinator}
+   * @param offsets null without a group
    */
   PartitionFeeds(
       ConsumerSettings<?, ?> settings,
       TopicDirectory topics,
       GroupOffsets offsets,
-      CoordinatorLink coordinator,
+      ConsumerSession.Listener listener,
       Owner owner) {
     this.settings = settings;
     this.readSettings =
@@ -74,7 +55,7 @@ final class PartitionFeeds {
             settings.isReadCommitted());
     this.reset = settings.offsetReset();
     this.offsets = offsets;
-    this.coordinator = coordinator;
+    this.listener = listener;
     this.owner = owner;
   }
 
@@ -149,7 +130,7 @@ final class PartitionFeeds {
           feeds.put(partition, feed);
           opened.add(feed);
         });
-    owner.added(opened);
+    listener.added(opened);
   }
 
   /** Opens partitions at the group's committed offsets, or else where the reset policy says. */
@@ -158,9 +139,7 @@ final class PartitionFeeds {
       return;
     }
     if (offsets == null) {
-      Map<TopicPartition, FetchPosition> positions = new HashMap<>();
-      partitions.forEach(each -> positions.put(each, FetchPosition.unknown(each, reset)));
-      open(positions);
+      openAt(partitions, Map.of());
       return;
     }
     long turn = assignment;
@@ -183,8 +162,7 @@ final class PartitionFeeds {
     if (failure != null) {
       RuntimeException cause = Calls.cause(failure);
       if (cause instanceof RetriableException) {
-        coordinator.forget();
-        owner.later(
+        offsets.retryLater(
             () -> {
               if (turn == assignment && !isOver) {
                 openAtCommitted(wanted);
@@ -195,8 +173,12 @@ final class PartitionFeeds {
       }
       return;
     }
+    openAt(wanted, committed);
+  }
+
+  private void openAt(Set<TopicPartition> partitions, Map<TopicPartition, Long> committed) {
     Map<TopicPartition, FetchPosition> positions = new HashMap<>();
-    for (TopicPartition each : wanted) {
+    for (TopicPartition each : partitions) {
       Long offset = committed.get(each);
       positions.put(
           each,
@@ -214,6 +196,6 @@ final class PartitionFeeds {
         feed.close();
       }
     }
-    owner.gone(partitions);
+    listener.gone(partitions);
   }
 }

@@ -1,18 +1,14 @@
 package milena.streams.engine;
 
-import akka.Done;
 import akka.stream.Attributes;
 import akka.stream.Outlet;
 import akka.stream.SourceShape;
-import akka.stream.stage.AbstractOutHandler;
-import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
-import java.util.concurrent.atomic.AtomicBoolean;
+import akka.stream.stage.OutHandler;
 import java.util.function.Consumer;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
-import milena.streams.core.Chunk;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
@@ -54,69 +50,51 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
     return new Logic();
   }
 
-  private final class Logic extends GraphStageLogic {
-    private final RecordDecoder<K, V> decoder = new RecordDecoder<>(settings);
-    private final AtomicBoolean isToldReady = new AtomicBoolean();
-    private final AsyncCallback<Done> ready = createAsyncCallback(now -> onReady());
+  private final class Logic extends GraphStageLogic implements OutHandler {
+    private final FeedReader<K, V> reader =
+        new FeedReader<>(settings, createAsyncCallback(now -> onReady()));
     private boolean isGivenBack;
 
     Logic() {
       super(shape);
-      setHandler(
-          out,
-          new AbstractOutHandler() {
-            @Override
-            public void onPull() {
-              deliver();
-            }
-
-            @Override
-            public void onDownstreamFinish(Throwable cause) throws Exception {
-              isGivenBack = true;
-              feed.returnUnread(decoder.rest());
-              onCancelled.accept(feed);
-              super.onDownstreamFinish(cause);
-            }
-          });
+      setHandler(out, this);
     }
 
     @Override
     public void preStart() {
-      feed.start(
-          () -> {
-            if (isToldReady.compareAndSet(false, true)) {
-              ready.invoke(Done.getInstance());
-            }
-          });
+      reader.start(feed);
     }
 
     private void onReady() {
-      isToldReady.set(false);
+      reader.heard();
       if (feed.failure() != null) {
         failStage(feed.failure());
       } else if (feed.isClosed()) {
         completeStage();
       } else if (isAvailable(out)) {
-        deliver();
+        onPull();
       }
     }
 
-    private void deliver() {
-      ConsumerRecord<K, V> record = decoder.next();
-      while (record == null) {
-        Chunk chunk = feed.poll();
-        if (chunk == null) {
-          return;
-        }
-        decoder.start(feed, chunk);
-        record = decoder.next();
+    @Override
+    public void onPull() {
+      ConsumerRecord<K, V> record = reader.next();
+      if (record != null) {
+        push(out, emission.of(record, feed, keeper));
       }
-      push(out, emission.of(record, feed, keeper));
+    }
+
+    @Override
+    public void onDownstreamFinish(Throwable cause) {
+      isGivenBack = true;
+      feed.returnUnread(reader.rest());
+      onCancelled.accept(feed);
+      cancelStage(cause);
     }
 
     @Override
     public void postStop() {
-      decoder.close();
+      reader.close();
       if (!isGivenBack) {
         feed.close();
       }

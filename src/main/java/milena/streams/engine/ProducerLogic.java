@@ -21,7 +21,6 @@ abstract class ProducerLogic extends TimerGraphStageLogic
     tasks.invoke(task);
   }
 
-  /** Replaces an earlier call with the same task. */
   @Override
   public final void later(Duration time, Runnable task) {
     scheduleOnce(task, time);

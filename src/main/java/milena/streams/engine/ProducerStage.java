@@ -94,10 +94,7 @@ public final class ProducerStage<K, V, P>
 
     private static ProducerIdAndEpoch identity(ApiMessage answer) {
       InitProducerIdResponseData got = (InitProducerIdResponseData) answer;
-      Errors error = Errors.forCode(got.errorCode());
-      if (error != Errors.NONE) {
-        throw error.exception();
-      }
+      Errors.forCode(got.errorCode()).maybeThrow();
       return new ProducerIdAndEpoch(got.producerId(), got.producerEpoch());
     }
 
@@ -175,16 +172,6 @@ public final class ProducerStage<K, V, P>
     public void onUpstreamFinish() {
       writer.flush();
       endWhenDone();
-    }
-
-    @Override
-    public void onUpstreamFailure(Throwable cause) {
-      failStage(cause);
-    }
-
-    @Override
-    public void onDownstreamFinish(Throwable cause) throws Exception {
-      cancelStage(cause);
     }
   }
 }

@@ -20,21 +20,13 @@ final class RecordWriter<K, V> {
   private static final Duration TOPICS_AGE = Duration.ofMinutes(5);
 
   /** The stage that owns this object. */
-  interface Stage {
-    /** Runs a task on the stage, after the elements that are already queued. Thread-safe. */
-    void then(Runnable task);
-
-    /** Runs a task on the stage after this time. */
-    void later(Duration time, Runnable task);
+  interface Stage extends Owner {
 
     /** Whether more records may arrive soon, so that it is worth waiting for them. */
     boolean mayTakeMore();
 
     /** Records were written into batches or acknowledged. */
     void progressed();
-
-    /** A record can't be written. */
-    void failed(Throwable cause);
   }
 
   private final ProducerSettings<K, V> settings;

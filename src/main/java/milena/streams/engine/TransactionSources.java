@@ -20,9 +20,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class TransactionSources {
   /** The stage that owns this object. */
-  interface Stage {
-    /** Runs a task on the stage. Thread-safe. */
-    void then(Runnable task);
+  interface Stage extends Owner {
 
     /** A source has granted its lease: admit the waiting element again. */
     void granted();

@@ -110,10 +110,7 @@ final class Payloads {
   /** Parses the response to a call; throws the error of the broker's handler. */
   static ApiMessage called(ByteString bytes, short api, short version) {
     ByteBuffer from = bytes.asByteBuffer();
-    Errors error = Errors.forCode(from.getShort());
-    if (error != Errors.NONE) {
-      throw error.exception();
-    }
+    Errors.forCode(from.getShort()).maybeThrow();
     ApiMessage answer = ApiMessageType.fromApiKey(api).newResponse();
     answer.read(new ByteBufferAccessor(from), version);
     return answer;

@@ -1,0 +1,16 @@
+package milena.streams.engine;
+
+import java.time.Duration;
+
+/** The actor or stage that owns a part of a source or sink, and runs all of that part's work. */
+interface Owner {
+
+  /** Runs a task on the owner, after the work that is already queued. Thread-safe. */
+  void then(Runnable task);
+
+  /** Runs a task on the owner after this time. Replaces an earlier call with the same task. */
+  void later(Duration time, Runnable task);
+
+  /** The part can't go on, so the stream must fail. */
+  void failed(Throwable cause);
+}
