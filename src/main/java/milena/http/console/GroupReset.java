@@ -9,11 +9,13 @@ import java.util.Map;
 import milena.kafka.lag.ClusterOffsets;
 import milena.kafka.lag.OffsetReset;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * New positions for a group: first only shown, then committed exactly as shown.
@@ -39,6 +41,9 @@ record GroupReset(boolean executed, List<Move> moves) {
    *     one of the group's topics or a new one, all of them without it
    */
   static GroupReset plan(ClusterAccess cluster, String group, JsonNode body) {
+    if (!cluster.may(AclOperation.DESCRIBE, ResourceType.GROUP, group)) {
+      throw HttpFailure.of(Errors.GROUP_AUTHORIZATION_FAILED, null);
+    }
     int coordinator = GroupPage.coordinator(cluster.image(), group);
     ClusterOffsets offsets = Asking.offsets(cluster);
     Map<String, Map<TopicPartition, Long>> committed =

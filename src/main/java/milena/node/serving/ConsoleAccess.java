@@ -23,6 +23,7 @@ import milena.streams.link.ReadRequest;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Authorizer;
 
@@ -75,8 +76,25 @@ record ConsoleAccess(
     ApiHandler<ApiMessage> remote =
         (context, passed) -> link.call(broker, passed, version, TIMEOUT);
     return connection
-        .send(api -> apis.inFrontOf(api, remote, authorizer), connection.id(), version, request)
+        .send(
+            api -> onCopies(apis.inFrontOf(api, remote, authorizer)),
+            connection.id(),
+            version,
+            request)
         .thenApply(answer -> answer);
+  }
+
+  /**
+   * The checks take refused items out of a request's lists, so they get a request as the network
+   * would bring it. {@code duplicate()} would lose its tags.
+   */
+  private static ApiHandler<ApiMessage> onCopies(ApiHandler<ApiMessage> checked) {
+    return (context, request) -> {
+      short version = context.apiVersion();
+      ApiMessage copy = context.api().messageType.newRequest();
+      copy.read(MessageUtil.toByteBufferAccessor(request, version), version);
+      return checked.handle(context, copy);
+    };
   }
 
   @Override
