@@ -3,16 +3,13 @@ package milena.cli.client;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import milena.kafka.api.RequestSender;
-import milena.kafka.api.data.ReaderPace;
-import milena.kafka.api.data.ReaderQuestion;
-import milena.kafka.lag.ClusterOffsets;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientRequest;
 import org.apache.kafka.clients.ClientResponse;
@@ -22,17 +19,20 @@ import org.apache.kafka.clients.ManualMetadataUpdater;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.NetworkClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
@@ -121,30 +121,40 @@ public final class BrokerQuestions implements AutoCloseable {
   }
 
   /**
-   * Asks partitions' leaders how consumers read them. Only Milena's brokers answer that, and those
-   * that fail are left out.
+   * Sends requests to these brokers, and waits for each answer. A broker that lacks a request's
+   * version gets an older one.
    */
-  public Map<TopicPartition, ReaderPace> paces(
-      Map<TopicPartition, Node> leaders, Map<TopicPartition, ReaderQuestion> questions) {
-    Map<TopicPartition, Integer> ids = new HashMap<>();
-    Map<Integer, Node> nodes = new HashMap<>();
-    leaders.forEach((partition, leader) -> ids.put(partition, leader.id()));
-    leaders.values().forEach(leader -> nodes.put(leader.id(), leader));
-    // The client chooses the version, since the broker may be older.
-    RequestSender sender =
-        (id, request, version) -> listOffsets(nodes.get(id), (ListOffsetsRequestData) request);
-    return new ClusterOffsets(sender, ids).paces(questions).toCompletableFuture().join();
+  public RequestSender to(Collection<Node> brokers) {
+    Map<Integer, Node> byId = new HashMap<>();
+    brokers.forEach(broker -> byId.put(broker.id(), broker));
+    return (id, request, version) -> {
+      try {
+        return CompletableFuture.completedFuture(send(byId.get(id), request, version));
+      } catch (KafkaException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    };
   }
 
-  private CompletionStage<ApiMessage> listOffsets(Node leader, ListOffsetsRequestData request) {
-    ListOffsetsRequest.Builder question =
-        ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
-            .setTargetTimes(request.topics());
-    try {
-      return CompletableFuture.completedFuture(ask(leader, question, timeoutMs()).data());
-    } catch (KafkaException e) {
-      return CompletableFuture.failedFuture(e);
+  private ApiMessage send(Node broker, ApiMessage request, short newestVersion) {
+    if (request instanceof OffsetFetchRequestData fetch) {
+      // Before Kafka 3.0 its fields were others, which the library translates.
+      OffsetFetchResponse answer =
+          (OffsetFetchResponse)
+              ask(broker, OffsetFetchRequest.Builder.forTopicNames(fetch, false), timeoutMs());
+      return new OffsetFetchResponseData()
+          .setGroups(fetch.groups().stream().map(each -> answer.group(each.groupId())).toList());
     }
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    AbstractRequest.Builder<?> question =
+        new AbstractRequest.Builder<>(api, api.oldestVersion(), newestVersion) {
+          @Override
+          public AbstractRequest build(short version) {
+            ByteBufferAccessor bytes = MessageUtil.toByteBufferAccessor(request, version);
+            return AbstractRequest.parseRequest(api, version, bytes).request;
+          }
+        };
+    return ask(broker, question, timeoutMs()).data();
   }
 
   @Override

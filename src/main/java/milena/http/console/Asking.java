@@ -116,7 +116,7 @@ final class Asking {
 
   /** Asks the cluster about groups, in the same way. */
   static GroupSurvey groups(ClusterAccess cluster) {
-    return new GroupSurvey(impatient(cluster), cluster::image);
+    return new GroupSurvey(impatient(cluster), offsets(cluster));
   }
 
   private static RequestSender impatient(ClusterAccess cluster) {

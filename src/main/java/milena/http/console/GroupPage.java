@@ -85,9 +85,11 @@ record GroupPage(
           503, "Broker " + coordinator + ", which coordinates the group, doesn't answer.");
     }
     GroupDescription group = found.get();
-    HttpFailure.check(group.error().code(), null);
+    if (!group.isUnknown()) {
+      HttpFailure.check(group.error().error().code(), null);
+    }
     GroupLag lag = Asking.one(survey.lag(group));
-    if (!group.exists() && lag.partitions().isEmpty()) {
+    if (group.isUnknown() && lag.partitions().isEmpty()) {
       throw HttpFailure.notFound("The group " + name);
     }
     Rows<PartitionLag> page = Rows.of(lag.partitions(), query, COLUMNS, "partition");

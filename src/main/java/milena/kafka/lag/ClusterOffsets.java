@@ -18,6 +18,7 @@ import milena.kafka.api.data.ReaderQuestion;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
@@ -56,10 +57,10 @@ public final class ClusterOffsets {
     this.leaders = () -> leadersIn(images.get());
   }
 
-  /** For a client, which has looked up the ids of the leaders. */
-  public ClusterOffsets(RequestSender brokers, Map<TopicPartition, Integer> known) {
+  /** For a client, which has looked up the leaders. */
+  public ClusterOffsets(RequestSender brokers, Map<TopicPartition, Node> known) {
     this.brokers = brokers;
-    this.leaders = () -> partition -> known.getOrDefault(partition, PartitionImage.NO_LEADER);
+    this.leaders = () -> partition -> known.getOrDefault(partition, Node.noNode()).id();
   }
 
   /** The committed offsets of each of these groups, which the broker coordinates. */
@@ -116,6 +117,9 @@ public final class ClusterOffsets {
       DescribeShareGroupOffsetsResponseData response) {
     Map<String, Map<TopicPartition, Long>> groups = new HashMap<>();
     for (DescribeShareGroupOffsetsResponseGroup group : response.groups()) {
+      if (group.errorCode() != Errors.NONE.code()) {
+        continue;
+      }
       Map<TopicPartition, Long> offsets = new HashMap<>();
       for (var topic : group.topics()) {
         for (var partition : topic.partitions()) {

@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /** Asks one coordinator to describe groups. Each type of group has an API of its own for that. */
 record DescribeRequests(RequestSender brokers, int coordinator) {
@@ -66,7 +67,8 @@ record DescribeRequests(RequestSender brokers, int coordinator) {
   private GroupDescription classic(DescribedGroup group) {
     return new GroupDescription(
         new GroupListing(group.groupId(), GroupType.CLASSIC, group.groupState(), coordinator),
-        Errors.forCode(group.errorCode()),
+        new ApiError(Errors.forCode(group.errorCode())),
+        group.protocolType(),
         group.protocolData(),
         each(group.members(), DescribeRequests::member));
   }
@@ -103,7 +105,8 @@ record DescribeRequests(RequestSender brokers, int coordinator) {
   private GroupDescription consumer(ConsumerGroupDescribeResponseData.DescribedGroup group) {
     return new GroupDescription(
         new GroupListing(group.groupId(), GroupType.CONSUMER, group.groupState(), coordinator),
-        Errors.forCode(group.errorCode()),
+        new ApiError(group.errorCode(), group.errorMessage()),
+        "",
         group.assignorName(),
         each(group.members(), DescribeRequests::member));
   }
@@ -129,7 +132,8 @@ record DescribeRequests(RequestSender brokers, int coordinator) {
   private GroupDescription share(ShareGroupDescribeResponseData.DescribedGroup group) {
     return new GroupDescription(
         new GroupListing(group.groupId(), GroupType.SHARE, group.groupState(), coordinator),
-        Errors.forCode(group.errorCode()),
+        new ApiError(group.errorCode(), group.errorMessage()),
+        "",
         group.assignorName(),
         each(group.members(), DescribeRequests::member));
   }
@@ -146,7 +150,8 @@ record DescribeRequests(RequestSender brokers, int coordinator) {
     Map<String, List<String>> sources = sources(group.topology());
     return new GroupDescription(
         new GroupListing(group.groupId(), GroupType.STREAMS, group.groupState(), coordinator),
-        Errors.forCode(group.errorCode()),
+        new ApiError(group.errorCode(), group.errorMessage()),
+        "",
         "",
         each(group.members(), member -> member(member, sources)));
   }
@@ -155,7 +160,7 @@ record DescribeRequests(RequestSender brokers, int coordinator) {
   private static Map<String, List<String>> sources(
       StreamsGroupDescribeResponseData.Topology topology) {
     Map<String, List<String>> sources = new HashMap<>();
-    if (topology != null) {
+    if (topology != null && topology.subtopologies() != null) {
       for (var part : topology.subtopologies()) {
         List<String> topics = new ArrayList<>(part.sourceTopics());
         part.repartitionSourceTopics().forEach(topic -> topics.add(topic.name()));

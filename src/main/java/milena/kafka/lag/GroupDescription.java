@@ -4,15 +4,17 @@ import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /**
  * A group of any type as its coordinator describes it.
  *
  * @param error why there is no description, or NONE
+ * @param protocol what the members of a classic group speak, such as {@code connect}; may be empty
  * @param assignor empty if unknown
  */
 public record GroupDescription(
-    GroupListing listing, Errors error, String assignor, List<Member> members) {
+    GroupListing listing, ApiError error, String protocol, String assignor, List<Member> members) {
 
   /** The state of a classic group that doesn't exist. */
   private static final String DEAD = "Dead";
@@ -30,8 +32,13 @@ public record GroupDescription(
       Collection<TopicPartition> partitions,
       boolean awaited) {}
 
-  /** Whether the coordinator knows the group. */
+  /** Whether this describes a group, and is no error. */
   public boolean exists() {
-    return error == Errors.NONE && !listing.state().equals(DEAD);
+    return error.isSuccess() && !isUnknown();
+  }
+
+  /** Whether the coordinator says that it has no such group. */
+  public boolean isUnknown() {
+    return error.is(Errors.GROUP_ID_NOT_FOUND) || error.isSuccess() && listing.state().equals(DEAD);
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.common.PartitionOrder;
@@ -61,6 +62,11 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
     all.addAll(positions.keySet());
     members.forEach(member -> all.addAll(member.partitions()));
     return all;
+  }
+
+  /** The lag in some of the partitions. */
+  public GroupLag only(Predicate<PartitionLag> which) {
+    return new GroupLag(group, partitions.stream().filter(which).toList());
   }
 
   /** The records to read in all partitions whose lag is known. */

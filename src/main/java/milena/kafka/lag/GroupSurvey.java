@@ -11,11 +11,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import milena.kafka.api.RequestSender;
 import milena.kafka.lag.GroupDescription.Member;
-import milena.metadata.ClusterImage;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -42,11 +40,11 @@ public final class GroupSurvey {
   private final ClusterOffsets offsets;
 
   /**
-   * @param brokers reaches all brokers, with the permissions of whoever will see the answers
+   * @param brokers reaches the coordinators, with the permissions of whoever will see the answers
    */
-  public GroupSurvey(RequestSender brokers, Supplier<ClusterImage> image) {
+  public GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
     this.brokers = brokers;
-    this.offsets = new ClusterOffsets(brokers, image);
+    this.offsets = offsets;
   }
 
   /** The groups of one coordinator. Fails if it doesn't answer. */
@@ -78,8 +76,8 @@ public final class GroupSurvey {
   }
 
   /**
-   * Describes a group of any type; one that doesn't exist is a dead classic one. Empty if the
-   * coordinator doesn't answer.
+   * Describes a group of any type; one that doesn't exist is a dead classic one, with the
+   * coordinator's words for that if it has any. Empty if the coordinator doesn't answer.
    */
   public CompletionStage<Optional<GroupDescription>> find(int coordinator, String name) {
     CompletionStage<Optional<GroupDescription>> found =
@@ -94,12 +92,24 @@ public final class GroupSurvey {
   /** Tries another type if the coordinator has said that it doesn't know the group. */
   private CompletionStage<Optional<GroupDescription>> findAs(
       GroupType type, Optional<GroupDescription> before) {
-    if (before.isEmpty() || before.get().exists() || before.get().error() != Errors.NONE) {
+    if (before.isEmpty() || !before.get().isUnknown()) {
       return CompletableFuture.completedFuture(before);
     }
     GroupListing group = before.get().listing();
     return describe(new Batch(group.coordinator(), type), List.of(group.name()))
-        .thenApply(all -> all.stream().filter(GroupDescription::exists).findAny().or(() -> before));
+        .thenApply(
+            all -> all.stream().findAny().map(next -> better(before.get(), next)).or(() -> before));
+  }
+
+  private static GroupDescription better(GroupDescription unknown, GroupDescription next) {
+    if (next.error().is(Errors.UNSUPPORTED_VERSION)) {
+      return unknown;
+    } else if (!next.isUnknown()) {
+      return next;
+    }
+    return unknown.error().isFailure()
+        ? unknown
+        : new GroupDescription(unknown.listing(), next.error(), "", "", List.of());
   }
 
   private CompletionStage<List<GroupDescription>> describe(Batch batch, List<String> names) {
@@ -150,7 +160,8 @@ public final class GroupSurvey {
     return offsets.paces(lag.questions()).thenApply(lag::with);
   }
 
-  private CompletionStage<Map<String, Map<TopicPartition, Long>>> positions(
+  /** The offsets from which groups go on, by name. A group whose request fails is left out. */
+  public CompletionStage<Map<String, Map<TopicPartition, Long>>> positions(
       Collection<GroupListing> groups) {
     return inBatches(
         groups,

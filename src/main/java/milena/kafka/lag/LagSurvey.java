@@ -50,8 +50,8 @@ final class LagSurvey {
    */
   LagSurvey(int coordinator, RequestSender brokers, ImageSource images, LongSupplier wallMs) {
     this.coordinator = coordinator;
-    this.groups = new GroupSurvey(brokers, images::current);
     this.offsets = new ClusterOffsets(brokers, images::current);
+    this.groups = new GroupSurvey(brokers, offsets);
     this.wallMs = wallMs;
   }
 

@@ -2,20 +2,25 @@ package milena.cli.client.groups;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.BrokerQuestions;
 import milena.cli.client.ClientCommand;
+import milena.cli.client.CommandFailure;
 import milena.cli.client.Json;
+import milena.cli.client.Positions;
 import milena.cli.client.Rows;
 import milena.cli.client.Topics;
 import milena.kafka.api.data.ReaderQuestion;
+import milena.kafka.lag.ClusterOffsets;
 import milena.kafka.lag.GroupDescription;
 import milena.kafka.lag.GroupDescription.Member;
 import milena.kafka.lag.GroupLag;
 import milena.kafka.lag.GroupListing;
 import milena.kafka.lag.PartitionLag;
 import milena.kafka.lag.Standing;
-import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
@@ -40,42 +45,66 @@ final class DescribeGroupCommand extends ClientCommand {
 
   @Override
   protected void run() throws InterruptedException {
-    Admin admin = admin();
-    BrokerChecks.requireGroups(admin);
-    GroupDescription described = GroupLookup.find(admin, group);
-    show(described, measured(admin, described));
+    BrokerChecks.requireGroups(admin());
+    try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
+      GroupDescription described = new CoordinatorQuestions(brokers, group).describe();
+      if (!List.of("", ConsumerProtocol.PROTOCOL_TYPE).contains(described.protocol())) {
+        throw new CommandFailure(
+            "GroupId %s is not a consumer group (%s).".formatted(group, described.protocol()));
+      }
+      show(described, measured(brokers, described));
+    }
   }
 
   /** The first question makes the leaders measure, and the second gets the result. */
-  private GroupLag measured(Admin admin, GroupDescription described) throws InterruptedException {
-    GroupLag first = GroupLookup.lag(admin, described);
+  private GroupLag measured(BrokerQuestions brokers, GroupDescription described)
+      throws InterruptedException {
+    GroupLag first = lag(brokers, described);
     Map<TopicPartition, ReaderQuestion> questions = questions(first);
-    if (questions.isEmpty()) {
+    Map<TopicPartition, Node> leaders = Topics.leaders(admin(), topics(questions.keySet()));
+    leaders.keySet().retainAll(questions.keySet());
+    ClusterOffsets offsets = new ClusterOffsets(brokers.to(leaders.values()), leaders);
+    if (offsets.paces(questions).toCompletableFuture().join().isEmpty()) {
       return first;
     }
-    List<String> topics = questions.keySet().stream().map(TopicPartition::topic).toList();
-    Map<TopicPartition, Node> leaders = Topics.leaders(admin, topics);
-    leaders.keySet().retainAll(questions.keySet());
-    try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
-      if (brokers.paces(leaders, questions).isEmpty()) {
-        return first;
-      }
-      Thread.sleep(MEASURING_MS);
-      GroupLag second = GroupLookup.lag(admin, described);
-      return second.with(brokers.paces(leaders, questions(second)));
+    Thread.sleep(MEASURING_MS);
+    GroupLag second = lag(brokers, described);
+    return second.with(offsets.paces(questions(second)).toCompletableFuture().join());
+  }
+
+  /** The admin client finds the ends: it follows leaders, and fails where a topic is forbidden. */
+  private GroupLag lag(BrokerQuestions brokers, GroupDescription described)
+      throws InterruptedException {
+    GroupListing listing = described.listing();
+    Map<TopicPartition, Long> positions =
+        new CoordinatorQuestions(brokers, group).positions(listing);
+    Set<TopicPartition> all = GroupLag.partitionsOf(described.members(), positions);
+    if (listing.type() == GroupType.STREAMS) {
+      // A task has its number in all topics of its subtopology, but some may have fewer partitions.
+      all.retainAll(Topics.partitions(Topics.describe(admin(), topics(all))).keySet());
     }
+    GroupLag lag =
+        GroupLag.of(listing, described.members(), positions, Positions.ends(admin(), all));
+    return lag.only(each -> all.contains(each.name()));
+  }
+
+  private static List<String> topics(Set<TopicPartition> partitions) {
+    return partitions.stream().map(TopicPartition::topic).toList();
   }
 
   /** Only partitions with a reader are worth the wait. */
   private static Map<TopicPartition, ReaderQuestion> questions(GroupLag lag) {
-    List<PartitionLag> read =
-        lag.partitions().stream().filter(each -> lag.reader(each) != null).toList();
-    return new GroupLag(lag.group(), read).questions();
+    return lag.only(each -> lag.reader(each) != null).questions();
   }
 
   private void show(GroupDescription described, GroupLag lag) {
     GroupListing listing = lag.group();
-    String assignor = described.assignor();
+    String assignor =
+        switch (listing.type()) {
+          case SHARE -> "";
+          case STREAMS -> "sticky"; // which the protocol doesn't name
+          default -> described.assignor();
+        };
     int members = described.members().size();
     Rows partitions = table(lag);
     Rows standings = new Rows("client", "host", "standing");

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
@@ -110,7 +111,7 @@ public final class GroupsCommand extends ClusterCommandGroup {
     protected void run() {
       Admin admin = admin();
       BrokerChecks.requireGroups(admin);
-      Map<TopicPartition, Long> committed = GroupLookup.committed(admin, group);
+      Map<TopicPartition, Long> committed = committed(admin);
       Map<TopicPartition, OffsetReset.Range> ranges =
           Positions.ranges(admin, partitions(admin, committed));
       Map<TopicPartition, Long> wanted =
@@ -146,6 +147,14 @@ public final class GroupsCommand extends ClusterCommandGroup {
           say("Nothing was changed. Add --execute to commit these offsets.");
         }
       }
+    }
+
+    private Map<TopicPartition, Long> committed(Admin admin) {
+      return await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+          .entrySet()
+          .stream()
+          .filter(each -> each.getValue() != null)
+          .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().offset()));
     }
 
     private List<TopicPartition> partitions(Admin admin, Map<TopicPartition, Long> committed) {
