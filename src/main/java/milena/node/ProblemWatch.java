@@ -43,8 +43,8 @@ final class ProblemWatch {
     this.state = state;
     this.absences = new Absences(core.problems(), () -> core.log().voters().keySet());
     this.links = network.map(each -> each.linkCheck(core.problems()));
-    network.map(BrokerNetwork::failingClients).ifPresent(clients::add);
-    port.map(NodePort::failingClients).ifPresent(clients::add);
+    network.ifPresent(each -> clients.add(each.server().failingClients()));
+    port.ifPresent(each -> clients.add(each.server().failingClients()));
     this.disks = new DiskWatch(core.problems());
     if (core.config().isBroker()) {
       directories.addAll(core.config().directories().logs());

@@ -196,7 +196,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     return NodeExecutors.of(
         core,
         network.map(BrokerNetwork::eventLoops).orElse(List.of()),
-        network.map(BrokerNetwork::ports).orElse(List.of()));
+        network.map(each -> List.copyOf(each.server().addresses().values())).orElse(List.of()));
   }
 
   /** The access to brokers for streams in this JVM; empty until the broker is up. */

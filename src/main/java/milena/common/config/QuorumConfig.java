@@ -1,7 +1,6 @@
 package milena.common.config;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,7 +80,7 @@ public record QuorumConfig(
     }
     check(layers, nodeId, roles, voters, problems);
     return new QuorumConfig(
-        voters.values().stream().sorted(Comparator.comparingInt(Voter::id)).toList(),
+        List.copyOf(voters.values()),
         bootstrap,
         layers.flag("controller.quorum.auto.join.enable"),
         layers.integer("controller.quorum.election.timeout.ms"),

@@ -42,35 +42,21 @@ public final class SaslLogin {
     TOKENS
   }
 
-  /** The mechanisms, each with the longest time between logins in ms; 0 for no limit. */
   private final Map<String, Long> mechanisms;
-
-  /** The session that this login renews; null for a connection's first login. */
   private final SaslSession renewed;
-
   private Stage stage;
   private String mechanism;
   private boolean bareTokens;
 
-  private SaslLogin(Map<String, Long> mechanisms, SaslSession renewed, Stage stage) {
-    this.mechanisms = mechanisms;
-    this.renewed = renewed;
-    this.stage = stage;
-  }
-
   /**
-   * A connection's first login.
-   *
    * @param mechanisms the enabled ones in order, each with the longest time between logins in ms; 0
    *     for no limit
+   * @param renewed the session that this login prolongs; null for a connection's first login
    */
-  public static SaslLogin first(Map<String, Long> mechanisms) {
-    return new SaslLogin(mechanisms, null, Stage.VERSIONS_OR_HANDSHAKE);
-  }
-
-  /** A login that prolongs a session. */
-  public static SaslLogin renewal(Map<String, Long> mechanisms, SaslSession session) {
-    return new SaslLogin(mechanisms, session, Stage.HANDSHAKE);
+  SaslLogin(Map<String, Long> mechanisms, SaslSession renewed) {
+    this.mechanisms = mechanisms;
+    this.renewed = renewed;
+    this.stage = renewed == null ? Stage.VERSIONS_OR_HANDSHAKE : Stage.HANDSHAKE;
   }
 
   /** Whether a request of this API may come next; to be asked before its body is parsed. */

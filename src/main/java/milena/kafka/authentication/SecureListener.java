@@ -191,12 +191,12 @@ public final class SecureListener implements AutoCloseable {
 
   /** The first login of a connection. */
   public SaslLogin login() {
-    return SaslLogin.first(limitsMs());
+    return new SaslLogin(limitsMs(), null);
   }
 
   /** A login that prolongs a session. */
   public SaslLogin renewal(SaslSession session) {
-    return SaslLogin.renewal(limitsMs(), session);
+    return new SaslLogin(limitsMs(), session);
   }
 
   /**

@@ -5,7 +5,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.sharding.typed.ShardingEnvelope;
-import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import java.time.Duration;
 import java.util.Map;
@@ -32,7 +31,6 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
-import milena.node.network.NodeSystem;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DiskWatch;
@@ -98,17 +96,13 @@ public final class BrokerActors {
             this::onDirectoryFailed,
             replication);
     this.replicas =
-        ClusterSharding.get(context.getSystem())
-            .init(
-                Entity.of(
-                        PartitionReplica.ENTITY_TYPE_KEY,
-                        entity ->
-                            PartitionReplica.create(
-                                PartitionReplica.idOf(entity.getEntityId()), host))
-                    .withEntityProps(PARTITIONS)
-                    .withRole(NodeSystem.BROKER_ROLE)
-                    .withMessageExtractor(PinnedShards.extractor())
-                    .withAllocationStrategy(PinnedShards.of(context.getSystem())));
+        PinnedShards.init(
+            context.getSystem(),
+            Entity.of(
+                    PartitionReplica.ENTITY_TYPE_KEY,
+                    entity ->
+                        PartitionReplica.create(PartitionReplica.idOf(entity.getEntityId()), host))
+                .withEntityProps(PARTITIONS));
   }
 
   /** Called when the controller's gateway, the images and the listeners exist. */

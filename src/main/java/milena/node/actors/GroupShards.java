@@ -2,14 +2,12 @@ package milena.node.actors;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.metadata.ImageSource;
 import milena.metadata.decision.ReadableMetadata;
-import milena.node.network.NodeSystem;
 
 /**
  * Lets brokers of the first release work in the same cluster. They run the coordinators of their
@@ -32,17 +30,9 @@ final class GroupShards {
               && !isServed.get()
               && !ReadableMetadata.check(now, ReadableMetadata.WITH_SECURITY).ok()
               && isServed.compareAndSet(false, true)) {
-            blocking.execute(() -> start(system));
+            blocking.execute(
+                () -> PinnedShards.init(system, Entity.of(GROUP, entity -> Behaviors.stopped())));
           }
         });
-  }
-
-  private static void start(ActorSystem<?> system) {
-    ClusterSharding.get(system)
-        .init(
-            Entity.of(GROUP, entity -> Behaviors.stopped())
-                .withRole(NodeSystem.BROKER_ROLE)
-                .withMessageExtractor(PinnedShards.extractor())
-                .withAllocationStrategy(PinnedShards.of(system)));
   }
 }

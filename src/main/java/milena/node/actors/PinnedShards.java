@@ -9,9 +9,12 @@ import akka.cluster.MemberStatus;
 import akka.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.ShardingMessageExtractor;
+import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.dispatch.Futures;
 import java.util.Map;
 import java.util.Set;
+import milena.node.network.NodeSystem;
 import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
 
@@ -23,16 +26,23 @@ import scala.concurrent.Future;
  * is the shard. Brokers are found by their role ({@link #role}), which stays the same when the
  * address changes.
  */
-public final class PinnedShards extends AbstractShardAllocationStrategy {
+final class PinnedShards extends AbstractShardAllocationStrategy {
   private final Cluster cluster;
 
   private PinnedShards(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  /** Each entity type needs its own, since Akka stops it with its shard coordinator. */
-  static PinnedShards of(ActorSystem<?> system) {
-    return new PinnedShards(Cluster.get(system.classicSystem()));
+  /** Starts sharding of an entity type on the brokers, with pinned shards. */
+  static <M> akka.actor.typed.ActorRef<ShardingEnvelope<M>> init(
+      ActorSystem<?> system, Entity<M, ShardingEnvelope<M>> entity) {
+    // Each entity type needs its own strategy, since Akka stops it with its shard coordinator.
+    return ClusterSharding.get(system)
+        .init(
+            entity
+                .withRole(NodeSystem.BROKER_ROLE)
+                .withMessageExtractor(extractor())
+                .withAllocationStrategy(new PinnedShards(Cluster.get(system.classicSystem()))));
   }
 
   /** The role that identifies a broker among the cluster's members. */

@@ -28,9 +28,9 @@ public final class KafkaNode implements Closeable {
 
   private final BrokerConfig config;
   private final List<LogDirectory> directories = new ArrayList<>();
+  private final KafkaCluster cluster = new KafkaCluster();
   private String clusterId;
-  private OffsetAndEpoch end;
-  private List<Integer> controllers;
+
   private List<MetadataEvent> events;
   private ClusterImage image = ClusterImage.EMPTY;
 
@@ -89,7 +89,6 @@ public final class KafkaNode implements Closeable {
     if (!Files.isDirectory(metadataLog()) || SegmentFiles.list(metadataLog(), ".log").isEmpty()) {
       throw new IOException("There is no metadata log of Apache Kafka in " + metadataLog());
     }
-    KafkaCluster cluster = new KafkaCluster();
     Path reading = metadataLog();
     try {
       List<Path> snapshots = SegmentFiles.list(metadataLog(), ".checkpoint");
@@ -101,8 +100,7 @@ public final class KafkaNode implements Closeable {
         reading = segment;
         cluster.readLog(SegmentFiles.map(segment));
       }
-      end = cluster.end();
-      controllers = cluster.voters();
+
       events = cluster.founding(clusterId);
       image = image.applyAll(events);
     } catch (RuntimeException e) {
@@ -136,14 +134,9 @@ public final class KafkaNode implements Closeable {
         : List.of();
   }
 
-  /** How far this node's metadata log goes. */
-  OffsetAndEpoch end() {
-    return end;
-  }
-
-  /** The ids of the cluster's controllers. */
-  List<Integer> controllers() {
-    return controllers;
+  /** What this node's metadata log says, in Kafka's terms. */
+  KafkaCluster cluster() {
+    return cluster;
   }
 
   /** The cluster as this node's metadata log tells of it. */

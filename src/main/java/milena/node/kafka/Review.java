@@ -42,10 +42,10 @@ public record Review(List<String> obstacles, List<String> losses) {
                 + " was not closed cleanly: start Kafka once more, and stop it with SIGTERM.");
       }
     }
-    if (node.config().quorum().voters().size() < 2 && node.controllers().size() > 1) {
+    if (node.config().quorum().voters().size() < 2 && node.cluster().voters().size() > 1) {
       obstacles.add(
           "The cluster has the controllers "
-              + node.controllers()
+              + node.cluster().voters()
               + ": list all of them in controller.quorum.voters, as id@host:port.");
     }
     List<TopicImage> topics = new ArrayList<>(node.image().topics().values());

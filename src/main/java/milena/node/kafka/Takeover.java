@@ -37,7 +37,7 @@ public final class Takeover {
           new RaftSettings(node.config().nodeId(), List.of(node.config().nodeId()), unfinished),
           node.events());
       if (node.config().quorum().voters().size() > 1) {
-        ImportedLog.mark(unfinished, node.end());
+        ImportedLog.mark(unfinished, node.cluster().end());
       }
       Files.move(
           unfinished.resolve(RaftSettings.DIRECTORY), metadata, StandardCopyOption.ATOMIC_MOVE);

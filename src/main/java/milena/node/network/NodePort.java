@@ -8,7 +8,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +27,6 @@ import milena.kafka.client.NodeDialer;
 import milena.kafka.server.KafkaServer;
 import milena.kafka.server.NodeConnections;
 import milena.kafka.server.ServerConfig;
-import milena.kafka.server.limits.FailingClients;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Remoting;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -59,7 +57,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   /**
    * Starts to bind the port on another thread.
    *
-   * @param atStart what tools are served until {@link #serve}
+   * @param atStart what tools are served until the {@link #server} gets other APIs
    * @throws StartFailure when the port is taken, or a further controller listener can't be secured
    */
   public NodePort(NodeConfig config, NodeSecurity security, Supplier<ApiRegistry> atStart) {
@@ -171,24 +169,9 @@ public final class NodePort implements NodeConnections, AutoCloseable {
     return new NodeDialer(loop(bound), security.client(), security, dialling);
   }
 
-  /** Serves Kafka's tools from now on. */
-  public void serve(ApiRegistry apis) {
-    server.join().serve(apis);
-  }
-
-  /** The counts of tools and nodes that fail at this port. */
-  public FailingClients failingClients() {
-    return server.join().failingClients();
-  }
-
-  /** The bound address of each listener, by name. */
-  public Map<String, InetSocketAddress> addresses() {
-    return server.join().addresses();
-  }
-
-  /** Refuses new connections, which tells other nodes that this run has ended. */
-  void refuse() {
-    server.join().pause();
+  /** The server at this port, for tools and nodes. Waits until it is bound. */
+  public KafkaServer server() {
+    return server.join();
   }
 
   /** Closes the port, even if it is still being bound. */

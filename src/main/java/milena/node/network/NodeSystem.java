@@ -13,14 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.StartFailure;
-import milena.node.actors.PinnedShards;
 import milena.node.settings.Remoting;
 
 /** Starts a node's actor system, named {@code milena}. */
 public final class NodeSystem {
   public static final String NAME = "milena";
 
-  /** The role of all brokers; see also {@link PinnedShards#role}. */
+  /** The role of all brokers. Each has another, too, with its id. */
   public static final String BROKER_ROLE = "broker";
 
   private static final ClassLoader CLASS_PATH = NodeSystem.class.getClassLoader();

@@ -100,7 +100,7 @@ final class RemotingSockets extends AbstractActor {
   }
 
   private void onUnbind() {
-    port.refuse();
+    port.server().pause(); // refused connections tell other nodes that this run has ended
     getSender().tell(Tcp.Unbound$.MODULE$, getSelf());
   }
 

@@ -2,7 +2,6 @@ package milena.node.serving;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,6 @@ import milena.kafka.client.LinkCheck;
 import milena.kafka.lag.LagMetrics;
 import milena.kafka.lag.TopicMetrics;
 import milena.kafka.server.KafkaServer;
-import milena.kafka.server.limits.FailingClients;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
 import milena.node.actors.BrokerActors;
@@ -105,13 +103,13 @@ public final class BrokerNetwork {
 
   /** This broker's name for other brokers; empty if a plug-in gives names. */
   private Optional<KafkaPrincipal> ownPrincipal() {
-    SecureListener listener = security(config.listeners().interBroker());
+    SecureListener listener = server().security(config.listeners().interBroker());
     return listener == null ? Optional.of(KafkaPrincipal.ANONYMOUS) : listener.ownPrincipal();
   }
 
   /** Secures connections to other brokers; null if they need no security. */
   private ClientSecurity clientSecurity() {
-    SecureListener listener = security(config.listeners().interBroker());
+    SecureListener listener = server().security(config.listeners().interBroker());
     return listener == null ? null : listener.client();
   }
 
@@ -135,10 +133,10 @@ public final class BrokerNetwork {
     }
   }
 
-  private synchronized void acceptClients() throws ExecutionException, InterruptedException {
+  private synchronized void acceptClients() {
     acceptsClients = true;
     try {
-      server.get().resume();
+      server().resume();
     } catch (IOException e) {
       throw new StartFailure(e.getMessage(), e);
     }
@@ -157,14 +155,14 @@ public final class BrokerNetwork {
     ownPrincipal().ifPresent(self -> authorizer.requireReplication(core.images().current(), self));
     started = authorizer.start(core, advertised, config.listeners().interBroker());
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
-    apis = wiring.table(telemetry, new ServerCertificates(server.get()));
+    apis = wiring.table(telemetry, new ServerCertificates(server()));
     wiring.startActors();
     ApiRegistry forClients = apis.forClients();
-    quotas.start(server.get(), core.images());
-    server.get().show(core.metrics());
-    server.get().serve(forClients);
+    quotas.start(server(), core.images());
+    server().show(core.metrics());
+    server().serve(forClients);
     open.complete(forClients);
-    DynamicListeners.follow(server.get(), parts, images);
+    DynamicListeners.follow(server(), parts, images);
     return localBroker(parts);
   }
 
@@ -210,19 +208,14 @@ public final class BrokerNetwork {
     return new LinkCheck(connections, config.listeners().interBroker(), problems);
   }
 
-  /** The counts of clients that fail, also at the console. */
-  public FailingClients failingClients() {
-    return server.join().failingClients();
+  /** The server of the listeners. Waits until they are bound. */
+  public KafkaServer server() {
+    return server.join();
   }
 
   /** Judges clients; empty if they may do everything, or before the node is up. */
   Optional<Authorizer> authorizer() {
     return started;
-  }
-
-  /** The security of a listener; null if it is open to all. */
-  SecureListener security(String listenerName) {
-    return server.join().security(listenerName);
   }
 
   public Map<String, Endpoint> advertised() {
@@ -231,24 +224,20 @@ public final class BrokerNetwork {
 
   /** The listeners and their addresses for the log. */
   public String description() {
-    return KafkaListeners.describe(server.join().addresses());
+    return KafkaListeners.describe(server().addresses());
   }
 
   /** An event loop for in-process requests, which have no connection. */
   private ScheduledExecutorService eventLoop() {
-    return server.join().eventLoops().iterator().next();
+    return server().eventLoops().iterator().next();
   }
 
   /** The event loops of listeners and connections. */
   public List<Executor> eventLoops() {
     List<Executor> loops = new ArrayList<>();
-    server.join().eventLoops().forEach(loops::add);
+    server().eventLoops().forEach(loops::add);
     connections.eventLoops().forEach(loops::add);
     return loops;
-  }
-
-  public List<InetSocketAddress> ports() {
-    return List.copyOf(server.join().addresses().values());
   }
 
   /** Closes the ports, even if they are still being bound. */

@@ -100,7 +100,7 @@ final class ControllerWiring {
       Address own =
           new Address(
               Remoting.reachable(told.host()),
-              told.port() == 0 ? port.addresses().get(listener).getPort() : told.port());
+              told.port() == 0 ? port.server().addresses().get(listener).getPort() : told.port());
       return new Controllers(Map.of(config.nodeId(), own), config.nodeId());
     }
     Map<Integer, Address> addresses = new TreeMap<>();

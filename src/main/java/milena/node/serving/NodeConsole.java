@@ -60,7 +60,9 @@ public final class NodeConsole {
         user -> access.apply(authorizer, user),
         withPasswords.map(
             each ->
-                new PasswordLogin(network.security(each.listener()), network.failingClients())));
+                new PasswordLogin(
+                    network.server().security(each.listener()),
+                    network.server().failingClients())));
   }
 
   /** The first listener that isn't there for the brokers, if there is one. */

@@ -82,7 +82,7 @@ public final class NodeNetwork implements AutoCloseable {
               Optional<Authorizer> judge =
                   broker.isPresent() ? broker.get().authorizer() : startAuthorizer(core);
               ApiRegistry apis = ControllerWiring.of(core, peers, port.orElseThrow(), judge);
-              port.orElseThrow().serve(apis);
+              port.orElseThrow().server().serve(apis);
               return tools.complete(apis);
             })
         .whenComplete(

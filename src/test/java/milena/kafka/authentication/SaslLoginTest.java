@@ -38,7 +38,7 @@ public class SaslLoginTest extends JUnitSuite {
   public SaslLoginTest() {
     mechanisms.put("PLAIN", 0L);
     mechanisms.put("SCRAM-SHA-256", 60_000L);
-    login = SaslLogin.first(mechanisms);
+    login = new SaslLogin(mechanisms, null);
   }
 
   private static SaslHandshakeRequestData mechanism(String name) {
@@ -114,7 +114,7 @@ public class SaslLoginTest extends JUnitSuite {
   }
 
   private long lifetimeMs(String mechanism, Accepted accepted) {
-    SaslLogin each = SaslLogin.first(mechanisms);
+    SaslLogin each = new SaslLogin(mechanisms, null);
     each.handshake(mechanism(mechanism), (short) 1);
     Finish finish = (Finish) each.evaluated(accepted, NOW_MS);
     long told = ((SaslAuthenticateResponseData) finish.response()).sessionLifetimeMs();
@@ -141,7 +141,7 @@ public class SaslLoginTest extends JUnitSuite {
   @Test
   public void aLaterLoginMustNameTheSameUserAndMechanism() {
     SaslSession session = new SaslSession("SCRAM-SHA-256", ANN, OptionalLong.of(60_000));
-    SaslLogin again = SaslLogin.renewal(mechanisms, session);
+    SaslLogin again = new SaslLogin(mechanisms, session);
     assertEquals(List.of(ApiKeys.SASL_HANDSHAKE), expected(again));
     again.handshake(mechanism("SCRAM-SHA-256"), (short) 1);
     assertTrue(again.evaluated(accepted(ANN), NOW_MS) instanceof Finish);
@@ -149,7 +149,7 @@ public class SaslLoginTest extends JUnitSuite {
         "Cannot change principals during re-authentication from User.ann: User.bob",
         refusal(again.evaluated(accepted(BOB), NOW_MS)));
 
-    SaslLogin other = SaslLogin.renewal(mechanisms, session);
+    SaslLogin other = new SaslLogin(mechanisms, session);
     other.handshake(mechanism("PLAIN"), (short) 1);
     assertEquals(
         "SASL mechanism 'PLAIN' requested by client is not supported for re-authentication of"

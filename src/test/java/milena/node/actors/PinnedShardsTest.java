@@ -7,7 +7,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.ShardingMessageExtractor;
-import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import akka.cluster.typed.Cluster;
@@ -49,18 +48,16 @@ public class PinnedShardsTest extends JUnitSuite {
       Cluster cluster = Cluster.get(system);
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
       ActorRef<ShardingEnvelope<String>> region =
-          ClusterSharding.get(system)
-              .init(
-                  Entity.of(
-                          key,
-                          context ->
-                              Behaviors.receiveMessage(
-                                  message -> {
-                                    met.complete(context.getEntityId() + " " + message);
-                                    return Behaviors.same();
-                                  }))
-                      .withMessageExtractor(PinnedShards.extractor())
-                      .withAllocationStrategy(PinnedShards.of(system)));
+          PinnedShards.init(
+              system,
+              Entity.of(
+                  key,
+                  context ->
+                      Behaviors.receiveMessage(
+                          message -> {
+                            met.complete(context.getEntityId() + " " + message);
+                            return Behaviors.same();
+                          })));
       region.tell(new ShardingEnvelope<>("5/x", "hello"));
       assertEquals("5/x hello", met.get(30, TimeUnit.SECONDS));
     } finally {
