@@ -1,5 +1,6 @@
 package milena.common;
 
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -16,6 +17,11 @@ public record Outcome(short errorCode, String message) {
 
   public static Outcome of(Errors error, String message) {
     return new Outcome(error.code(), message);
+  }
+
+  /** The failure that Kafka's exception stands for. */
+  public static Outcome of(ApiException failure) {
+    return of(Errors.forException(failure), failure.getMessage());
   }
 
   public boolean ok() {

@@ -28,11 +28,21 @@ public record ConfigChange(ConfigResource resource, boolean replace, List<Op> op
     }
   }
 
-  /** The type of a change; append and subtract apply to lists. */
+  /** The type of a change, in the order of the protocol's codes. The last two apply to lists. */
   public enum Kind {
     SET,
     DELETE,
     APPEND,
-    SUBTRACT
+    SUBTRACT;
+
+    /** The protocol's code. */
+    public byte id() {
+      return (byte) ordinal();
+    }
+
+    /** Null for an unknown code. */
+    public static Kind forId(byte id) {
+      return id >= 0 && id < values().length ? values()[id] : null;
+    }
   }
 }

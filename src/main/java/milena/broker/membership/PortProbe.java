@@ -11,18 +11,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import milena.broker.controller.NodeProbe;
 
-/** Connects to a node's port, which works even if the process is busy or paused. */
-public final class PortProbe implements NodeProbe {
+/**
+ * Connects to a node's port, which works even if the process is busy or paused.
+ *
+ * @param blocking runs what may block
+ */
+public record PortProbe(Executor blocking) implements NodeProbe {
   private static final int TIMEOUT_MS = 500;
-
-  private final Executor blocking;
-
-  /**
-   * @param blocking runs what may block
-   */
-  public PortProbe(Executor blocking) {
-    this.blocking = blocking;
-  }
 
   @Override
   public CompletionStage<Finding> probe(String host, int port) {

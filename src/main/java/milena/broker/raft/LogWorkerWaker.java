@@ -8,25 +8,16 @@ import java.util.concurrent.CountDownLatch;
  * Saves a second when a node stops. Ratis's log worker notices the stop only when its wait for work
  * times out. This class interrupts that wait when all entries are applied and the snapshot is
  * taken. If a later Ratis names its thread differently, a stop takes the second again.
+ *
+ * @param group the threads of one Ratis server
+ * @param machineClosed reached when the state machine is closed
  */
-final class LogWorkerWaker {
+record LogWorkerWaker(ThreadGroup group, CountDownLatch machineClosed) {
   private static final String WORKER = "-SegmentedRaftLogWorker";
   private static final int ATTEMPTS = 50;
 
   /** The time Ratis needs between closing its state machine and its log worker. */
   private static final long BEFORE_ATTEMPT_MS = 20;
-
-  private final ThreadGroup group;
-  private final CountDownLatch machineClosed;
-
-  /**
-   * @param group the threads of one Ratis server
-   * @param machineClosed reached when the state machine is closed
-   */
-  LogWorkerWaker(ThreadGroup group, CountDownLatch machineClosed) {
-    this.group = group;
-    this.machineClosed = machineClosed;
-  }
 
   /** Waits for the close on its own thread. */
   void watchClose() {

@@ -1,105 +1,82 @@
 package milena.kafka.api;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import milena.kafka.api.ServedFeatures.Feature;
+import org.apache.kafka.common.feature.Features;
+import org.apache.kafka.common.feature.SupportedVersionRange;
+import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
-import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
-import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 
-/** ApiVersions: lists the APIs and versions that this node serves. */
-public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestData> {
-  private static final Pattern SOFTWARE =
-      Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
-
-  private final Set<ApiKeys> others;
-  private final Supplier<ServedFeatures> features;
-
-  ApiVersionsHandler(Set<ApiKeys> others, Supplier<ServedFeatures> features) {
-    this.others = others;
-    this.features = features;
-  }
+/**
+ * ApiVersions: lists the APIs and versions that this node serves.
+ *
+ * @param others the served APIs but this one
+ */
+public record ApiVersionsHandler(Set<ApiKeys> others, Supplier<ServedFeatures> features)
+    implements ApiHandler<ApiVersionsRequestData> {
+  /** The first version that names the client's software, and lists features. */
+  private static final short WITH_FEATURES = 3;
 
   @Override
   public CompletionStage<ApiVersionsResponseData> handle(
       RequestContext context, ApiVersionsRequestData request) {
-    if (context.apiVersion() >= 3) {
-      if (!valid(request.clientSoftwareName()) || !valid(request.clientSoftwareVersion())) {
-        return CompletableFuture.completedFuture(
-            new ApiVersionsResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
-      }
-      context
-          .connection()
-          .clientSoftware(request.clientSoftwareName(), request.clientSoftwareVersion());
+    short version = context.apiVersion();
+    if (!new ApiVersionsRequest(request, version).isValid()) {
+      return CompletableFuture.completedFuture(
+          new ApiVersionsResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
+    } else if (version < WITH_FEATURES) {
+      return CompletableFuture.completedFuture(new ApiVersionsResponseData().setApiKeys(apis()));
     }
-    return CompletableFuture.completedFuture(served(context.apiVersion()));
+    context
+        .connection()
+        .clientSoftware(request.clientSoftwareName(), request.clientSoftwareVersion());
+    return CompletableFuture.completedFuture(withFeatures(version));
   }
 
   /** The response to an unsupported version, in version 0: every client reads it (KIP-511). */
   public ApiVersionsResponseData unsupportedVersion() {
-    return apis().setErrorCode(Errors.UNSUPPORTED_VERSION.code());
+    return new ApiVersionsResponseData()
+        .setApiKeys(apis())
+        .setErrorCode(Errors.UNSUPPORTED_VERSION.code());
   }
 
-  private ApiVersionsResponseData served(short version) {
-    ApiVersionsResponseData response = apis();
-    if (version >= 3) {
-      ServedFeatures served = features.get();
-      for (Feature feature : served.features()) {
-        // Before version 4 a lowest level of 0 breaks clients (KAFKA-17011).
-        if (version >= 4 || feature.minVersion() > 0) {
-          response
-              .supportedFeatures()
-              .add(
-                  new SupportedFeatureKey()
-                      .setName(feature.name())
-                      .setMinVersion(feature.minVersion())
-                      .setMaxVersion(feature.maxVersion()));
-        }
-        if (feature.finalizedLevel() > 0) {
-          response
-              .finalizedFeatures()
-              .add(
-                  new FinalizedFeatureKey()
-                      .setName(feature.name())
-                      .setMinVersionLevel(feature.finalizedLevel())
-                      .setMaxVersionLevel(feature.finalizedLevel()));
-        }
-      }
-      response.setFinalizedFeaturesEpoch(served.finalizedEpoch());
+  private ApiVersionsResponseData withFeatures(short version) {
+    ServedFeatures served = features.get();
+    Map<String, SupportedVersionRange> supported = new LinkedHashMap<>();
+    Map<String, Short> finalized = new LinkedHashMap<>();
+    for (Feature each : served.features()) {
+      supported.put(each.name(), new SupportedVersionRange(each.minVersion(), each.maxVersion()));
+      finalized.put(each.name(), each.finalizedLevel());
     }
-    return response;
+    return new ApiVersionsResponse.Builder()
+        .setApiVersions(apis())
+        .setSupportedFeatures(Features.supportedFeatures(supported))
+        .setAlterFeatureLevel0(
+            version < 4) // a lowest level of 0 breaks their clients (KAFKA-17011)
+        .setFinalizedFeatures(finalized)
+        .setFinalizedFeaturesEpoch(served.finalizedEpoch())
+        .build()
+        .data();
   }
 
-  private ApiVersionsResponseData apis() {
-    ApiVersionsResponseData response = new ApiVersionsResponseData();
-    others.forEach(api -> add(response, api));
-    add(response, ApiKeys.API_VERSIONS);
-    return response;
-  }
-
-  private static void add(ApiVersionsResponseData response, ApiKeys api) {
-    // librdkafka looks for Produce v0 to tell an old broker from a new one (KAFKA-18659).
-    short min =
-        api == ApiKeys.PRODUCE
-            ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION
-            : api.oldestVersion();
-    response
-        .apiKeys()
-        .add(
-            new ApiVersion()
-                .setApiKey(api.id)
-                .setMinVersion(min)
-                .setMaxVersion(ApiRegistry.maxVersion(api)));
-  }
-
-  private static boolean valid(String software) {
-    return SOFTWARE.matcher(software).matches();
+  /** As a broker, it lists Produce v0, by which librdkafka tells a broker's age (KAFKA-18659). */
+  private ApiVersionCollection apis() {
+    ApiVersionCollection apis = new ApiVersionCollection();
+    Stream.concat(others.stream(), Stream.of(ApiKeys.API_VERSIONS))
+        .forEach(
+            api -> api.toApiVersionForApiResponse(false, ListenerType.BROKER).ifPresent(apis::add));
+    return apis;
   }
 }

@@ -9,11 +9,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import milena.broker.controller.Controller;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Sends requests to the controller, with a timeout. */
 public record ControllerClient(ActorRef<Controller.Command> gateway, Scheduler scheduler) {
   /** The shortest timeout, enough for a healthy controller. */
   private static final int MIN_TIMEOUT_MS = 1000;
+
+  /** For requests that name no timeout. */
+  public static final int TIMEOUT_MS = 30_000;
 
   /** Fails with Kafka's TimeoutException if no reply comes; the outcome is then unknown. */
   public <R> CompletionStage<R> ask(
@@ -28,8 +32,7 @@ public record ControllerClient(ActorRef<Controller.Command> gateway, Scheduler s
               if (failure == null) {
                 return reply;
               }
-              Throwable cause =
-                  failure instanceof CompletionException ? failure.getCause() : failure;
+              Throwable cause = Errors.maybeUnwrapException(failure);
               throw cause instanceof java.util.concurrent.TimeoutException
                   ? new TimeoutException("The controller did not answer in time.")
                   : new CompletionException(cause);

@@ -48,7 +48,7 @@ public record ListenerView(ClusterImage image, String listener) {
     List<Integer> offline = new ArrayList<>();
     for (int i = 0; i < partition.replicas().size(); i++) {
       int id = partition.replicas().get(i);
-      if (isOffline(image.brokers().get(id), directory(partition, i))) {
+      if (isOffline(image.brokers().get(id), partition.directories().get(i))) {
         offline.add(id);
       }
     }
@@ -60,12 +60,6 @@ public record ListenerView(ClusterImage image, String listener) {
         || broker.fenced()
         || !broker.listeners().containsKey(listener)
         || !(isUnassigned(directory) || broker.directories().contains(directory));
-  }
-
-  private static Uuid directory(PartitionImage partition, int index) {
-    return index < partition.directories().size()
-        ? partition.directories().get(index)
-        : Uuid.ZERO_UUID;
   }
 
   /** Kafka's reserved ids for unknown, unassigned and moving replicas. */

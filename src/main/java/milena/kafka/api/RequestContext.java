@@ -7,6 +7,10 @@ import milena.quota.RequestQuota;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -66,6 +70,15 @@ public record RequestContext(
         securityProtocol(),
         new ClientInformation(connection.clientSoftwareName(), connection.clientSoftwareVersion()),
         false);
+  }
+
+  /** How kafka-clients answers a request of this API and version that has failed as a whole. */
+  public ApiMessage errorResponse(ApiMessage request, Errors error) {
+    return AbstractRequest.parseRequest(
+            api, apiVersion, MessageUtil.toByteBufferAccessor(request, apiVersion))
+        .request
+        .getErrorResponse(error.exception())
+        .data();
   }
 
   /** The listener that the client used, which decides the endpoints in responses. */

@@ -36,12 +36,7 @@ import org.apache.kafka.common.protocol.Errors;
  *                                  others know its new leaders
  * </pre>
  */
-public final class BrokerDecisions {
-  private final PartitionSweep sweep;
-
-  public BrokerDecisions(ElectionRules rules) {
-    this.sweep = new PartitionSweep(rules);
-  }
+public record BrokerDecisions(ElectionRules rules) {
 
   public record Registration(Outcome outcome, long epoch) {}
 
@@ -168,7 +163,7 @@ public final class BrokerDecisions {
       fence(delta, delta.image().brokers().get(beat.id()));
     } else if (!shallBeFenced && broker.fenced()) {
       delta.add(new BrokerStateChanged(beat.id(), beat.epoch(), false, false));
-      delta.addAll(sweep.onBroker(delta.image(), beat.id(), Election::elect));
+      new PartitionSweep(rules, delta).onBroker(beat.id(), Election::elect);
     }
     return delta.propose(new Standing(Outcome.SUCCESS, caughtUp, shallBeFenced, false));
   }
@@ -218,7 +213,7 @@ public final class BrokerDecisions {
       if (broker != null && !broker.fenced()) {
         fence(delta, broker);
       }
-      delta.addAll(MembershipDecisions.gone(image, node.id(), node.uid()).events());
+      MembershipDecisions.gone(image, node.id(), node.uid()).events().forEach(delta::add);
     }
     return delta.propose(Outcome.SUCCESS);
   }
@@ -249,7 +244,7 @@ public final class BrokerDecisions {
   }
 
   private void leave(MetadataDelta delta, int broker) {
-    delta.addAll(sweep.onBroker(delta.image(), broker, PartitionSweep.leaving(broker)));
+    new PartitionSweep(rules, delta).onBroker(broker, PartitionSweep.leaving(broker));
   }
 
   /** The broker may have lost its replicas in these directories. */
@@ -258,6 +253,6 @@ public final class BrokerDecisions {
         partition ->
             partition.replicas().contains(broker)
                 && directories.test(partition.directoryOf(broker));
-    delta.addAll(sweep.where(delta.image(), lost, PartitionSweep.forgetting(broker)));
+    new PartitionSweep(rules, delta).where(lost, PartitionSweep.forgetting(broker));
   }
 }

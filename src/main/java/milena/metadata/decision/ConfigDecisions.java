@@ -12,16 +12,7 @@ import milena.metadata.ConfigChange;
 import milena.metadata.ConfigVerdict;
 
 /** Decides changes of dynamic settings. Each resource gets all of its changes or none. */
-public final class ConfigDecisions {
-  private final ConfigRules rules;
-  private final PartitionSweep partitions;
-  private final Policies policies;
-
-  public ConfigDecisions(ConfigRules rules, ElectionRules elections, Policies policies) {
-    this.rules = rules;
-    this.policies = policies;
-    this.partitions = new PartitionSweep(elections);
-  }
+public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Policies policies) {
 
   /** One answer for each change, in order. */
   public Proposal<List<AlteredConfig>> alter(ClusterImage image, List<ConfigChange> changes) {
@@ -35,7 +26,7 @@ public final class ConfigDecisions {
         outcome = policies.onAlteration(change.resource(), altered(change, verdict));
       }
       if (outcome.ok() && delta.replaceConfig(change.resource(), verdict.settings())) {
-        delta.addAll(partitions.settingsChanged(before, delta.image()));
+        new PartitionSweep(elections, delta).settingsChangedSince(before);
       }
       answers.add(new AlteredConfig(change.resource(), outcome));
     }

@@ -15,12 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
  * every new replica. A broker that keeps a replica elsewhere reports that before it serves the
  * replica, so that the controller knows which replicas a failed directory takes down.
  */
-public final class DirectoryDecisions {
-  private final PartitionSweep sweep;
-
-  public DirectoryDecisions(ElectionRules rules) {
-    this.sweep = new PartitionSweep(rules);
-  }
+public record DirectoryDecisions(ElectionRules rules) {
 
   /**
    * Decides each assignment separately, in order. A replica in a failed or unknown directory leaves
@@ -58,12 +53,13 @@ public final class DirectoryDecisions {
           new TopicEvent.PartitionChanged(
               replica.id(), partition.withDirectory(broker.id(), replica.directory())));
     }
+    PartitionSweep sweep = new PartitionSweep(rules, delta);
     if (PartitionImage.NOWHERE.equals(replica.directory())) {
-      delta.addAll(sweep.one(delta.image(), replica.id(), PartitionSweep.leaving(broker.id())));
+      sweep.one(replica.id(), PartitionSweep.leaving(broker.id()));
     } else if (!ElectionRules.isOnline(broker, replica.directory())) {
-      delta.addAll(sweep.one(delta.image(), replica.id(), PartitionSweep.forgetting(broker.id())));
+      sweep.one(replica.id(), PartitionSweep.forgetting(broker.id()));
     } else if (hadFailed || isEmpty && partition.replicas().size() == 1) {
-      delta.addAll(sweep.one(delta.image(), replica.id(), Election::elect));
+      sweep.one(replica.id(), Election::elect);
     } else if (isEmpty && partition.lastKnownLeader() == broker.id() && !partition.hasLeader()) {
       // The new replica is empty; as leader it would truncate the others.
       delta.add(

@@ -14,12 +14,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides requested elections, and returns leadership to preferred replicas. */
-public final class ElectionDecisions {
-  private final ElectionRules rules;
-
-  public ElectionDecisions(ElectionRules rules) {
-    this.rules = rules;
-  }
+public record ElectionDecisions(ElectionRules rules) {
 
   /** A partition by its topic's name. */
   public record Named(String topic, int partition) {}
@@ -95,13 +90,11 @@ public final class ElectionDecisions {
    */
   public Proposal<Integer> balance(ClusterImage image, int most) {
     MetadataDelta delta = new MetadataDelta(image);
+    PartitionSweep sweep = new PartitionSweep(rules, delta);
     for (TopicImage topic : image.topics().values()) {
       for (int i = 0; i < topic.partitions().size() && delta.size() < most; i++) {
-        PartitionImage partition = topic.partition(i);
-        if (!isBalanced(partition)) {
-          TopicIdPartition id = new TopicIdPartition(topic.id(), i);
-          Election.preferred(partition, rules.terms(image, topic.name(), partition))
-              .ifPresent(changed -> delta.add(new TopicEvent.PartitionChanged(id, changed)));
+        if (!isBalanced(topic.partition(i))) {
+          sweep.one(new TopicIdPartition(topic.id(), i), Election::preferred);
         }
       }
     }
@@ -114,8 +107,7 @@ public final class ElectionDecisions {
    */
   public Proposal<Outcome> electMissing(ClusterImage image) {
     MetadataDelta delta = new MetadataDelta(image);
-    delta.addAll(
-        new PartitionSweep(rules).where(image, each -> !each.hasLeader(), Election::elect));
+    new PartitionSweep(rules, delta).where(each -> !each.hasLeader(), Election::elect);
     return delta.propose(Outcome.SUCCESS);
   }
 

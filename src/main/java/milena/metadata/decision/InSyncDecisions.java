@@ -14,12 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Decides leaders' requests to change the ISR. Refuses former leaders, outdated requests, and
  * replicas that may have lost data or are about to stop (KIP-497, KIP-841, KIP-903).
  */
-public final class InSyncDecisions {
-  private final PartitionSweep sweep;
-
-  public InSyncDecisions(ElectionRules rules) {
-    this.sweep = new PartitionSweep(rules);
-  }
+public record InSyncDecisions(ElectionRules rules) {
 
   /** Decides each change separately, in order. */
   public Proposal<List<Outcome>> alter(
@@ -33,15 +28,12 @@ public final class InSyncDecisions {
   }
 
   private Outcome alter(MetadataDelta delta, int leader, InSyncChange change) {
-    ClusterImage image = delta.image();
+
     List<Integer> isr = change.inSync().stream().map(Member::brokerId).toList();
-    Outcome objection = objection(image, leader, change, isr);
+    Outcome objection = objection(delta.image(), leader, change, isr);
     if (objection.ok()) {
-      delta.addAll(
-          sweep.one(
-              image,
-              change.id(),
-              (old, terms) -> Optional.of(Election.withInSync(old, isr, terms))));
+      new PartitionSweep(rules, delta)
+          .one(change.id(), (old, terms) -> Optional.of(Election.withInSync(old, isr, terms)));
     }
     return objection;
   }

@@ -9,6 +9,7 @@ import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
 
 /**
  * The events of a decision so far, and the image after them. Later items of a request see the
@@ -36,10 +37,6 @@ final class MetadataDelta {
     events.add(event);
   }
 
-  void addAll(List<? extends MetadataEvent> added) {
-    added.forEach(this::add);
-  }
-
   /** Gives a resource these settings, unless it has them; returns whether they have changed. */
   boolean replaceConfig(ConfigResource resource, Map<String, String> settings) {
     boolean isNew = !image.config(resource).equals(settings);
@@ -57,14 +54,17 @@ final class MetadataDelta {
     return new Proposal<>(events, reply);
   }
 
-  /** Decides each item of a request by itself, in order. A {@link Refusal} ends only its item. */
+  /**
+   * Decides each item of a request by itself, in order. An exception of Kafka's refuses only its
+   * item.
+   */
   <T> Proposal<List<Outcome>> proposeEach(List<T> items, Function<T, Outcome> decision) {
     List<Outcome> outcomes = new ArrayList<>(items.size());
     for (T item : items) {
       try {
         outcomes.add(decision.apply(item));
-      } catch (Refusal refusal) {
-        outcomes.add(refusal.outcome());
+      } catch (ApiException refusal) {
+        outcomes.add(Outcome.of(refusal));
       }
     }
     return propose(List.copyOf(outcomes));

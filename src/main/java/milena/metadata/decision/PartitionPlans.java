@@ -7,6 +7,7 @@ import java.util.Set;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Creates the partitions of one request, with replicas that the controller or a client chose. */
@@ -35,8 +36,7 @@ final class PartitionPlans {
               .formatted(brokers.size(), replicationFactor));
     }
     if (brokers.stream().noneMatch(this::active)) {
-      throw new Refusal(
-          Errors.INVALID_REPLICA_ASSIGNMENT,
+      throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
           "All brokers specified in the manual partition assignment for partition %d are fenced or in controlled shutdown."
               .formatted(index));
     }
@@ -75,8 +75,8 @@ final class PartitionPlans {
     }
   }
 
-  private static Refusal unsound(String what) {
-    return new Refusal(
-        Errors.INVALID_REPLICA_ASSIGNMENT, "The manual partition assignment includes " + what);
+  private static ApiException unsound(String what) {
+    return Errors.INVALID_REPLICA_ASSIGNMENT.exception(
+        "The manual partition assignment includes " + what);
   }
 }

@@ -1,8 +1,5 @@
 package milena.metadata.decision;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import milena.common.TopicIdPartition;
@@ -12,13 +9,11 @@ import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.ElectionRules.Terms;
 
-/** Runs {@link Election} for all partitions that a change of a broker or setting affects. */
-final class PartitionSweep {
-  private final ElectionRules rules;
-
-  PartitionSweep(ElectionRules rules) {
-    this.rules = rules;
-  }
+/**
+ * Runs {@link Election} for all partitions that a change of a broker or setting affects, and adds
+ * the changed ones to a decision.
+ */
+record PartitionSweep(ElectionRules rules, MetadataDelta delta) {
 
   /** One of {@link Election}'s functions. */
   interface Change {
@@ -36,21 +31,21 @@ final class PartitionSweep {
   }
 
   /** Changes one partition, which must exist. */
-  List<TopicEvent> one(ClusterImage image, TopicIdPartition id, Change change) {
+  void one(TopicIdPartition id, Change change) {
+    ClusterImage image = delta.image();
     PartitionImage partition = image.partition(id);
-    return change
+    change
         .of(partition, rules.terms(image, image.topic(id.topicId()).name(), partition))
-        .map(changed -> List.<TopicEvent>of(new TopicEvent.PartitionChanged(id, changed)))
-        .orElse(List.of());
+        .ifPresent(changed -> delta.add(new TopicEvent.PartitionChanged(id, changed)));
   }
 
   /** Changes the partitions that have a replica on this broker. */
-  List<TopicEvent> onBroker(ClusterImage image, int broker, Change change) {
-    return where(image, partition -> partition.replicas().contains(broker), change);
+  void onBroker(int broker, Change change) {
+    where(partition -> partition.replicas().contains(broker), change);
   }
 
-  List<TopicEvent> where(ClusterImage image, Predicate<PartitionImage> which, Change change) {
-    return sweep(image, image.topics().values(), which, change);
+  void where(Predicate<PartitionImage> which, Change change) {
+    delta.image().topics().values().forEach(topic -> inTopic(topic, which, change));
   }
 
   /**
@@ -58,36 +53,23 @@ final class PartitionSweep {
    * Partitions with enough in-sync replicas drop their eligible ones, and partitions without a
    * leader may get one.
    */
-  List<TopicEvent> settingsChanged(ClusterImage before, ClusterImage now) {
-    List<TopicImage> changed =
-        now.topics().values().stream()
-            .filter(topic -> !areSame(before, now, topic.name()))
-            .toList();
-    return sweep(now, changed, partition -> true, Election::elect);
-  }
-
-  private boolean areSame(ClusterImage before, ClusterImage now, String topic) {
-    return rules.minInSync(now, topic) == rules.minInSync(before, topic)
-        && rules.unclean(now, topic) == rules.unclean(before, topic);
-  }
-
-  private List<TopicEvent> sweep(
-      ClusterImage image,
-      Collection<TopicImage> topics,
-      Predicate<PartitionImage> which,
-      Change change) {
-    List<TopicEvent> events = new ArrayList<>();
-    for (TopicImage topic : topics) {
-      int index = 0;
-      for (PartitionImage partition : topic.partitions()) {
-        TopicIdPartition id = new TopicIdPartition(topic.id(), index++);
-        if (which.test(partition)) {
-          change
-              .of(partition, rules.terms(image, topic.name(), partition))
-              .ifPresent(changed -> events.add(new TopicEvent.PartitionChanged(id, changed)));
-        }
+  void settingsChangedSince(ClusterImage before) {
+    ClusterImage now = delta.image();
+    for (TopicImage topic : now.topics().values()) {
+      if (rules.minInSync(now, topic.name()) != rules.minInSync(before, topic.name())
+          || rules.unclean(now, topic.name()) != rules.unclean(before, topic.name())) {
+        inTopic(topic, partition -> true, Election::elect);
       }
     }
-    return events;
+  }
+
+  private void inTopic(TopicImage topic, Predicate<PartitionImage> which, Change change) {
+    int index = 0;
+    for (PartitionImage partition : topic.partitions()) {
+      if (which.test(partition)) {
+        one(new TopicIdPartition(topic.id(), index), change);
+      }
+      index++;
+    }
   }
 }

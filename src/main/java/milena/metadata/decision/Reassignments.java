@@ -19,12 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
  * sync ({@link Election}). The partition holds the state, so any later controller continues the
  * reassignment.
  */
-public final class Reassignments {
-  private final ElectionRules rules;
-
-  public Reassignments(ElectionRules rules) {
-    this.rules = rules;
-  }
+public record Reassignments(ElectionRules rules) {
 
   /**
    * Starts, changes or cancels reassignments; one answer for each, in order.
@@ -50,14 +45,12 @@ public final class Reassignments {
     ClusterImage image = delta.image();
     TopicImage topic = image.topic(wanted.topic());
     if (topic == null) {
-      throw new Refusal(
-          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+      throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception(
           "Unable to find a topic named " + wanted.topic() + ".");
     }
     PartitionImage partition = topic.partition(wanted.partition());
     if (partition == null) {
-      throw new Refusal(
-          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+      throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception(
           "Unable to find partition " + wanted.topic() + ":" + wanted.partition() + ".");
     }
     TopicDecisions.requireRoom(delta.size() + 1);
@@ -80,8 +73,7 @@ public final class Reassignments {
     PartitionPlans.requireSound(image, brokers);
     int factor = partition.replicasWanted().size();
     if (!mayChangeFactor && brokers.size() != factor) {
-      throw new Refusal(
-          Errors.INVALID_REPLICATION_FACTOR,
+      throw Errors.INVALID_REPLICATION_FACTOR.exception(
           "The replication factor is changed from %d to %d".formatted(factor, brokers.size()));
     }
     ReplicaPlan plan =
@@ -93,8 +85,7 @@ public final class Reassignments {
   private Optional<PartitionImage> cancelled(
       ClusterImage image, NewReplicas wanted, PartitionImage partition) {
     if (!partition.reassignment().isUnderWay()) {
-      throw new Refusal(
-          Errors.NO_REASSIGNMENT_IN_PROGRESS, Errors.NO_REASSIGNMENT_IN_PROGRESS.message());
+      throw Errors.NO_REASSIGNMENT_IN_PROGRESS.exception();
     }
     Terms terms = rules.terms(image, wanted.topic(), partition);
     ReplicaPlan before = ReplicaPlan.of(partition).cancelled();
@@ -105,8 +96,7 @@ public final class Reassignments {
                     .orElseThrow()
                     .hasLeader());
     if (needsUnclean && !terms.unclean()) {
-      throw new Refusal(
-          Errors.INVALID_REPLICA_ASSIGNMENT,
+      throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
           ("Unable to revert partition assignment for %s:%d because it would require an unclean"
                   + " leader election.")
               .formatted(wanted.topic(), wanted.partition()));

@@ -17,6 +17,7 @@ import milena.metadata.decision.Balance.Part;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -98,9 +99,8 @@ final class ReplicaPlacement {
         : directories.get(Math.floorMod(start + earlier, directories.size()));
   }
 
-  private static Refusal unreachable(int replicationFactor, String why) {
-    return new Refusal(
-        Errors.INVALID_REPLICATION_FACTOR,
+  private static ApiException unreachable(int replicationFactor, String why) {
+    return Errors.INVALID_REPLICATION_FACTOR.exception(
         "Unable to replicate the partition %d time(s): %s".formatted(replicationFactor, why));
   }
 

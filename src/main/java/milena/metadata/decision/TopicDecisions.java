@@ -18,7 +18,7 @@ import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -26,22 +26,12 @@ import org.apache.kafka.common.protocol.Errors;
  * Decides creation and deletion of topics, and new partitions. Each topic of a request succeeds or
  * fails separately; all successful ones are committed together.
  */
-public final class TopicDecisions {
+public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies policies) {
   /** Kafka's limit of partitions per request, which also limits the size of a commit. */
   private static final int MAX_PARTITIONS_PER_REQUEST = 10_000;
 
-  private final TopicDefaults defaults;
-  private final ConfigRules rules;
-  private final Policies policies;
-
   /** Defaults for values that the client leaves open. */
   public record TopicDefaults(int partitions, short replicationFactor) {}
-
-  public TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies policies) {
-    this.defaults = defaults;
-    this.rules = rules;
-    this.policies = policies;
-  }
 
   /**
    * Creates topics.
@@ -59,8 +49,8 @@ public final class TopicDecisions {
         CreatedTopic created = create(delta, plans, image, topic, random, made);
         made += created.partitions();
         answers.add(created);
-      } catch (Refusal refusal) {
-        answers.add(CreatedTopic.failed(topic.name(), refusal.outcome()));
+      } catch (ApiException refusal) {
+        answers.add(CreatedTopic.failed(topic.name(), Outcome.of(refusal)));
       }
     }
     return delta.propose(List.copyOf(answers));
@@ -79,7 +69,7 @@ public final class TopicDecisions {
     requireRoom(madeBefore + Math.max(asked, 1));
     List<PartitionImage> partitions =
         topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic);
-    require(policies.onCreation(topic, partitions));
+    policies.onCreation(topic, partitions).requireOk();
     Uuid id = newId(delta.image(), random);
     delta.add(new TopicEvent.TopicCreated(id, topic.name(), partitions));
     if (!settings.isEmpty()) {
@@ -96,13 +86,9 @@ public final class TopicDecisions {
 
   /** As in Kafka, names of one request don't collide: only those of the image before it count. */
   private static void requireFreeName(ClusterImage image, ClusterImage before, String name) {
-    try {
-      Topic.validate(name);
-    } catch (InvalidTopicException e) {
-      throw new Refusal(Errors.INVALID_TOPIC_EXCEPTION, e.getMessage());
-    }
+    Topic.validate(name);
     if (image.topic(name) != null) {
-      throw new Refusal(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
+      throw Errors.TOPIC_ALREADY_EXISTS.exception("Topic '" + name + "' already exists.");
     }
     // Metrics can't tell dots from underscores.
     String unified = Topic.unifyCollisionChars(name);
@@ -112,8 +98,7 @@ public final class TopicDecisions {
               .filter(each -> Topic.unifyCollisionChars(each).equals(unified))
               .findAny()
               .orElseThrow();
-      throw new Refusal(
-          Errors.INVALID_TOPIC_EXCEPTION,
+      throw Errors.INVALID_TOPIC_EXCEPTION.exception(
           "Topic '" + name + "' collides with existing topic: " + other);
     }
   }
@@ -123,28 +108,20 @@ public final class TopicDecisions {
       return Map.of();
     }
     ConfigResource resource = resource(topic.name());
-    require(rules.validate(resource, topic.configs(), image::config));
-    require(policies.onAlteration(resource, topic.configs()));
+    rules.validate(resource, topic.configs(), image::config).requireOk();
+    policies.onAlteration(resource, topic.configs()).requireOk();
     Map<String, String> settings = new HashMap<>(topic.configs());
     settings.values().removeIf(value -> value == null);
     return settings;
   }
 
-  private static void require(Outcome outcome) {
-    if (!outcome.ok()) {
-      throw new Refusal(outcome.toError(), outcome.message());
-    }
-  }
-
   private List<PartitionImage> placed(PartitionPlans plans, NewTopic topic) {
     if (topic.replicationFactor() < -1 || topic.replicationFactor() == 0) {
-      throw new Refusal(
-          Errors.INVALID_REPLICATION_FACTOR,
+      throw Errors.INVALID_REPLICATION_FACTOR.exception(
           "Replication factor must be larger than 0, or -1 to use the default value.");
     }
     if (topic.partitions() < -1 || topic.partitions() == 0) {
-      throw new Refusal(
-          Errors.INVALID_PARTITIONS,
+      throw Errors.INVALID_PARTITIONS.exception(
           "Number of partitions was set to an invalid non-positive value.");
     }
     return plans.placed(
@@ -155,13 +132,11 @@ public final class TopicDecisions {
 
   private static List<PartitionImage> byHand(PartitionPlans plans, NewTopic topic) {
     if (topic.replicationFactor() != -1) {
-      throw new Refusal(
-          Errors.INVALID_REQUEST,
+      throw Errors.INVALID_REQUEST.exception(
           "A manual partition assignment was specified, but replication factor was not set to -1.");
     }
     if (topic.partitions() != -1) {
-      throw new Refusal(
-          Errors.INVALID_REQUEST,
+      throw Errors.INVALID_REQUEST.exception(
           "A manual partition assignment was specified, but numPartitions was not set to -1.");
     }
     int replicationFactor = topic.assignments().get(0).brokers().size();
@@ -170,15 +145,13 @@ public final class TopicDecisions {
       int index = assignment.partition();
       PartitionImage partition = plans.byHand(index, assignment.brokers(), replicationFactor);
       if (byIndex.put(index, partition) != null) {
-        throw new Refusal(
-            Errors.INVALID_REPLICA_ASSIGNMENT,
+        throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
             "Found multiple manual partition assignments for partition " + index);
       }
     }
     for (int i = 0; i < byIndex.size(); i++) {
       if (!byIndex.containsKey(i)) {
-        throw new Refusal(
-            Errors.INVALID_REPLICA_ASSIGNMENT,
+        throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
             "partitions should be a consecutive 0-based integer sequence");
       }
     }
@@ -208,8 +181,8 @@ public final class TopicDecisions {
       try {
         added += grow(delta, plans, more, added);
         answers.add(Outcome.SUCCESS);
-      } catch (Refusal refusal) {
-        answers.add(refusal.outcome());
+      } catch (ApiException refusal) {
+        answers.add(Outcome.of(refusal));
       }
     }
     return delta.propose(List.copyOf(answers));
@@ -219,17 +192,14 @@ public final class TopicDecisions {
       MetadataDelta delta, PartitionPlans plans, NewPartitions wanted, int addedBefore) {
     TopicImage topic = delta.image().topic(wanted.topic());
     if (topic == null) {
-      throw new Refusal(
-          Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
+      throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception();
     }
     int present = topic.partitions().size();
     if (wanted.count() == present) {
-      throw new Refusal(
-          Errors.INVALID_PARTITIONS, "Topic already has " + present + " partition(s).");
+      throw Errors.INVALID_PARTITIONS.exception("Topic already has " + present + " partition(s).");
     }
     if (wanted.count() < present) {
-      throw new Refusal(
-          Errors.INVALID_PARTITIONS,
+      throw Errors.INVALID_PARTITIONS.exception(
           "The topic %s currently has %d partition(s); %d would not be an increase."
               .formatted(wanted.topic(), present, wanted.count()));
     }
@@ -248,8 +218,7 @@ public final class TopicDecisions {
   private static List<PartitionImage> grownByHand(
       PartitionPlans plans, List<List<Integer>> lists, int first, int added, int factor) {
     if (lists.size() != added) {
-      throw new Refusal(
-          Errors.INVALID_REPLICA_ASSIGNMENT,
+      throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
           "Attempted to add %d additional partition(s), but only %d assignment(s) were specified."
               .formatted(added, lists.size()));
     }
@@ -262,8 +231,8 @@ public final class TopicDecisions {
 
   static void requireRoom(int partitions) {
     if (partitions > MAX_PARTITIONS_PER_REQUEST) {
-      throw new Refusal(
-          Errors.POLICY_VIOLATION, "Excessively large number of partitions per request.");
+      throw Errors.POLICY_VIOLATION.exception(
+          "Excessively large number of partitions per request.");
     }
   }
 

@@ -118,19 +118,19 @@ final class KafkaTopics {
     String name = in.readText();
     for (Topic topic : topics.values()) {
       if (name.isEmpty() || name.equals(topic.name())) {
-        topic.partitions().replaceAll((index, partition) -> withoutEligible(partition));
+        topic.partitions().replaceAll((index, old) -> with(old, List.of(), old.leader()));
       }
     }
   }
 
-  private static PartitionImage withoutEligible(PartitionImage old) {
+  private static PartitionImage with(PartitionImage old, List<Integer> eligible, int leader) {
     return new PartitionImage(
         old.replicas(),
         old.directories(),
         old.isr(),
-        List.of(),
+        eligible,
         old.lastKnownLeader(),
-        old.leader(),
+        leader,
         old.leaderEpoch(),
         old.partitionEpoch(),
         old.reassignment());
@@ -179,21 +179,10 @@ final class KafkaTopics {
               new TopicCreated(
                   id,
                   topic.name(),
-                  topic.partitions().values().stream().map(KafkaTopics::withoutLeader).toList()));
+                  topic.partitions().values().stream()
+                      .map(old -> with(old, old.elr(), PartitionImage.NO_LEADER))
+                      .toList()));
         });
     return events;
-  }
-
-  private static PartitionImage withoutLeader(PartitionImage old) {
-    return new PartitionImage(
-        old.replicas(),
-        old.directories(),
-        old.isr(),
-        old.elr(),
-        old.lastKnownLeader(),
-        PartitionImage.NO_LEADER,
-        old.leaderEpoch(),
-        old.partitionEpoch(),
-        old.reassignment());
   }
 }

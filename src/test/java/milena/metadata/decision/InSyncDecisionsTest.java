@@ -11,7 +11,6 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
 import milena.metadata.InSyncChange.Member;
-import milena.metadata.TopicEvent;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
@@ -72,15 +71,16 @@ public class InSyncDecisionsTest extends JUnitSuite {
             new ClusterEvent.ConfigsReplaced(
                 new ConfigResource(ConfigResource.Type.TOPIC, "t"),
                 Map.of("min.insync.replicas", "1")));
-    List<TopicEvent> events =
-        new PartitionSweep(new ElectionRules(2, false)).settingsChanged(one, lowered);
-    ClusterImage now = Images.after(lowered, new Proposal<>(List.copyOf(events), "lowered"));
+    ClusterImage now = Images.after(lowered, swept(one, lowered));
     assertEquals(List.of(), now.partition(ID).elr());
     assertEquals(List.of(1), now.partition(ID).isr());
-    assertEquals(
-        "nothing else changes",
-        List.of(),
-        new PartitionSweep(new ElectionRules(2, false)).settingsChanged(one, one));
+    assertEquals("nothing else changes", List.of(), swept(one, one).events());
+  }
+
+  private static Proposal<String> swept(ClusterImage before, ClusterImage now) {
+    MetadataDelta delta = new MetadataDelta(now);
+    new PartitionSweep(new ElectionRules(2, false), delta).settingsChangedSince(before);
+    return delta.propose("swept");
   }
 
   @Test

@@ -1,7 +1,6 @@
 package milena.kafka.api.changes;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import milena.common.ClientText;
 import milena.kafka.api.ApiHandler;
@@ -9,8 +8,7 @@ import milena.kafka.api.HandlerInFront;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.MessageUtil;
-import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,17 +57,11 @@ public record ChangeLog<Q extends ApiMessage, R>(
 
   /** The response to a request that has timed out and may still take effect; else null. */
   private ApiMessage late(RequestContext context, Q request, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (!(cause instanceof TimeoutException
-        || cause instanceof java.util.concurrent.TimeoutException)) {
-      return null;
-    }
-    short version = context.apiVersion();
-    return AbstractRequest.parseRequest(
-            context.api(), version, MessageUtil.toByteBufferAccessor(request, version))
-        .request
-        .getErrorResponse(new TimeoutException())
-        .data();
+    Throwable cause = Errors.maybeUnwrapException(failure);
+    return cause instanceof TimeoutException
+            || cause instanceof java.util.concurrent.TimeoutException
+        ? context.errorResponse(request, Errors.REQUEST_TIMED_OUT)
+        : null;
   }
 
   @SuppressWarnings("unchecked") // Reader and handler are of one API, which has one response.

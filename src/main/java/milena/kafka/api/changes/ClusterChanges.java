@@ -1,7 +1,9 @@
 package milena.kafka.api.changes;
 
+import java.util.Objects;
 import milena.common.config.BrokerSettings;
 import milena.common.config.Setting;
+import milena.metadata.ConfigChange.Kind;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
@@ -18,22 +20,13 @@ import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 
 /** The changes of settings, features and nodes. */
 public final class ClusterChanges {
-  private static final byte DELETE = 1;
-  private static final byte APPEND = 2;
-  private static final byte SUBTRACT = 3;
 
   private ClusterChanges() {}
 
   public static void settingsReplaced(
       AlterConfigsRequestData request, AlterConfigsResponseData response, Changes to) {
     for (var result : response.responses()) {
-      var asked =
-          request
-              .resources()
-              .find(
-                  new AlterConfigsRequestData.AlterConfigsResource()
-                      .setResourceType(result.resourceType())
-                      .setResourceName(result.resourceName()));
+      var asked = request.resources().find(result.resourceType(), result.resourceName());
       if (asked != null && !request.validateOnly()) {
         String settings =
             Changes.list(
@@ -57,13 +50,7 @@ public final class ClusterChanges {
       IncrementalAlterConfigsResponseData response,
       Changes to) {
     for (var result : response.responses()) {
-      var asked =
-          request
-              .resources()
-              .find(
-                  new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-                      .setResourceType(result.resourceType())
-                      .setResourceName(result.resourceName()));
+      var asked = request.resources().find(result.resourceType(), result.resourceName());
       if (asked != null && !request.validateOnly()) {
         to.add(
             result.errorCode(),
@@ -79,7 +66,7 @@ public final class ClusterChanges {
       byte type, IncrementalAlterConfigsRequestData.AlterableConfig setting) {
     String value = shown(type, setting.name(), setting.value());
     return setting.name()
-        + switch (setting.configOperation()) {
+        + switch (Objects.requireNonNullElse(Kind.forId(setting.configOperation()), Kind.SET)) {
           case DELETE -> " removed";
           case APPEND -> "+=" + value;
           case SUBTRACT -> "-=" + value;

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletionStage;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.permission.ItemRule.Refused;
 import milena.metadata.ImageSource;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -30,10 +29,6 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.AbstractRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.requests.DeleteRecordsRequest;
-import org.apache.kafka.common.requests.DescribeProducersRequest;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Permissions for the APIs that read and write records, but for Fetch, which asks by itself. */
@@ -109,20 +104,13 @@ public final class DataPermissions {
             ListOffsetsRequestData::topics,
             ListOffsetsResponseData::topics,
             ListOffsetsResponseData::setTopics)
-        .refuse(
-            need(AclOperation.DESCRIBE, ResourceType.TOPIC, ListOffsetsTopic::name),
-            data ->
-                ListOffsetsRequest.Builder.forConsumer(false, IsolationLevel.READ_UNCOMMITTED)
-                    .setTargetTimes(data.topics())
-                    .build());
+        .refuse(need(AclOperation.DESCRIBE, ResourceType.TOPIC, ListOffsetsTopic::name));
   }
 
   public static PermissionCheck<DeleteRecordsRequestData, DeleteRecordsResponseData>
       deleteRecords() {
     return ItemList.keyed(DeleteRecordsRequestData::topics, DeleteRecordsResponseData::topics)
-        .refuse(
-            need(AclOperation.DELETE, ResourceType.TOPIC, DeleteRecordsTopic::name),
-            data -> new DeleteRecordsRequest.Builder(data).build());
+        .refuse(need(AclOperation.DELETE, ResourceType.TOPIC, DeleteRecordsTopic::name));
   }
 
   public static PermissionCheck<DescribeProducersRequestData, DescribeProducersResponseData>
@@ -131,9 +119,7 @@ public final class DataPermissions {
             DescribeProducersRequestData::topics,
             DescribeProducersResponseData::topics,
             DescribeProducersResponseData::setTopics)
-        .refuse(
-            need(AclOperation.READ, ResourceType.TOPIC, TopicRequest::name),
-            data -> new DescribeProducersRequest.Builder(data).build());
+        .refuse(need(AclOperation.READ, ResourceType.TOPIC, TopicRequest::name));
   }
 
   /** Followers ask for any topic. */
@@ -141,9 +127,7 @@ public final class DataPermissions {
       offsetForLeaderEpoch() {
     return ItemList.keyed(
             OffsetForLeaderEpochRequestData::topics, OffsetForLeaderEpochResponseData::topics)
-        .refuse(
-            need(AclOperation.DESCRIBE, ResourceType.TOPIC, OffsetForLeaderTopic::topic),
-            data -> OffsetsForLeaderEpochRequest.Builder.forConsumer(data.topics()).build())
+        .refuse(need(AclOperation.DESCRIBE, ResourceType.TOPIC, OffsetForLeaderTopic::topic))
         .unlessOnCluster(AclOperation.CLUSTER_ACTION);
   }
 }

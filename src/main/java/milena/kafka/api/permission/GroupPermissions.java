@@ -35,14 +35,11 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DeleteGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
-import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -69,9 +66,7 @@ public final class GroupPermissions {
                 FindCoordinatorRequestData::coordinatorKeys,
                 FindCoordinatorResponseData::coordinators,
                 FindCoordinatorResponseData::setCoordinators)
-            .refuse(
-                need(AclOperation.DESCRIBE, type, key -> key),
-                data -> new FindCoordinatorRequest.Builder(data).build())
+            .refuse(need(AclOperation.DESCRIBE, type, key -> key))
             .serve(access, request, handler);
       }
       return handler.apply(request);
@@ -202,9 +197,7 @@ public final class GroupPermissions {
 
   public static PermissionCheck<DeleteGroupsRequestData, DeleteGroupsResponseData> deleteGroups() {
     return ItemList.keyed(DeleteGroupsRequestData::groupsNames, DeleteGroupsResponseData::results)
-        .refuse(
-            need(AclOperation.DELETE, ResourceType.GROUP, id -> id),
-            data -> new DeleteGroupsRequest.Builder(data).build());
+        .refuse(need(AclOperation.DELETE, ResourceType.GROUP, id -> id));
   }
 
   public static PermissionCheck<OffsetCommitRequestData, OffsetCommitResponseData> offsetCommit(
@@ -218,8 +211,7 @@ public final class GroupPermissions {
                 AclOperation.READ,
                 images,
                 OffsetCommitRequestTopic::name,
-                OffsetCommitRequestTopic::topicId),
-            data -> new OffsetCommitRequest(data, ApiKeys.OFFSET_COMMIT.latestVersion()))
+                OffsetCommitRequestTopic::topicId))
         .after(AclOperation.READ, ResourceType.GROUP, OffsetCommitRequestData::groupId);
   }
 

@@ -8,11 +8,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import milena.kafka.api.RequestContext;
 import milena.kafka.api.permission.ItemRule.Refused;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
  * A list in a request whose items can be refused one by one, and the list in the response that
@@ -46,14 +45,10 @@ record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
     return new ItemList<>(items, answers, (response, more) -> answers.apply(response).addAll(more));
   }
 
-  /**
-   * Answers each refused item as kafka-clients answers a failed request with only that item.
-   *
-   * @param wrap makes the library's request
-   */
-  PermissionCheck<Q, R> refuse(ItemRule<I> rule, Function<Q, AbstractRequest> wrap) {
+  /** Answers each refused item as kafka-clients answers a failed request with only that item. */
+  PermissionCheck<Q, R> refuse(ItemRule<I> rule) {
     return (access, request, handler) ->
-        refuseWith(rule, (item, error) -> errorAnswer(access.context().api(), wrap, item, error))
+        refuseWith(rule, (item, error) -> errorAnswer(access.context(), item, error))
             .serve(access, request, handler);
   }
 
@@ -76,11 +71,10 @@ record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
   }
 
   @SuppressWarnings("unchecked") // An API has one type of request, and one of response.
-  private A errorAnswer(ApiKeys api, Function<Q, AbstractRequest> wrap, I item, Errors error) {
-    Q request = (Q) api.messageType.newRequest();
+  private A errorAnswer(RequestContext context, I item, Errors error) {
+    Q request = (Q) context.api().messageType.newRequest();
     items.apply(request).add(item);
-    return takeFirst(
-        answers.apply((R) wrap.apply(request).getErrorResponse(error.exception()).data()));
+    return takeFirst(answers.apply((R) context.errorResponse(request, error)));
   }
 
   /** An element can be in only one of Kafka's keyed collections, so it must leave the old one. */

@@ -25,11 +25,8 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommi
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
-import org.apache.kafka.common.requests.DescribeTransactionsRequest;
-import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Permissions for the APIs of producer ids and transactions. */
@@ -113,9 +110,7 @@ public final class TransactionPermissions {
             TxnOffsetCommitRequestData::topics,
             TxnOffsetCommitResponseData::topics,
             TxnOffsetCommitResponseData::setTopics)
-        .refuse(
-            need(AclOperation.READ, ResourceType.TOPIC, TxnOffsetCommitRequestTopic::name),
-            data -> new TxnOffsetCommitRequest(data, ApiKeys.TXN_OFFSET_COMMIT.latestVersion()))
+        .refuse(need(AclOperation.READ, ResourceType.TOPIC, TxnOffsetCommitRequestTopic::name))
         .after(AclOperation.READ, ResourceType.GROUP, TxnOffsetCommitRequestData::groupId)
         .after(
             AclOperation.WRITE,
@@ -129,9 +124,7 @@ public final class TransactionPermissions {
             DescribeTransactionsRequestData::transactionalIds,
             DescribeTransactionsResponseData::transactionStates,
             DescribeTransactionsResponseData::setTransactionStates)
-        .refuse(
-            need(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id -> id),
-            data -> new DescribeTransactionsRequest.Builder(data).build())
+        .refuse(need(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id -> id))
         .then(PermissionCheck.hiding(TransactionPermissions::hideTopics));
   }
 

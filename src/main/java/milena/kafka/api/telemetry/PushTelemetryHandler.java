@@ -21,34 +21,22 @@ import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryPayload;
 import org.slf4j.LoggerFactory;
 
-/** PushTelemetry: hands a client's metrics to those who want them (KIP-714). */
-final class PushTelemetryHandler implements ApiHandler<PushTelemetryRequestData> {
+/**
+ * PushTelemetry: hands a client's metrics to those who want them (KIP-714).
+ *
+ * @param maxBytes the largest size of metrics, also when they are unpacked
+ * @param blocking runs the receivers
+ */
+record PushTelemetryHandler(
+    PushingClients clients,
+    List<ClientTelemetryExporter> receivers,
+    int maxBytes,
+    LongSupplier nowMs,
+    Executor blocking)
+    implements ApiHandler<PushTelemetryRequestData> {
   private static final String OTLP = "OTLP";
-
-  private final RateLimitedLog log =
+  private static final RateLimitedLog LOG =
       new RateLimitedLog(LoggerFactory.getLogger(PushTelemetryHandler.class));
-  private final PushingClients clients;
-  private final List<ClientTelemetryExporter> receivers;
-  private final int maxBytes;
-  private final LongSupplier nowMs;
-  private final Executor blocking;
-
-  /**
-   * @param maxBytes the largest size of metrics, also when they are unpacked
-   * @param blocking runs the receivers
-   */
-  PushTelemetryHandler(
-      PushingClients clients,
-      List<ClientTelemetryExporter> receivers,
-      int maxBytes,
-      LongSupplier nowMs,
-      Executor blocking) {
-    this.clients = clients;
-    this.receivers = receivers;
-    this.maxBytes = maxBytes;
-    this.nowMs = nowMs;
-    this.blocking = blocking;
-  }
 
   /** A client's metrics. */
   private record Payload(
@@ -90,7 +78,7 @@ final class PushTelemetryHandler implements ApiHandler<PushTelemetryRequestData>
       receivers.forEach(receiver -> receiver.exportMetrics(sender, payload));
       return Errors.NONE;
     } catch (RuntimeException | LinkageError e) {
-      log.warn(
+      LOG.warn(
           "Could not use the metrics of client {} at {}, which will send no more: {}",
           sender.authorizableRequestContext().clientId(),
           sender.authorizableRequestContext().clientAddress(),

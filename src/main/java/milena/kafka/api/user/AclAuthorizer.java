@@ -48,7 +48,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class AclAuthorizer implements Authorizer {
   private static final Logger AUDIT = LoggerFactory.getLogger("kafka.authorizer.logger");
-  private static final int TIMEOUT_MS = 30_000;
 
   /** How long a change waits until this node applies it. */
   private static final int APPLY_TIMEOUT_MS = 1_000;
@@ -200,7 +199,7 @@ public final class AclAuthorizer implements Authorizer {
       AuthorizableRequestContext context, List<AclBinding> rules) {
     CompletionStage<AclCreateResult> created =
         controller
-            .<Altered>ask(TIMEOUT_MS, replyTo -> new CreateAcls(rules, replyTo))
+            .<Altered>ask(ControllerClient.TIMEOUT_MS, replyTo -> new CreateAcls(rules, replyTo))
             .thenCompose(
                 reply -> {
                   Outcome outcome = reply.outcome(0);
@@ -217,7 +216,8 @@ public final class AclAuthorizer implements Authorizer {
       AuthorizableRequestContext context, List<AclBindingFilter> filters) {
     CompletionStage<AclsDeleted> deleted =
         controller
-            .<AclsDeleted>ask(TIMEOUT_MS, replyTo -> new DeleteAcls(filters, replyTo))
+            .<AclsDeleted>ask(
+                ControllerClient.TIMEOUT_MS, replyTo -> new DeleteAcls(filters, replyTo))
             .thenCompose(
                 reply ->
                     applied(

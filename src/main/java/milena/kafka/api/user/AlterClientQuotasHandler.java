@@ -30,7 +30,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 /** AlterClientQuotas: sets and removes limits. An invalid entry doesn't affect the others. */
 record AlterClientQuotasHandler(ControllerClient controller)
     implements ApiHandler<AlterClientQuotasRequestData> {
-  private static final int TIMEOUT_MS = 30_000;
 
   @Override
   public CompletionStage<AlterClientQuotasResponseData> handle(
@@ -51,7 +50,7 @@ record AlterClientQuotasHandler(ControllerClient controller)
       return CompletableFuture.completedFuture(response);
     }
     return controller
-        .<Altered>ask(TIMEOUT_MS, replyTo -> new AlterQuotas(valid, replyTo))
+        .<Altered>ask(ControllerClient.TIMEOUT_MS, replyTo -> new AlterQuotas(valid, replyTo))
         .thenApply(
             reply -> {
               for (int i = 0; i < changed.size(); i++) {

@@ -36,7 +36,6 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  */
 record AlterUserScramCredentialsHandler(ImageSource images, ControllerClient controller)
     implements ApiHandler<AlterUserScramCredentialsRequestData> {
-  private static final int TIMEOUT_MS = 30_000;
 
   @Override
   public CompletionStage<AlterUserScramCredentialsResponseData> handle(
@@ -65,7 +64,7 @@ record AlterUserScramCredentialsHandler(ImageSource images, ControllerClient con
       changes.add(new UserChange(SecurityImage.NOBODY, MadeUpKeys.random(), Set.of()));
     }
     return controller
-        .<Altered>ask(TIMEOUT_MS, replyTo -> new AlterUsers(changes, replyTo))
+        .<Altered>ask(ControllerClient.TIMEOUT_MS, replyTo -> new AlterUsers(changes, replyTo))
         .thenApply(
             reply -> {
               for (int i = 0; i < valid.size(); i++) {

@@ -32,7 +32,6 @@ record DelegationTokens(
     ImageWaits waits,
     ControllerClient controller,
     Executor blocking) {
-  private static final int TIMEOUT_MS = 30_000;
 
   /** The tokens by id, also expired ones. */
   Map<String, DelegationToken> all() {
@@ -60,11 +59,13 @@ record DelegationTokens(
       Predicate<DelegationToken> done,
       Function<ActorRef<Altered>, Controller.Command> command) {
     return controller
-        .ask(TIMEOUT_MS, command)
+        .ask(ControllerClient.TIMEOUT_MS, command)
         .thenCompose(
             reply -> {
               reply.outcome(0).requireOk();
-              return waits.until(image -> done.test(image.security().tokens().get(id)), TIMEOUT_MS);
+              return waits.until(
+                  image -> done.test(image.security().tokens().get(id)),
+                  ControllerClient.TIMEOUT_MS);
             });
   }
 }

@@ -1,7 +1,7 @@
 package milena.kafka.api.user;
 
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,11 +15,9 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData.ComponentData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
+import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
 
 /** DescribeClientQuotas: lists the limits of users, client ids and addresses. */
 record DescribeClientQuotasHandler(ImageSource images)
@@ -28,19 +26,12 @@ record DescribeClientQuotasHandler(ImageSource images)
   public CompletionStage<DescribeClientQuotasResponseData> handle(
       RequestContext context, DescribeClientQuotasRequestData request) {
     Map<String, ComponentData> filter = filter(request.components());
-    List<EntryData> entries = new ArrayList<>();
-    images
-        .current()
-        .security()
-        .quotas()
-        .forEach(
-            (entity, limits) -> {
-              if (matches(entity.entries(), filter, request.strict())) {
-                entries.add(entry(entity.entries(), limits));
-              }
-            });
+    Map<ClientQuotaEntity, Map<String, Double>> found =
+        new LinkedHashMap<>(images.current().security().quotas());
+    found.keySet().removeIf(entity -> !matches(entity.entries(), filter, request.strict()));
     return CompletableFuture.completedFuture(
-        new DescribeClientQuotasResponseData().setEntries(entries));
+        new DescribeClientQuotasResponseData()
+            .setEntries(DescribeClientQuotasResponse.fromQuotaEntities(found, 0).data().entries()));
   }
 
   private static Map<String, ComponentData> filter(List<ComponentData> components) {
@@ -78,14 +69,5 @@ record DescribeClientQuotasHandler(ImageSource images)
                                 == DescribeClientQuotasRequest.MATCH_TYPE_SPECIFIED
                             || Objects.equals(
                                 entity.get(component.entityType()), component.match())));
-  }
-
-  private static EntryData entry(Map<String, String> entity, Map<String, Double> limits) {
-    EntryData entry = new EntryData();
-    entity.forEach(
-        (type, name) ->
-            entry.entity().add(new EntityData().setEntityType(type).setEntityName(name)));
-    limits.forEach((key, value) -> entry.values().add(new ValueData().setKey(key).setValue(value)));
-    return entry;
   }
 }

@@ -1,16 +1,16 @@
 package milena.kafka.api.admin.cluster;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.ListenerView;
 import milena.kafka.api.RequestContext;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -43,40 +43,45 @@ public record DescribeClusterHandler(int nodeId, ImageSource images)
           "Unsupported endpoint type " + (request.endpointType() & 0xff));
     }
     ListenerView view = new ListenerView(images.current(), context.listenerName());
+    Stream<BrokerImage> brokers =
+        request.includeFencedBrokers()
+            ? view.image().brokers().values().stream()
+                .sorted(Comparator.comparingInt(BrokerImage::id))
+            : view.liveBrokers().stream();
+    return described(
+        request,
+        view.image(),
+        view.controllerId(nodeId),
+        brokers.map(broker -> node(broker, broker.listeners().get(view.listener()))));
+  }
+
+  private static DescribeClusterBroker node(BrokerImage broker, Endpoint endpoint) {
+    return new DescribeClusterBroker()
+        .setBrokerId(broker.id())
+        .setHost(endpoint == null ? "" : endpoint.host())
+        .setPort(endpoint == null ? -1 : endpoint.port())
+        .setRack(broker.rack().orElse(null))
+        .setIsFenced(broker.fenced());
+  }
+
+  /** The answer with the nodes of the type that the request names. */
+  static DescribeClusterResponseData described(
+      DescribeClusterRequestData request,
+      ClusterImage image,
+      int controllerId,
+      Stream<DescribeClusterBroker> nodes) {
     DescribeClusterResponseData response =
         new DescribeClusterResponseData()
-            .setClusterId(view.image().clusterId().orElse(""))
-            .setControllerId(view.controllerId(nodeId));
-    for (BrokerImage broker : brokers(view, request.includeFencedBrokers())) {
-      Endpoint endpoint = broker.listeners().get(context.listenerName());
-      response
-          .brokers()
-          .add(
-              new DescribeClusterBroker()
-                  .setBrokerId(broker.id())
-                  .setHost(endpoint == null ? "" : endpoint.host())
-                  .setPort(endpoint == null ? -1 : endpoint.port())
-                  .setRack(broker.rack().orElse(null))
-                  .setIsFenced(broker.fenced()));
-    }
+            .setEndpointType(request.endpointType())
+            .setClusterId(image.clusterId().orElse(""))
+            .setControllerId(controllerId);
+    nodes.forEach(response.brokers()::add);
     return request.includeClusterAuthorizedOperations()
         ? response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER)
         : response;
   }
 
-  private static List<BrokerImage> brokers(ListenerView view, boolean fencedToo) {
-    if (!fencedToo) {
-      return view.liveBrokers();
-    }
-    List<BrokerImage> all = new ArrayList<>(view.image().brokers().values());
-    all.sort(Comparator.comparingInt(BrokerImage::id));
-    return all;
-  }
-
-  private static DescribeClusterResponseData refused(Errors error, String message) {
-    return new DescribeClusterResponseData()
-        .setErrorCode(error.code())
-        .setErrorMessage(message)
-        .setClusterId("");
+  static DescribeClusterResponseData refused(Errors error, String message) {
+    return new DescribeClusterResponseData().setErrorCode(error.code()).setErrorMessage(message);
   }
 }

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import milena.common.config.QuorumConfig.Address;
 import milena.kafka.api.ApiHandler;
-import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
@@ -64,38 +63,29 @@ public record DescribeControllersHandler(
           new ClusterAuthorizationException(
               "Tools need the permission ALTER on the cluster at a controller's port."));
     }
-    DescribeClusterResponseData response = new DescribeClusterResponseData();
+
     if (request.endpointType() != DescribeClusterHandler.CONTROLLERS) {
       boolean wantsBrokers = request.endpointType() == DescribeClusterHandler.BROKERS;
       Errors error =
           context.apiVersion() == 0
               ? Errors.INVALID_REQUEST
               : wantsBrokers ? Errors.MISMATCHED_ENDPOINT_TYPE : Errors.UNSUPPORTED_ENDPOINT_TYPE;
-      response
-          .setErrorCode(error.code())
-          .setErrorMessage(
-              "This port is a controller's. Use --bootstrap-controller, or name a broker's port.");
-      return CompletableFuture.completedFuture(response);
+      return CompletableFuture.completedFuture(
+          DescribeClusterHandler.refused(
+              error,
+              "This port is a controller's. Use --bootstrap-controller, or name a broker's port."));
     }
     Controllers known = controllers.apply(context.listenerName());
-    response
-        .setEndpointType(DescribeClusterHandler.CONTROLLERS)
-        .setClusterId(images.current().clusterId().orElse(""))
-        .setControllerId(known.addresses().containsKey(known.active()) ? known.active() : -1);
-    known
-        .addresses()
-        .forEach(
-            (id, at) ->
-                response
-                    .brokers()
-                    .add(
-                        new DescribeClusterBroker()
-                            .setBrokerId(id)
-                            .setHost(at.host())
-                            .setPort(at.port())));
-    if (request.includeClusterAuthorizedOperations()) {
-      response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
-    }
-    return CompletableFuture.completedFuture(response);
+    return CompletableFuture.completedFuture(
+        DescribeClusterHandler.described(
+            request,
+            images.current(),
+            known.addresses().containsKey(known.active()) ? known.active() : -1,
+            known.addresses().entrySet().stream()
+                .map(each -> node(each.getKey(), each.getValue()))));
+  }
+
+  private static DescribeClusterBroker node(int id, Address at) {
+    return new DescribeClusterBroker().setBrokerId(id).setHost(at.host()).setPort(at.port());
   }
 }

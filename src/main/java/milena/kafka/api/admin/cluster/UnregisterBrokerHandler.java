@@ -14,14 +14,14 @@ import org.apache.kafka.common.protocol.Errors;
 /** UnregisterBroker: removes a broker that is gone for good (KIP-631). */
 record UnregisterBrokerHandler(ControllerClient controller)
     implements ApiHandler<UnregisterBrokerRequestData> {
-  private static final int PATIENCE_MS = 30_000;
 
   @Override
   public CompletionStage<UnregisterBrokerResponseData> handle(
       RequestContext context, UnregisterBrokerRequestData request) {
     return controller
         .<BrokerGone>ask(
-            PATIENCE_MS, replyTo -> new Controller.UnregisterBroker(request.brokerId(), replyTo))
+            ControllerClient.TIMEOUT_MS,
+            replyTo -> new Controller.UnregisterBroker(request.brokerId(), replyTo))
         .thenApply(
             gone -> {
               // REQUEST_TIMED_OUT is the only temporary error that clients retry here.

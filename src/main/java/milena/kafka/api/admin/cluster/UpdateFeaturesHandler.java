@@ -14,6 +14,7 @@ import milena.kafka.api.ImageWaits;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.ServedFeatures.Feature;
+import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.decision.FeatureLevels;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
@@ -82,44 +83,38 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
 
   /** Completes when this node shows the levels. */
   private CompletionStage<?> change(Map<String, Short> levels, int timeoutMs) {
-    Short transactionVersion = levels.remove(FeatureLevels.TRANSACTION_VERSION);
+    Map<String, Short> protocols = new HashMap<>(levels);
+    Short transactionVersion = protocols.remove(FeatureLevels.TRANSACTION_VERSION);
     CompletionStage<?> groups =
-        levels.isEmpty()
+        protocols.isEmpty()
             ? CompletableFuture.completedFuture(null)
-            : changeGroupProtocols(levels, timeoutMs);
-    return transactionVersion == null
-        ? groups
-        : groups.thenCompose(done -> changeTransactionVersion(transactionVersion, timeoutMs));
+            : changeGroupProtocols(protocols, timeoutMs);
+    CompletionStage<?> all =
+        transactionVersion == null
+            ? groups
+            : groups.thenCompose(done -> changeTransactionVersion(transactionVersion, timeoutMs));
+    return all.thenCompose(done -> waits.until(image -> shows(image, levels), timeoutMs));
   }
 
   private CompletionStage<?> changeGroupProtocols(Map<String, Short> levels, int timeoutMs) {
     return controller
         .<ClusterCommands.GroupProtocolsChanged>ask(
             timeoutMs, replyTo -> new ClusterCommands.ChangeGroupProtocols(levels, replyTo))
-        .thenCompose(
-            reply -> {
-              reply.outcome().requireOk();
-              return waits.until(
-                  image ->
-                      levels.entrySet().stream()
-                          .allMatch(
-                              each ->
-                                  FeatureLevels.groupProtocol(image, each.getKey())
-                                      == each.getValue()),
-                  timeoutMs);
-            });
+        .thenAccept(reply -> reply.outcome().requireOk());
   }
 
   private CompletionStage<?> changeTransactionVersion(short level, int timeoutMs) {
     return controller
         .<Controller.TransactionVersionChanged>ask(
             timeoutMs, replyTo -> new Controller.ChangeTransactionVersion(level, replyTo))
-        .thenCompose(
-            reply -> {
-              reply.outcome().requireOk();
-              return waits.until(
-                  image -> FeatureLevels.transactionVersion(image) == level, timeoutMs);
-            });
+        .thenAccept(reply -> reply.outcome().requireOk());
+  }
+
+  private static boolean shows(ClusterImage image, Map<String, Short> levels) {
+    return ServedFeatures.of(image).features().stream()
+        .allMatch(
+            each ->
+                levels.getOrDefault(each.name(), each.finalizedLevel()) == each.finalizedLevel());
   }
 
   /** Returns null for unknown features. */

@@ -19,7 +19,6 @@ import org.apache.kafka.common.protocol.Errors;
  * voter, whichever disk it is on, so the directory ids of the requests say nothing more.
  */
 record VoterHandlers(ControllerClient controller, ImageSource images) {
-  private static final int PATIENCE_MS = 30_000;
 
   /**
    * Lets a running controller vote. Its address is in the metadata, so its listeners are ignored.
@@ -37,7 +36,7 @@ record VoterHandlers(ControllerClient controller, ImageSource images) {
   /** A controller that is gone for good votes no longer. */
   CompletionStage<RemoveRaftVoterResponseData> remove(
       RequestContext context, RemoveRaftVoterRequestData request) {
-    return change(request.clusterId(), request.voterId(), false, PATIENCE_MS)
+    return change(request.clusterId(), request.voterId(), false, ControllerClient.TIMEOUT_MS)
         .thenApply(
             outcome ->
                 new RemoveRaftVoterResponseData()

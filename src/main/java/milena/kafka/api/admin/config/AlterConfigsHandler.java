@@ -3,6 +3,7 @@ package milena.kafka.api.admin.config;
 import java.util.concurrent.CompletionStage;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.metadata.ConfigChange.Kind;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
@@ -39,7 +40,7 @@ record AlterConfigsHandler(IncrementalAlterConfigsHandler incremental)
           .add(
               new AlterableConfig()
                   .setName(config.name())
-                  .setConfigOperation(LoggerChanges.SET)
+                  .setConfigOperation(Kind.SET.id())
                   .setValue(config.value()));
     }
     return resource;

@@ -15,6 +15,7 @@ import milena.kafka.api.ControllerClient;
 import milena.kafka.api.Repeats;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ConfigChange;
+import milena.metadata.ConfigChange.Kind;
 import milena.metadata.EffectiveSettings;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -154,7 +155,7 @@ record IncrementalAlterConfigsHandler(
     }
     TreeSet<String> nulls = new TreeSet<>();
     for (AlterableConfig asked : resource.configs()) {
-      if (asked.value() == null && asked.configOperation() != LoggerChanges.DELETE) {
+      if (asked.value() == null && asked.configOperation() != Kind.DELETE.id()) {
         nulls.add(asked.name());
       }
     }
@@ -183,19 +184,12 @@ record IncrementalAlterConfigsHandler(
     }
     List<ConfigChange.Op> ops = new ArrayList<>();
     for (AlterableConfig asked : resource.configs()) {
-      ops.add(new ConfigChange.Op(asked.name(), kind(asked), asked.value()));
+      Kind kind = Kind.forId(asked.configOperation());
+      if (kind == null) {
+        throw new InvalidRequestException("Unknown operations type " + asked.configOperation());
+      }
+      ops.add(new ConfigChange.Op(asked.name(), kind, asked.value()));
     }
     return new ConfigChange(new ConfigResource(type, resource.resourceName()), replace, ops);
-  }
-
-  private static ConfigChange.Kind kind(AlterableConfig asked) {
-    return switch (asked.configOperation()) {
-      case LoggerChanges.SET -> ConfigChange.Kind.SET;
-      case LoggerChanges.DELETE -> ConfigChange.Kind.DELETE;
-      case LoggerChanges.APPEND -> ConfigChange.Kind.APPEND;
-      case LoggerChanges.SUBTRACT -> ConfigChange.Kind.SUBTRACT;
-      default ->
-          throw new InvalidRequestException("Unknown operations type " + asked.configOperation());
-    };
   }
 }

@@ -4,18 +4,13 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import milena.metadata.ConfigChange.Kind;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 
 /** Changes this node's log levels. They are lost when the node stops. */
 final class LoggerChanges {
-  /** The protocol's operation codes. */
-  static final byte SET = 0;
-
-  static final byte DELETE = 1;
-  static final byte APPEND = 2;
-  static final byte SUBTRACT = 3;
 
   private static final Set<String> LEVELS =
       Set.of("FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE");
@@ -29,7 +24,7 @@ final class LoggerChanges {
     changes.forEach(change -> check(change, present));
     if (!validateOnly) {
       for (AlterableConfig change : changes) {
-        if (change.configOperation() == SET) {
+        if (change.configOperation() == Kind.SET.id()) {
           logLevels.set(change.name(), change.value());
         } else {
           logLevels.unset(change.name());
@@ -39,41 +34,22 @@ final class LoggerChanges {
   }
 
   private static void check(AlterableConfig change, Map<String, String> present) {
-    switch (change.configOperation()) {
-      case SET -> {
-        requirePresent(change.name(), present);
-        if (!LEVELS.contains(change.value())) {
-          throw new InvalidConfigurationException(
-              "Cannot set the log level of "
-                  + change.name()
-                  + " to "
-                  + change.value()
-                  + " as it is not a supported log level. Valid log levels are "
-                  + String.join(", ", new TreeSet<>(LEVELS)));
-        }
-      }
-      case DELETE -> {
-        requirePresent(change.name(), present);
-        if (change.name().equals(LogLevels.ROOT)) {
-          throw new InvalidRequestException(
-              "Removing the log level of the " + LogLevels.ROOT + " logger is not allowed");
-        }
-      }
-      case APPEND, SUBTRACT ->
-          throw new InvalidRequestException(
-              (change.configOperation() == APPEND ? "APPEND" : "SUBTRACT")
-                  + " operation is not allowed for the BROKER_LOGGER resource");
-      default ->
-          throw new InvalidRequestException(
-              "Unknown operation type "
-                  + change.configOperation()
-                  + " is not allowed for the BROKER_LOGGER resource");
-    }
-  }
-
-  private static void requirePresent(String logger, Map<String, String> present) {
-    if (!present.containsKey(logger)) {
-      throw new InvalidConfigurationException("Logger " + logger + " does not exist!");
+    Kind operation = Kind.forId(change.configOperation());
+    if (operation != Kind.SET && operation != Kind.DELETE) {
+      String what =
+          operation == null
+              ? "Unknown operation type " + change.configOperation()
+              : operation + " operation";
+      throw new InvalidRequestException(what + " is not allowed for the BROKER_LOGGER resource");
+    } else if (!present.containsKey(change.name())) {
+      throw new InvalidConfigurationException("Logger " + change.name() + " does not exist!");
+    } else if (operation == Kind.SET && !LEVELS.contains(change.value())) {
+      throw new InvalidConfigurationException(
+          "Cannot set the log level of %s to %s as it is not a supported log level. Valid log levels are %s"
+              .formatted(change.name(), change.value(), String.join(", ", new TreeSet<>(LEVELS))));
+    } else if (operation == Kind.DELETE && change.name().equals(LogLevels.ROOT)) {
+      throw new InvalidRequestException(
+          "Removing the log level of the " + LogLevels.ROOT + " logger is not allowed");
     }
   }
 }

@@ -3,6 +3,7 @@ package milena.kafka.api.admin.topic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,27 +18,14 @@ import milena.metadata.CreatedTopic;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.NewTopic;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Creates missing topics that a client asks for. The answer waits briefly for them, so that the
  * client's first attempt to write succeeds.
  */
-public final class AutoCreation {
+final class AutoCreation {
   private static final int PATIENCE_MS = 1000;
-
-  /** The errors of topics that could not be created, by name. */
-  record Failures(Map<String, Errors> byName) {
-    /** The error for a topic that is missing from the image. */
-    Errors of(String name) {
-      return Topic.isValid(name)
-          ? byName.getOrDefault(name, Errors.UNKNOWN_TOPIC_OR_PARTITION)
-          : Errors.INVALID_TOPIC_EXCEPTION;
-    }
-  }
-
-  static final Failures NOTHING = new Failures(Map.of());
 
   private final ControllerClient controller;
   private final EffectiveSettings settings;
@@ -46,28 +34,31 @@ public final class AutoCreation {
   /** Topics being created, so that concurrent requests create each one once. */
   private final Map<String, CompletableFuture<CreatedTopic>> inProgress = new ConcurrentHashMap<>();
 
-  public AutoCreation(
-      ControllerClient controller, EffectiveSettings settings, TopicReadiness readiness) {
+  AutoCreation(ControllerClient controller, EffectiveSettings settings, TopicReadiness readiness) {
     this.controller = controller;
     this.settings = settings;
     this.readiness = readiness;
   }
 
-  /** Completes, never exceptionally, when the topics are ready or time is up. */
-  CompletableFuture<Failures> create(Collection<String> names) {
+  /**
+   * Completes, never exceptionally, when the topics are ready or time is up.
+   *
+   * @return the errors of topics that could not be created, by name
+   */
+  CompletableFuture<Map<String, Errors>> create(Collection<String> names) {
     List<CompletableFuture<CreatedTopic>> made = new ArrayList<>();
-    List<NewTopic> wanted = new ArrayList<>();
+    Map<String, CompletableFuture<CreatedTopic>> started = new LinkedHashMap<>();
     for (String name : names) {
       CompletableFuture<CreatedTopic> mine = new CompletableFuture<>();
       CompletableFuture<CreatedTopic> other = inProgress.putIfAbsent(name, mine);
       made.add(other == null ? mine : other);
       if (other == null) {
         mine.whenComplete((topic, failure) -> inProgress.remove(name, mine));
-        wanted.add(topic(name, settings.broker()));
+        started.put(name, mine);
       }
     }
-    if (!wanted.isEmpty()) {
-      ask(wanted);
+    if (!started.isEmpty()) {
+      ask(started);
     }
     return CompletableFuture.allOf(made.toArray(CompletableFuture[]::new))
         .handle((done, failure) -> made.stream().filter(AutoCreation::isKnown).toList())
@@ -83,16 +74,18 @@ public final class AutoCreation {
                   failures.put(topic.name(), toClient(topic.outcome().toError()));
                 }
               }
-              return readiness.await(ready, PATIENCE_MS).thenApply(done -> new Failures(failures));
+              return readiness.await(ready, PATIENCE_MS).thenApply(done -> failures);
             })
-        .completeOnTimeout(NOTHING, PATIENCE_MS, TimeUnit.MILLISECONDS);
+        .completeOnTimeout(Map.of(), PATIENCE_MS, TimeUnit.MILLISECONDS);
   }
 
   private static boolean isKnown(CompletableFuture<CreatedTopic> made) {
     return made.isDone() && !made.isCompletedExceptionally();
   }
 
-  private void ask(List<NewTopic> wanted) {
+  private void ask(Map<String, CompletableFuture<CreatedTopic>> started) {
+    List<NewTopic> wanted =
+        started.keySet().stream().map(name -> topic(name, settings.broker())).toList();
     controller
         .<Controller.TopicsCreated>ask(
             settings.broker().network().requestTimeoutMs(),
@@ -100,18 +93,9 @@ public final class AutoCreation {
         .whenComplete(
             (reply, failure) -> {
               if (failure == null) {
-                for (CreatedTopic topic : reply.topics()) {
-                  CompletableFuture<CreatedTopic> waiting = inProgress.get(topic.name());
-                  if (waiting != null) {
-                    waiting.complete(topic);
-                  }
-                }
-              }
-              for (NewTopic topic : wanted) {
-                CompletableFuture<CreatedTopic> waiting = inProgress.get(topic.name());
-                if (waiting != null && failure != null) {
-                  waiting.completeExceptionally(failure);
-                }
+                reply.topics().forEach(topic -> started.get(topic.name()).complete(topic));
+              } else {
+                started.values().forEach(each -> each.completeExceptionally(failure));
               }
             });
   }

@@ -109,10 +109,8 @@ record DescribeTopicPartitionsHandler(ImageSource images, EffectiveSettings sett
     }
 
     private static DescribeTopicPartitionsResponseTopic unknown(String name) {
-      Errors error =
-          Topic.isValid(name) ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
       return new DescribeTopicPartitionsResponseTopic()
-          .setErrorCode(error.code())
+          .setErrorCode(MetadataHandler.whyUnknown(name).code())
           .setName(name)
           .setIsInternal(Topic.isInternal(name));
     }

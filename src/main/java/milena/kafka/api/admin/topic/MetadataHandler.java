@@ -3,6 +3,7 @@ package milena.kafka.api.admin.topic;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,7 +49,7 @@ record MetadataHandler(
     if (missing.isEmpty()
         || !request.allowAutoTopicCreation()
         || !settings.broker().topics().autoCreate()) {
-      return CompletableFuture.completedFuture(answer(context, request, AutoCreation.NOTHING));
+      return CompletableFuture.completedFuture(answer(context, request, Map.of()));
     }
     return admission
         .countCreated(context, missing.size() * settings.broker().topics().partitions())
@@ -98,7 +99,7 @@ record MetadataHandler(
   }
 
   private MetadataResponseData answer(
-      RequestContext context, MetadataRequestData request, AutoCreation.Failures failures) {
+      RequestContext context, MetadataRequestData request, Map<String, Errors> failures) {
     ListenerView view = new ListenerView(images.current(), context.listenerName());
     MetadataResponseData response =
         new MetadataResponseData()
@@ -123,10 +124,7 @@ record MetadataHandler(
   }
 
   private static List<MetadataResponseTopic> topics(
-      ListenerView view,
-      short version,
-      MetadataRequestData request,
-      AutoCreation.Failures failures) {
+      ListenerView view, short version, MetadataRequestData request, Map<String, Errors> failures) {
     int operations =
         request.includeTopicAuthorizedOperations()
             ? AuthorizedOperations.TOPIC
@@ -152,10 +150,17 @@ record MetadataHandler(
       } else if (isById(wanted)) {
         topics.add(unknown(null, Errors.UNKNOWN_TOPIC_ID).setTopicId(wanted.topicId()));
       } else if (wanted.name() != null && unknown.add(wanted.name())) {
-        topics.add(unknown(wanted.name(), failures.of(wanted.name())));
+        topics.add(
+            unknown(
+                wanted.name(), failures.getOrDefault(wanted.name(), whyUnknown(wanted.name()))));
       }
     }
     return topics;
+  }
+
+  /** The error for a name that no topic has. */
+  static Errors whyUnknown(String name) {
+    return Topic.isValid(name) ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
   }
 
   private static MetadataResponseTopic unknown(String name, Errors error) {

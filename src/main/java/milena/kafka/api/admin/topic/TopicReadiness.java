@@ -23,19 +23,9 @@ import org.apache.kafka.common.Uuid;
  * logs would keep the client waiting too long. Appends to a log that is still opening wait ({@link
  * OpeningReplicas}); other requests get NOT_LEADER_OR_FOLLOWER, and clients retry.
  */
-public final class TopicReadiness {
+public record TopicReadiness(int nodeId, ImageWaits images, PartitionRegistry registry) {
   /** Maximum number of partitions whose opening is awaited. */
   private static final int OPENED_MAX = 200;
-
-  private final int nodeId;
-  private final ImageWaits images;
-  private final PartitionRegistry registry;
-
-  public TopicReadiness(int nodeId, ImageWaits images, PartitionRegistry registry) {
-    this.nodeId = nodeId;
-    this.images = images;
-    this.registry = registry;
-  }
 
   /**
    * Completes normally when all partitions are ready or time is up: they are committed either way.
