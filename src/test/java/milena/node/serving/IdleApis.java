@@ -54,7 +54,7 @@ final class IdleApis {
             ClusterWiring.apis(parts, null),
             ClusterWiring.ofDirectories(parts, List.of(), null, null),
             GroupWiring.apis(parts, null, null, null, null, null),
-            GroupWiring.ofOffsets(parts, null, null),
+            GroupWiring.ofOffsets(parts, null, (id, producer, partitions, mode) -> null),
             StreamsWiring.apis(parts, null, null),
             ShareGroupWiring.apis(parts, null, null, null, null),
             ShareWiring.apis(parts, null, null, null, new Metrics()),
