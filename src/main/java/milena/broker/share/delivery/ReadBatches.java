@@ -1,6 +1,5 @@
 package milena.broker.share.delivery;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -49,13 +48,9 @@ final class ReadBatches {
 
   private RecordBatch headerAt(int position) throws IOException {
     if (position + RecordBatch.HEADER_SIZE > chunkAt + chunk.limit()) {
-      FileChannel channel = slice.channel();
+
       chunk.clear().limit(Math.min(CHUNK_BYTES, slice.sizeInBytes() - position));
-      while (chunk.hasRemaining()) {
-        if (channel.read(chunk, slice.position() + position + chunk.position()) < 0) {
-          throw new EOFException("A segment file ends before its published records");
-        }
-      }
+      slice.read(position, chunk);
       chunkAt = position;
     }
     return header.wrap(chunk, position - chunkAt);

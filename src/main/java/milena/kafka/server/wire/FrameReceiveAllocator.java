@@ -3,7 +3,6 @@ package milena.kafka.server.wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
-import io.netty.channel.ChannelConfig;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 import java.util.function.Supplier;
@@ -52,11 +51,6 @@ public final class FrameReceiveAllocator implements RecvByteBufAllocator {
     @Override
     public boolean continueReading(UncheckedBooleanSupplier maybeMoreData) {
       return adaptive.continueReading(maybeMoreData);
-    }
-
-    @Override
-    public void reset(ChannelConfig config) {
-      adaptive.reset(config);
     }
   }
 }

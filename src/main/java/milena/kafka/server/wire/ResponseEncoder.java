@@ -3,9 +3,9 @@ package milena.kafka.server.wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelOutboundInvoker;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import milena.kafka.api.ConnectionClosing;
@@ -14,6 +14,7 @@ import milena.kafka.api.data.RecordsSlice;
 import milena.log.LogSlice;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.internal.BaseRecords;
@@ -59,11 +60,11 @@ public final class ResponseEncoder {
             "the response to its %s would take more than %d MiB"
                 .formatted(api.name, maxBytes >> 20));
       }
-      ByteBuf buffer = allocator.directBuffer(bufferBytes);
-      writer = new ResponseWriter(buffer, copiedBytesMax);
-      buffer.writeInt(bytes).writeInt(correlationId);
+      writer = new ResponseWriter(allocator.directBuffer(bufferBytes), bufferBytes, copiedBytesMax);
+      writer.writeInt(bytes);
+      writer.writeInt(correlationId);
       if (tagged) {
-        buffer.writeByte(0);
+        writer.writeByte((byte) 0);
       }
       response.write(writer, cache, version);
     } catch (RuntimeException | Error e) {
@@ -112,51 +113,42 @@ public final class ResponseEncoder {
   }
 
   /** Fills the buffer and remembers where the file ranges belong. */
-  private static final class ResponseWriter extends ByteBufWritable {
+  private static final class ResponseWriter extends ByteBufferAccessor {
     private final ByteBuf buffer;
     private final int copiedBytesMax;
     private final List<SliceRegion> regions = new ArrayList<>(1);
     private final List<Integer> cuts = new ArrayList<>(1);
 
-    ResponseWriter(ByteBuf buffer, int copiedBytesMax) {
-      super(buffer);
+    ResponseWriter(ByteBuf buffer, int bytes, int copiedBytesMax) {
+      super(buffer.nioBuffer(0, bytes));
       this.buffer = buffer;
       this.copiedBytesMax = copiedBytesMax;
     }
 
     @Override
     public void writeRecords(BaseRecords records) {
-      if (!(records instanceof RecordsSlice)) {
+      if (!(records instanceof RecordsSlice ranged)) {
         super.writeRecords(records);
-        return;
-      }
-      RecordsSlice ranged = (RecordsSlice) records;
-      if (ranged.sizeInBytes() <= copiedBytesMax) {
+      } else if (ranged.sizeInBytes() <= copiedBytesMax) {
         copy(ranged.slice());
       } else {
-        cuts.add(buffer.writerIndex());
+        cuts.add(buffer().position());
         regions.add(new SliceRegion(ranged.take()));
       }
     }
 
     private void copy(LogSlice slice) {
-      int copied = 0;
+      ByteBuffer into = buffer();
       try {
-        while (copied < slice.sizeInBytes()) {
-          int n =
-              buffer.writeBytes(
-                  slice.channel(), slice.position() + copied, slice.sizeInBytes() - copied);
-          if (n < 0) {
-            throw new EOFException("A segment file ends before its published records");
-          }
-          copied += n;
-        }
+        slice.read(0, into.limit(into.position() + slice.sizeInBytes()));
+        into.limit(into.capacity());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
 
     void send(ChannelOutboundInvoker out) {
+      buffer.writerIndex(buffer().position());
       int sent = 0;
       for (int i = 0; i < regions.size(); i++) {
         int cut = cuts.get(i);

@@ -2,7 +2,6 @@ package milena.kafka.server.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultFileRegion;
-import java.io.EOFException;
 import java.io.IOException;
 import milena.log.LogSlice;
 
@@ -18,16 +17,12 @@ final class SliceRegion extends DefaultFileRegion {
     this.slice = slice;
   }
 
-  /** Reads bytes of the range into a buffer, for connections that the kernel can't write to. */
+  /**
+   * Reads bytes of the range into an empty buffer, for connections that the kernel can't write to.
+   */
   void read(long from, int bytes, ByteBuf into) throws IOException {
-    int left = bytes;
-    while (left > 0) {
-      int n = into.writeBytes(slice.channel(), slice.position() + from + bytes - left, left);
-      if (n < 0) {
-        throw new EOFException("A segment file ends before its published records");
-      }
-      left -= n;
-    }
+    slice.read(from, into.nioBuffer(0, bytes));
+    into.writerIndex(bytes);
   }
 
   @Override
