@@ -20,7 +20,7 @@ public final class RecordBatches {
   public enum Ending {
     /** The last batch ended where the buffer does. */
     CLEAN,
-    /** The buffer ends within a batch, which lacks {@link #missingBytes}. */
+    /** The buffer ends within a batch. */
     TORN,
     /** The next bytes are not a batch of version 2: the magic or the length is invalid. */
     MALFORMED
@@ -31,7 +31,7 @@ public final class RecordBatches {
   private int position;
   private int next;
   private int limit;
-  private int missingBytes;
+
   private Ending ending;
 
   /** Starts at the buffer's position, and changes neither it nor the limit. */
@@ -40,7 +40,7 @@ public final class RecordBatches {
     this.position = buffer.position();
     this.next = position;
     this.limit = buffer.limit();
-    this.missingBytes = 0;
+
     this.ending = null;
     return this;
   }
@@ -50,30 +50,30 @@ public final class RecordBatches {
     position = next;
     int remaining = limit - position;
     if (remaining == 0) {
-      return end(Ending.CLEAN, 0);
+      return end(Ending.CLEAN);
     }
     // The length and the magic are enough to judge an incomplete header.
     if (remaining < RecordBatch.MAGIC + 1) {
-      return end(Ending.TORN, RecordBatch.HEADER_SIZE - remaining);
+      return end(Ending.TORN);
     }
     int length = buffer.getInt(position + RecordBatch.LENGTH);
     if (length < RecordBatch.HEADER_SIZE - RecordBatch.LENGTH_OVERHEAD
         || length > Integer.MAX_VALUE - RecordBatch.LENGTH_OVERHEAD
         || buffer.get(position + RecordBatch.MAGIC) != RecordBatch.MAGIC_V2) {
-      return end(Ending.MALFORMED, 0);
+      return end(Ending.MALFORMED);
     }
     int size = RecordBatch.LENGTH_OVERHEAD + length;
     if (remaining < size) {
-      return end(Ending.TORN, size - remaining);
+      return end(Ending.TORN);
     }
     batch.wrap(buffer, position);
     next = position + size;
     return true;
   }
 
-  private boolean end(Ending why, int missing) {
+  private boolean end(Ending why) {
     ending = why;
-    missingBytes = missing;
+
     return false;
   }
 
@@ -90,10 +90,5 @@ public final class RecordBatches {
   /** Why {@link #next} returned false; null before. */
   public Ending ending() {
     return ending;
-  }
-
-  /** After {@link Ending#TORN}: how many bytes the batch lacks, as far as its part tells. */
-  public int missingBytes() {
-    return missingBytes;
   }
 }

@@ -178,7 +178,6 @@ public class RecordBatchTest extends JUnitSuite {
       assertEquals(
           clean ? RecordBatches.Ending.CLEAN : RecordBatches.Ending.TORN, batches.ending());
       assertEquals(found == 2 ? whole : found == 1 ? first.limit() : 0, batches.position());
-      assertEquals(!clean, batches.missingBytes() > 0);
     }
     both.put(first.limit() + RecordBatch.MAGIC, (byte) 7);
     RecordBatches batches = new RecordBatches().wrap(both);

@@ -1,6 +1,10 @@
 package milena.kafka.server;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.server.limits.Throttling;
 import milena.kafka.server.limits.UnreadResponses;
@@ -17,9 +21,13 @@ final class AnswerWriter {
   private final ClientIdentity client;
   private final ReadGate gate;
   private final IdleExpiry idleness;
-  private final UnsentAnswers unsent;
+  private final boolean encrypted;
   private final Runnable closeUnread;
+
   private boolean unflushed;
+
+  /** The requests whose responses are written, and whose times still run. */
+  private List<RequestTiming> written = new ArrayList<>();
 
   /** The memory of the responses since the channel was last writable. */
   private long unreadBytes;
@@ -31,18 +39,17 @@ final class AnswerWriter {
    */
   AnswerWriter(
       ChannelHandlerContext context,
-      ServerContext server,
       ClientIdentity client,
       ReadGate gate,
       IdleExpiry idleness,
-      UnsentAnswers unsent,
+      boolean encrypted,
       Runnable closeUnread) {
     this.context = context;
-    this.server = server;
+    this.server = client.server();
     this.client = client;
     this.gate = gate;
     this.idleness = idleness;
-    this.unsent = unsent;
+    this.encrypted = encrypted;
     this.closeUnread = closeUnread;
   }
 
@@ -73,7 +80,7 @@ final class AnswerWriter {
                 reply.message(),
                 server.unread().maxBytes());
         unflushed = true;
-        unsent.written(timing);
+        written.add(timing);
         if (client.renewal() != null && client.renewal().hasFailed()) {
           throw new ConnectionClosing("its login failed");
         }
@@ -86,22 +93,45 @@ final class AnswerWriter {
           .error("The response to {} of {} can't be written", request.describe(), client.id(), e);
       context.close();
     } catch (Error e) {
-      ConnectionFailure.log(server, client.id(), e);
+      server.failed(client.id(), e);
       context.close();
     }
   }
 
   void flush() {
     if (unflushed) {
-      unflushed = false;
+      unflushed = false; // first, since flushing may lead here again
       idleness.hasWritten();
       context.flush();
-      unsent.flushed(context);
+      timeFlushed();
       forgetRead();
       if (unreadBytes > UnreadResponses.LARGE_BYTES) {
         holdsUnread = true;
         server.unread().hold(closeUnread, unreadBytes);
       }
+    }
+  }
+
+  /**
+   * Ends the times of the flushed responses once the system has taken them. Over TLS that moment
+   * isn't known, so the times end now.
+   */
+  private void timeFlushed() {
+    ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
+    if (encrypted || unsent == null || unsent.isEmpty()) {
+      sent(written);
+      written.clear();
+    } else {
+      List<RequestTiming> leaving = written;
+      written = new ArrayList<>();
+      context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(left -> sent(leaving));
+    }
+  }
+
+  private static void sent(List<RequestTiming> requests) {
+    long now = System.nanoTime();
+    for (RequestTiming request : requests) {
+      request.sent(now);
     }
   }
 

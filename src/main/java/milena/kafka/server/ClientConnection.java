@@ -35,16 +35,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private final ServerContext server;
   private final ClientIdentity client;
+  private final EventLoop eventLoop;
   private final FrameReader reader;
   private final ReadGate gate;
   private final IdleExpiry idleness;
   private final RequestPipeline requests = new RequestPipeline();
-  private final UnsentAnswers unsent;
+  private final boolean encrypted;
   private final AtomicBoolean signalled = new AtomicBoolean();
 
   private ChannelHandlerContext context;
   private AnswerWriter answers;
-  private EventLoop eventLoop;
 
   private boolean open;
   private boolean inReadPass;
@@ -55,7 +55,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /** Serves any client on this channel. */
   static void on(Channel channel, String listenerName, ServerContext server) {
     ClientIdentity client = new ClientIdentity(server, listenerName, channel);
-    channel.pipeline().addLast(of(channel, server, client, false));
+    channel.pipeline().addLast(new ClientConnection(client, false));
   }
 
   /**
@@ -63,9 +63,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
    *
    * @param encrypted whether the socket's bytes must be decrypted before they are requests
    */
-  static ClientConnection of(
-      Channel channel, ServerContext server, ClientIdentity client, boolean encrypted) {
-    FrameReader reader =
+  ClientConnection(ClientIdentity client, boolean encrypted) {
+    Channel channel = client.channel();
+    this.server = client.server();
+    this.client = client;
+    this.eventLoop = channel.eventLoop();
+    this.encrypted = encrypted;
+    this.reader =
         new FrameReader(
             channel.alloc(),
             server.config().requests().maxBytes(),
@@ -75,16 +79,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         .config()
         .setRecvByteBufAllocator(
             new FrameReceiveAllocator(encrypted ? () -> null : reader::direct));
-    return new ClientConnection(server, client, reader, new UnsentAnswers(encrypted));
-  }
-
-  private ClientConnection(
-      ServerContext server, ClientIdentity client, FrameReader reader, UnsentAnswers unsent) {
-    this.server = server;
-    this.client = client;
-    this.reader = reader;
-    this.unsent = unsent;
-    this.gate = new ReadGate(server, reader, requests::size, this::signal, this::close);
+    this.gate = new ReadGate(client, reader, requests::size, this::signal, this::close);
     this.idleness = new IdleExpiry(server, gate, requests::isAnyStarted);
   }
 
@@ -114,9 +109,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
-    eventLoop = ctx.channel().eventLoop();
-    gate.guard(ctx.channel());
-    answers = new AnswerWriter(ctx, server, client, gate, idleness, unsent, this::closeUnread);
+
+    answers = new AnswerWriter(ctx, client, gate, idleness, encrypted, this::closeUnread);
   }
 
   @Override
@@ -163,7 +157,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    ConnectionFailure.log(server, client.id(), cause);
+    server.failed(client.id(), cause);
     ctx.close();
   }
 
@@ -185,12 +179,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   // Requests.
 
   private void frame(ByteBuf buffer, int index, int bytes) {
-    requests.add(
-        new PendingRequest(this, server.budget(), buffer, index, bytes, gate.lastReadNanos()));
+    requests.add(new PendingRequest(this, buffer, index, bytes, gate.lastReadNanos()));
   }
 
   /** A request has its response; any thread. */
-  void answered(PendingRequest request) {
+  void answered() {
     // Synchronous answers are written by the caller; later ones are batched.
     if (!advancing || !eventLoop.inEventLoop()) {
       signal();
@@ -262,11 +255,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     SaslRenewal renewal = client.renewal();
     if (renewal != null && next.handler != null && !renewal.admits(next.api)) {
       requests.abandonAll();
-      server().loginCounters().add(client.listenerName(), LoginCounters.End.EXPIRED);
+      client.countLogin(LoginCounters.End.EXPIRED);
       close("its login has expired");
       return false;
     }
-    if (next.start(client)) {
+    if (next.start()) {
       gate.serves(next.isFollowers());
       return true;
     }
@@ -286,7 +279,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   // Ends.
 
   private void close(String reason) {
-    server.closed(client, reason);
+    client.closed(reason);
     answers.flush();
     context.close();
   }

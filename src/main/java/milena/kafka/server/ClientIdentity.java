@@ -1,8 +1,6 @@
 package milena.kafka.server;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ScheduledExecutorService;
@@ -14,12 +12,12 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** A connection's client, as handlers see it. Thread-safe. */
 final class ClientIdentity implements Connection {
+  private final ServerContext server;
+  private final Channel channel;
   private final String id;
   private final String listenerName;
   private final int port;
-  private final EventLoop eventLoop;
-  private final ChannelFuture closed;
-  private final FailingClients failing;
+
   private volatile Requester requester;
 
   /** Null unless the client has logged in with SASL. */
@@ -32,8 +30,9 @@ final class ClientIdentity implements Connection {
   private volatile String claimed;
 
   ClientIdentity(ServerContext server, String listenerName, Channel channel) {
+    this.server = server;
+    this.channel = channel;
     this.id = server.connectionId(channel);
-    this.failing = server.failing();
     this.listenerName = listenerName;
     InetSocketAddress remote =
         channel.remoteAddress() instanceof InetSocketAddress known
@@ -41,8 +40,14 @@ final class ClientIdentity implements Connection {
             : new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     this.port = remote.getPort();
     this.requester = Requester.anonymous(remote.getAddress());
-    this.eventLoop = channel.eventLoop();
-    this.closed = channel.closeFuture();
+  }
+
+  ServerContext server() {
+    return server;
+  }
+
+  Channel channel() {
+    return channel;
   }
 
   /**
@@ -60,24 +65,32 @@ final class ClientIdentity implements Connection {
   }
 
   /** Who the client is, or else claims to be; null if unknown. */
-  String user() {
+  private String user() {
     KafkaPrincipal principal = requester.principal();
     return principal.equals(KafkaPrincipal.ANONYMOUS) ? claimed : principal.getName();
   }
 
   @Override
   public void denied(String reason) {
-    failing.addDenial(user(), requester.address(), reason);
+    server.failing().addDenial(user(), requester.address(), reason);
+  }
+
+  /** Counts a connection that its client's fault has closed, and logs the first of its kind. */
+  void closed(String reason) {
+    String user = FailingClients.cut(user());
+    if (server.failing().add(user, requester.address(), reason)) {
+      String of = user == null ? "" : " (user " + user + ")";
+      server.clientLog().info("Closed the connection {}: {}{}", id, reason, of);
+    }
+  }
+
+  void countLogin(LoginCounters.End end) {
+    server.loginCounters().add(listenerName, end);
   }
 
   /** The SASL session; null without SASL. */
   SaslRenewal renewal() {
     return renewal;
-  }
-
-  /** The SASL session of a connection; null without SASL. */
-  static SaslRenewal renewal(Connection connection) {
-    return connection instanceof ClientIdentity client ? client.renewal : null;
   }
 
   @Override
@@ -118,11 +131,11 @@ final class ClientIdentity implements Connection {
 
   @Override
   public void onClose(Runnable action) {
-    closed.addListener(done -> action.run());
+    channel.closeFuture().addListener(done -> action.run());
   }
 
   @Override
   public ScheduledExecutorService eventLoop() {
-    return eventLoop;
+    return channel.eventLoop();
   }
 }

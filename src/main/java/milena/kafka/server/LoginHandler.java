@@ -9,7 +9,6 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
-import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,26 +61,19 @@ final class LoginHandler extends ByteToMessageDecoder {
   static void on(
       Channel channel, String listenerName, SecureListener listener, ServerContext server) {
     ClientIdentity client = new ClientIdentity(server, listenerName, channel);
-    int port = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
+
     ChannelPipeline pipeline = channel.pipeline();
     listener
-        .engine(client.requester().address().getHostAddress(), port)
+        .engine(client.requester().address().getHostAddress(), client.clientPort())
         .ifPresent(engine -> ClientTls.on(pipeline, engine, server.logins().handshakes()));
-    boolean encrypted = listener.tls() != null;
-    pipeline.addLast(
-        new LoginHandler(
-            server, listener, client, ClientConnection.of(channel, server, client, encrypted)));
+    pipeline.addLast(new LoginHandler(listener, client));
   }
 
-  private LoginHandler(
-      ServerContext server,
-      SecureListener listener,
-      ClientIdentity client,
-      ClientConnection connection) {
-    this.server = server;
+  private LoginHandler(SecureListener listener, ClientIdentity client) {
+    this.server = client.server();
     this.listener = listener;
     this.client = client;
-    this.connection = connection;
+    this.connection = new ClientConnection(client, listener.tls() != null);
   }
 
   @Override
@@ -107,7 +99,7 @@ final class LoginHandler extends ByteToMessageDecoder {
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
     if (listener.usesSasl()) {
-      sasl = new SaslDialogue(this, server, listener, client, ctx);
+      sasl = new SaslDialogue(this, listener, client, ctx);
     }
   }
 
@@ -134,7 +126,7 @@ final class LoginHandler extends ByteToMessageDecoder {
     } else if (cause instanceof SslHandshakeTimeoutException) {
       fail("it didn't complete the TLS handshake");
     } else {
-      server.loginCounters().add(client.listenerName(), End.REFUSED);
+      client.countLogin(End.REFUSED);
       fail("the TLS handshake failed: " + SecurityValues.reason(cause));
     }
   }
@@ -226,7 +218,7 @@ final class LoginHandler extends ByteToMessageDecoder {
     }
     isOver = true;
     client.identified(principal, listener.protocol(), renewal);
-    server.loginCounters().add(client.listenerName(), End.LOGGED_IN);
+    client.countLogin(End.LOGGED_IN);
     ChannelPipeline pipeline = context.pipeline();
     if (listener.tls() != null) {
       pipeline.addLast(new FilePieces());
@@ -240,7 +232,7 @@ final class LoginHandler extends ByteToMessageDecoder {
   void fail(String reason) {
     if (!isOver) {
       isOver = true;
-      server.closed(client, reason);
+      client.closed(reason);
       context.close();
     }
   }
@@ -248,7 +240,7 @@ final class LoginHandler extends ByteToMessageDecoder {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     isOver = true;
-    ConnectionFailure.log(server, client.id(), cause);
+    server.failed(client.id(), cause);
     ctx.close();
   }
 

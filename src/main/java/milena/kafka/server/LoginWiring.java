@@ -15,7 +15,7 @@ public final class LoginWiring {
 
   public static List<Api<?>> apis() {
     return List.of(
-        Api.forAll(ApiKeys.SASL_HANDSHAKE, new SaslHandshakeHandler()),
-        Api.forAll(ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateHandler()));
+        Api.forAll(ApiKeys.SASL_HANDSHAKE, new SaslRenewalHandler()),
+        Api.forAll(ApiKeys.SASL_AUTHENTICATE, new SaslRenewalHandler()));
   }
 }

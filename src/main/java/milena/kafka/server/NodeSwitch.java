@@ -176,7 +176,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
       ctx.fireExceptionCaught(cause);
       return;
     }
-    ConnectionFailure.log(server, server.connectionId(ctx.channel()), cause);
+    server.failed(server.connectionId(ctx.channel()), cause);
     ctx.close();
   }
 

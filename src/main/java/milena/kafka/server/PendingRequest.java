@@ -13,13 +13,11 @@ import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.kafka.server.limits.LargeAnswers;
 import milena.kafka.server.limits.LongNames;
-import milena.kafka.server.limits.RequestBudget;
 import milena.kafka.server.limits.RequestHeap;
 import milena.kafka.server.limits.Throttling;
 import milena.kafka.server.wire.RequestReader;
 import milena.kafka.server.wire.ResponseEncoder;
 import milena.metrics.RequestMeter;
-import milena.metrics.RequestMeters;
 import milena.quota.RequestQuota;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -39,7 +37,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   static final long HEAP_WAIT_MS = 10_000;
 
   private final ClientConnection connection;
-  private final RequestBudget budget;
+  private final ServerContext server;
   private final ByteBuf buffer;
   private final int index;
   private final int bytes;
@@ -70,14 +68,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
 
   /** Retains the buffer and counts its bytes in the budget. */
   PendingRequest(
-      ClientConnection connection,
-      RequestBudget budget,
-      ByteBuf buffer,
-      int index,
-      int bytes,
-      long receivedNanos) {
+      ClientConnection connection, ByteBuf buffer, int index, int bytes, long receivedNanos) {
     this.connection = connection;
-    this.budget = budget;
+    this.server = connection.server();
     this.buffer = buffer.retain();
     this.index = index;
     this.bytes = bytes;
@@ -85,8 +78,8 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     this.timing = new RequestTiming(receivedNanos);
     this.api =
         bytes >= HEADER_BYTES_MIN && ApiKeys.hasId(apiKey()) ? ApiKeys.forId(apiKey()) : null;
-    this.handler = api == null ? null : connection.server().registry().find(api);
-    budget.take(bytes);
+    this.handler = api == null ? null : server.registry().find(api);
+    server.budget().take(bytes);
   }
 
   short apiKey() {
@@ -132,7 +125,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
    *
    * @return false if the heap has no room for the request yet; call again later
    */
-  boolean start(Connection client) {
+  boolean start() {
     if (handler == null) {
       fail(new ConnectionClosing(describe() + " is not served"));
     } else if (unsupportedVersion()) {
@@ -141,8 +134,8 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
               "%s is not served, only %d to %d, which clients speak from Kafka 2.1 on"
                   .formatted(describe(), api.oldestVersion(), ApiRegistry.maxVersion(api))));
     } else if (wantedHeapBytes == 0 || takeHeap()) {
-      return parse(client);
-    } else if (connection.server().nowMs() - waitsSinceMs < HEAP_WAIT_MS) {
+      return parse();
+    } else if (server.nowMs() - waitsSinceMs < HEAP_WAIT_MS) {
       return false;
     } else {
       fail(
@@ -154,7 +147,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
 
   private boolean takeHeap() {
     if (takenHeapBytes == 0) {
-      RequestHeap heap = connection.server().heap();
+      RequestHeap heap = server.heap();
       boolean isFetch = api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH;
       if (!heap.take(wantedHeapBytes, isFetch && !isFollowers)) {
         tookReserve = isFollowers && heap.takeReserve(wantedHeapBytes);
@@ -173,8 +166,8 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   }
 
   /** A request that must wait drops its objects, and is parsed again. */
-  private boolean parse(Connection client) {
-    RequestHeap heap = connection.server().heap();
+  private boolean parse() {
+    RequestHeap heap = server.heap();
     RequestReader reader =
         new RequestReader(buffer.nioBuffer(index, bytes), heap.requestMaxBytes());
     ApiMessage message = api.messageType.newRequest();
@@ -194,21 +187,19 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     wantedHeapBytes = reader.heapBytes();
     isFollowers = message instanceof FetchRequestData fetch && FetchRequest.replicaId(fetch) >= 0;
     if (!takeHeap()) {
-      waitsSinceMs = connection.server().nowMs();
+      waitsSinceMs = server.nowMs();
       return false;
     }
     answeredFirst = heap.isFull();
-    serve(client, header, message, reader.hasLongText());
+    serve(header, message, reader.hasLongText());
     return true;
   }
 
-  private void serve(
-      Connection client, RequestHeaderData header, ApiMessage message, boolean hasLongText) {
-    timing.started(meter());
+  private void serve(RequestHeaderData header, ApiMessage message, boolean hasLongText) {
+    Connection client = connection.client();
+    timing.started(isFollowers ? server.meters().fetchOfFollowers() : server.meters().of(api));
     try {
-      quota =
-          Throttling.quota(
-              connection.server().quotas(), client, header.clientId(), message, version());
+      quota = Throttling.quota(server.quotas(), client, header.clientId(), message, version());
       if (hasLongText) {
         LongNames.check(api, message);
       }
@@ -222,11 +213,6 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       timing.worked();
     }
     workedNanos = timing.workedNanos();
-  }
-
-  private RequestMeter meter() {
-    RequestMeters meters = connection.server().meters();
-    return isFollowers ? meters.fetchOfFollowers() : meters.of(api);
   }
 
   private RequestContext context(Connection client, RequestHeaderData header) {
@@ -268,7 +254,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
    * @return times how long the response takes to leave
    */
   RequestTiming count(Reply reply, int pauseMs) {
-    RequestMeter meter = connection.server().meters().of(api);
+    RequestMeter meter = server.meters().of(api);
     timing.count(meter, reply.version(), bytes, reply.message(), pauseMs);
     return timing;
   }
@@ -292,7 +278,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     if (abandoned) {
       dropResponse();
     } else {
-      connection.answered(this);
+      connection.answered();
     }
   }
 
@@ -341,11 +327,11 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       timing.worked();
     } else if (left == 0) {
       buffer.release();
-      budget.give(bytes);
+      server.budget().give(bytes);
       if (tookReserve) {
-        connection.server().heap().giveReserve(takenHeapBytes);
+        server.heap().giveReserve(takenHeapBytes);
       } else {
-        connection.server().heap().give(takenHeapBytes);
+        server.heap().give(takenHeapBytes);
       }
     } else if (left < 0) {
       throw new IllegalStateException("Released more often than held");

@@ -36,7 +36,7 @@ final class ReadGate {
   private final Runnable wake;
   private final Consumer<String> close;
 
-  private Channel channel;
+  private final Channel channel;
   private boolean closed;
   private boolean awaitingRoom;
   private boolean watchingFrame;
@@ -56,11 +56,13 @@ final class ReadGate {
    * @param close closes the connection, for the given reason
    */
   ReadGate(
-      ServerContext server,
+      ClientIdentity client,
       FrameReader reader,
       IntSupplier unanswered,
       Runnable wake,
       Consumer<String> close) {
+    ServerContext server = client.server();
+    this.channel = client.channel();
     this.budget = server.budget();
     this.nanos = server.nanos();
     this.lastReadNanos = nanos.getAsLong();
@@ -70,11 +72,6 @@ final class ReadGate {
     this.unanswered = unanswered;
     this.wake = wake;
     this.close = close;
-  }
-
-  /** Sets the channel, before any other call. */
-  void guard(Channel guarded) {
-    channel = guarded;
   }
 
   void hasRead() {

@@ -25,23 +25,17 @@ import milena.kafka.authentication.SecurityValues;
 final class SaslAttempt {
   private final SaslLogin login;
   private final SecureListener listener;
-  private final ServerContext server;
-  private final Channel channel;
+
   private final ClientIdentity client;
 
   /** Used on one thread at a time. */
   private SaslExchange exchange;
 
-  SaslAttempt(
-      SaslLogin login,
-      SecureListener listener,
-      ServerContext server,
-      Channel channel,
-      ClientIdentity client) {
+  SaslAttempt(SaslLogin login, SecureListener listener, ClientIdentity client) {
+
     this.login = login;
     this.listener = listener;
-    this.server = server;
-    this.channel = channel;
+
     this.client = client;
   }
 
@@ -64,14 +58,15 @@ final class SaslAttempt {
     }
     return listener
         .ready()
-        .thenApplyAsync(ready -> evaluate(mechanism, token), server.logins().logins())
-        .handleAsync(this::judged, channel.eventLoop());
+        .thenApplyAsync(ready -> evaluate(mechanism, token), client.server().logins().logins())
+        .handleAsync(this::judged, client.eventLoop());
   }
 
   private SaslOutcome evaluate(String mechanism, byte[] token) {
     try {
       if (exchange == null) {
-        exchange = listener.exchange(mechanism, client.requester().address(), session(channel));
+        exchange =
+            listener.exchange(mechanism, client.requester().address(), session(client.channel()));
       }
       return exchange.evaluate(token);
     } catch (SaslException | RuntimeException e) {
@@ -85,6 +80,7 @@ final class SaslAttempt {
     }
     Step next = login.evaluated(outcome, System.currentTimeMillis());
     if (next instanceof Refuse) {
+      ServerContext server = client.server();
       server.loginFailures().add(client.requester().address(), server.nowMs());
     }
     return next;

@@ -39,16 +39,15 @@ final class SaslDialogue {
 
   SaslDialogue(
       LoginHandler connection,
-      ServerContext server,
       SecureListener listener,
       ClientIdentity client,
       ChannelHandlerContext ctx) {
     this.connection = connection;
-    this.server = server;
+    this.server = client.server();
     this.listener = listener;
     this.client = client;
     this.ctx = ctx;
-    this.attempt = new SaslAttempt(listener.login(), listener, server, ctx.channel(), client);
+    this.attempt = new SaslAttempt(listener.login(), listener, client);
   }
 
   /** Serves the client's next request. */
@@ -147,8 +146,7 @@ final class SaslDialogue {
       request.answer(ctx, answer.response());
     } else if (step instanceof Finish finish) {
       // The session's time begins before the client hears of it.
-      SaslRenewal renewal =
-          new SaslRenewal(finish.session(), listener, server, ctx.channel(), client);
+      SaslRenewal renewal = new SaslRenewal(finish.session(), listener, client);
       request.answer(ctx, finish.response());
       connection.admit(finish.session().principal(), renewal);
     } else if (step instanceof Refuse refuse) {
@@ -158,7 +156,7 @@ final class SaslDialogue {
 
   /** Holds the answer back, so that guessing passwords takes time. */
   private void refuse(Refuse refuse, LoginRequest request) {
-    server.loginCounters().add(client.listenerName(), End.REFUSED);
+    client.countLogin(End.REFUSED);
     connection.pause();
     ctx.executor()
         .schedule(

@@ -1,6 +1,5 @@
 package milena.kafka.server;
 
-import io.netty.channel.Channel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +23,7 @@ final class SaslRenewal {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final SecureListener listener;
-  private final ServerContext server;
-  private final Channel channel;
+
   private final ClientIdentity client;
   private SaslSession session;
   private long begunNanos;
@@ -35,32 +33,27 @@ final class SaslRenewal {
 
   private boolean hasFailed;
 
-  SaslRenewal(
-      SaslSession session,
-      SecureListener listener,
-      ServerContext server,
-      Channel channel,
-      ClientIdentity client) {
+  SaslRenewal(SaslSession session, SecureListener listener, ClientIdentity client) {
+
     this.listener = listener;
-    this.server = server;
-    this.channel = channel;
+
     this.client = client;
     begin(session);
   }
 
   private void begin(SaslSession next) {
     session = next;
-    begunNanos = server.nanos().getAsLong();
+    begunNanos = client.server().nanos().getAsLong();
     attempt = null;
   }
 
   private long ageNanos() {
-    return server.nanos().getAsLong() - begunNanos;
+    return client.server().nanos().getAsLong() - begunNanos;
   }
 
   /** Whether a request of this API may start now; if not, the connection must be closed. */
   boolean admits(ApiKeys api) {
-    if (attempt != null) {
+    if (isUnderWay()) {
       return api == ApiKeys.SASL_AUTHENTICATE;
     }
     return session.lifetimeMs().isEmpty()
@@ -73,18 +66,24 @@ final class SaslRenewal {
     return hasFailed;
   }
 
-  /** Begins another login; null if there is no reason for one. */
+  /** Whether there is a reason for another login, with a handshake of this version. */
+  boolean mayBegin(short version) {
+    return session.lifetimeMs().isPresent() && ageNanos() >= PAUSE_NANOS && version > 0;
+  }
+
+  boolean isUnderWay() {
+    return attempt != null;
+  }
+
+  /** Begins another login. */
   CompletionStage<ApiMessage> handshake(SaslHandshakeRequestData request, short version) {
-    if (session.lifetimeMs().isEmpty() || ageNanos() < PAUSE_NANOS || version == 0) {
-      return null;
-    }
-    attempt = new SaslAttempt(listener.renewal(session), listener, server, channel, client);
+    attempt = new SaslAttempt(listener.renewal(session), listener, client);
     return take(attempt.login().handshake(request, version));
   }
 
-  /** Goes on with a login; null if none is under way. */
+  /** Goes on with the login that is under way. */
   CompletionStage<ApiMessage> authenticate(byte[] token) {
-    return attempt == null ? null : attempt.token(token).thenCompose(this::take);
+    return attempt.token(token).thenCompose(this::take);
   }
 
   private CompletionStage<ApiMessage> take(Step step) {
@@ -92,13 +91,13 @@ final class SaslRenewal {
       return CompletableFuture.completedFuture(answer.response());
     } else if (step instanceof Finish finish) {
       begin(finish.session());
-      server.loginCounters().add(client.listenerName(), End.RENEWED);
+      client.countLogin(End.RENEWED);
       return CompletableFuture.completedFuture(finish.response());
     }
     hasFailed = true;
-    server.loginCounters().add(client.listenerName(), End.NOT_RENEWED);
+    client.countLogin(End.NOT_RENEWED);
     CompletableFuture<ApiMessage> late = new CompletableFuture<>();
-    channel
+    client
         .eventLoop()
         .schedule(
             () -> late.complete(((Refuse) step).response()),

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
 import milena.kafka.authentication.SecureListener;
@@ -68,13 +69,9 @@ final class SecureListeners {
     }
   }
 
-  private interface Reload {
-    boolean changes();
-  }
-
-  private void report(String name, Reload reload) {
+  private void report(String name, BooleanSupplier reload) {
     try {
-      if (reload.changes()) {
+      if (reload.getAsBoolean()) {
         LOG.info("Listener {} uses its new security settings for new connections.", name);
       }
       warnings.remove(name);

@@ -51,11 +51,6 @@ public record ServerConfig(
     public Listener(String name, String host, int port, SecureListener security) {
       this(name, host, port, security, null);
     }
-
-    /** A listener that is open to all. */
-    public Listener(String name, String host, int port) {
-      this(name, host, port, null);
-    }
   }
 
   /**

@@ -1,9 +1,12 @@
 package milena.kafka.server;
 
 import io.netty.channel.Channel;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,6 +22,7 @@ import milena.metrics.RequestMeters;
 import milena.quota.ClientQuotas;
 import milena.quota.ConnectionRates;
 import milena.quota.LoginFailures;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -48,6 +52,7 @@ record ServerContext(
     RequestMeters meters,
     AtomicLong connectionIds,
     LongSupplier nanos) {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
   static ServerContext of(ServerConfig config, ApiRegistry registry, LongSupplier nanos) {
     return of(config, registry, nanos, Logins.withThreads());
@@ -88,19 +93,23 @@ record ServerContext(
         nanos);
   }
 
-  /** Counts a connection that its client's fault has closed, and logs the first of its kind. */
-  void closed(ClientIdentity client, String reason) {
-    String user = FailingClients.cut(client.user());
-    if (failing.add(user, client.requester().address(), reason)) {
+  /** Logs why a connection has failed. Only the server's own faults are errors. */
+  void failed(String connection, Throwable cause) {
+    // Netty wraps the failure to decrypt a client's bytes.
+    Throwable reason = cause instanceof DecoderException ? cause.getCause() : cause;
+    if (reason instanceof IOException) {
+      LOG.debug("Connection {} broke: {}", connection, reason.toString());
+    } else if (reason instanceof RejectedExecutionException) {
+      clientLog.info("Closed the connection {}: {}", connection, reason.getMessage());
+    } else if (reason instanceof OutOfMemoryError) {
       clientLog.info(
-          "Closed the connection {}: {}{}",
-          client.id(),
-          reason,
-          user == null ? "" : " (user " + user + ")");
+          "Closed the connection {}: out of memory: {}", connection, reason.getMessage());
+    } else {
+      clientLog.error("Closing the connection {} after an internal error", connection, cause);
     }
   }
 
-  /** The same for a connection that is refused before it has a client. */
+  /** Counts a connection that is refused before it has a client, and logs the first of its kind. */
   void refused(InetAddress address, String reason) {
     if (failing.add(null, address, reason)) {
       clientLog.info("Refused a connection from {}: {}", address, reason);
@@ -126,10 +135,8 @@ record ServerContext(
   }
 
   private static String address(SocketAddress address) {
-    if (!(address instanceof InetSocketAddress)) {
-      return String.valueOf(address);
-    }
-    InetSocketAddress inet = (InetSocketAddress) address;
-    return inet.getAddress().getHostAddress() + ":" + inet.getPort();
+    return address instanceof InetSocketAddress inet
+        ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
+        : String.valueOf(address);
   }
 }

@@ -23,8 +23,7 @@ import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.server.LoginWiring;
-import milena.kafka.server.SaslAuthenticateHandler;
-import milena.kafka.server.SaslHandshakeHandler;
+import milena.kafka.server.SaslRenewalHandler;
 import milena.metadata.MemberNode;
 import milena.node.actors.NodeCore;
 import milena.node.logging.LogbackLevels;
@@ -55,9 +54,9 @@ final class ControllerWiring {
         : new ApiRegistry(
                 Map.of(
                     ApiKeys.SASL_HANDSHAKE,
-                    new SaslHandshakeHandler(),
+                    new SaslRenewalHandler(),
                     ApiKeys.SASL_AUTHENTICATE,
-                    new SaslAuthenticateHandler()))
+                    new SaslRenewalHandler()))
             .withApiVersions(() -> new ServedFeatures(List.of(), -1));
   }
 

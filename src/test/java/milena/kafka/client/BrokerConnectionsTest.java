@@ -38,7 +38,8 @@ public class BrokerConnectionsTest extends JUnitSuite {
     topics.topic("t", 1);
     server =
         KafkaServer.bind(
-            ServerConfigs.of(List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0))));
+            ServerConfigs.of(
+                List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0, null))));
     server.serve(new ApiRegistry(Map.of(ApiKeys.FETCH, topics.fetchHandler(1))));
     int port = server.addresses().get("PLAINTEXT").getPort();
     connection = connections.dial(new Endpoint("127.0.0.1", port, "PLAINTEXT"));

@@ -108,7 +108,8 @@ public class BrokerRequestsTest extends JUnitSuite {
   private KafkaServer listen(int port) throws IOException {
     KafkaServer bound =
         KafkaServer.bind(
-            ServerConfigs.of(List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", port))));
+            ServerConfigs.of(
+                List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", port, null))));
     bound.serve(new ApiRegistry(Map.of(ApiKeys.ADD_PARTITIONS_TO_TXN, new Answers())));
     return bound;
   }

@@ -23,8 +23,7 @@ import milena.kafka.authentication.ListenerSettings;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.EventLoops;
 import milena.kafka.server.KafkaServer;
-import milena.kafka.server.SaslAuthenticateHandler;
-import milena.kafka.server.SaslHandshakeHandler;
+import milena.kafka.server.SaslRenewalHandler;
 import milena.kafka.server.ServerConfig;
 import milena.kafka.server.ServerConfigs;
 import milena.metadata.BrokerImage.Endpoint;
@@ -80,9 +79,9 @@ public class SecureConnectionTest extends JUnitSuite {
         new ApiRegistry(
             Map.of(
                 ApiKeys.SASL_HANDSHAKE,
-                new SaslHandshakeHandler(),
+                new SaslRenewalHandler(),
                 ApiKeys.SASL_AUTHENTICATE,
-                new SaslAuthenticateHandler(),
+                new SaslRenewalHandler(),
                 ApiKeys.FETCH,
                 topics.fetchHandler(1))));
     SecureListener own = listener(connects);

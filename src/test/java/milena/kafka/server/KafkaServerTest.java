@@ -60,7 +60,7 @@ public class KafkaServerTest extends JUnitSuite {
   private final KafkaServer server;
 
   public KafkaServerTest() throws IOException {
-    server = KafkaServer.bind(config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0)));
+    server = KafkaServer.bind(config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0, null)));
     server.serve(
         new ApiRegistry(
                 Map.of(ApiKeys.FETCH, topics.fetchHandler(10), ApiKeys.SYNC_GROUP, new Echo()))
@@ -77,7 +77,7 @@ public class KafkaServerTest extends JUnitSuite {
   public void namesATakenPort() {
     int port = server.addresses().get("PLAINTEXT").getPort();
     try {
-      KafkaServer.bind(config(new ServerConfig.Listener("OTHER", "127.0.0.1", port))).close();
+      KafkaServer.bind(config(new ServerConfig.Listener("OTHER", "127.0.0.1", port, null))).close();
     } catch (IOException e) {
       assertTrue(e.getMessage(), e.getMessage().contains("OTHER"));
       assertTrue(e.getMessage(), e.getMessage().contains("127.0.0.1:" + port));
@@ -90,7 +90,7 @@ public class KafkaServerTest extends JUnitSuite {
   public void idleConnectionsAreClosedAndBusyOnesAreNot() throws Exception {
     topics.topic("t", 1);
     topics.host("t", 0);
-    ServerConfig plain = config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0));
+    ServerConfig plain = config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0, null));
     ServerConfig impatient =
         new ServerConfigs(plain.listeners())
             .ioThreads(1)
@@ -203,7 +203,7 @@ public class KafkaServerTest extends JUnitSuite {
             .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(1)));
     CompletableFuture<ApiRegistry> open = new CompletableFuture<>();
     try (KafkaServer early =
-        KafkaServer.bind(config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0)))) {
+        KafkaServer.bind(config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0, null)))) {
       early.serve(ApiRegistry.atStart(Set.of(ApiKeys.SYNC_GROUP), open));
       try (Client impatient = new Client(early)) {
         impatient.send(echo(1));
@@ -235,12 +235,12 @@ public class KafkaServerTest extends JUnitSuite {
 
   @Test
   public void closesIdleClientsForBrokersWhileNewClientsWait() throws Exception {
-    ServerConfig plain = config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0));
+    ServerConfig plain = config(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0, null));
     ServerConfig full =
         new ServerConfigs(
                 List.of(
-                    new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0),
-                    new ServerConfig.Listener("INSIDE", "127.0.0.1", 0)))
+                    new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", 0, null),
+                    new ServerConfig.Listener("INSIDE", "127.0.0.1", 0, null)))
             .ioThreads(2)
             .requests(FRAME_BYTES_MAX, plain.requests().queuedMaxBytes(), 8)
             .limits(
@@ -281,7 +281,7 @@ public class KafkaServerTest extends JUnitSuite {
 
   @Test
   public void listenersOpenAndCloseWhileOthersServe() throws Exception {
-    server.open(new ServerConfig.Listener("EXTRA", "127.0.0.1", 0));
+    server.open(new ServerConfig.Listener("EXTRA", "127.0.0.1", 0, null));
     try (Client one = new Client();
         Client other = new Client(server, "EXTRA")) {
       one.echo(1);

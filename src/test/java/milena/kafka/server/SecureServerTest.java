@@ -141,9 +141,9 @@ public class SecureServerTest extends JUnitSuite {
                     ApiKeys.LIST_GROUPS,
                     new WhoAmI(),
                     ApiKeys.SASL_HANDSHAKE,
-                    new SaslHandshakeHandler(),
+                    new SaslRenewalHandler(),
                     ApiKeys.SASL_AUTHENTICATE,
-                    new SaslAuthenticateHandler()))
+                    new SaslRenewalHandler()))
             .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(1))));
   }
 
