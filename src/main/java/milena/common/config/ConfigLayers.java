@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
  * A broker's settings in layers; upper layers take precedence:
@@ -48,13 +49,13 @@ public record ConfigLayers(
   public List<SourcedValue> sources(String name) {
     List<String> names = BrokerSettings.synonyms(name);
     List<SourcedValue> sources = new ArrayList<>();
-    collect(names, ofBroker, ConfigSource.DYNAMIC_BROKER, sources);
-    collect(names, ofCluster, ConfigSource.DYNAMIC_DEFAULT_BROKER, sources);
-    collect(names, given, ConfigSource.STATIC_BROKER, sources);
+    collect(names, ofBroker, ConfigSource.DYNAMIC_BROKER_CONFIG, sources);
+    collect(names, ofCluster, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG, sources);
+    collect(names, given, ConfigSource.STATIC_BROKER_CONFIG, sources);
     for (String each : names) {
       Setting setting = BrokerSettings.find(each);
       if (setting != null && setting.name().equals(each) && setting.defaultText() != null) {
-        sources.add(new SourcedValue(each, setting.defaultText(), ConfigSource.DEFAULT));
+        sources.add(new SourcedValue(each, setting.defaultText(), ConfigSource.DEFAULT_CONFIG));
       }
     }
     return sources;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import milena.common.config.ConfigLayers.SourcedValue;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -56,10 +57,11 @@ public class TopicSettingsTest extends JUnitSuite {
     assertEquals(4_000_000, LogConfig.of(Map.of(), layers).segments().bytes());
     assertEquals(
         List.of(
-            new SourcedValue("log.segment.bytes", "4000000", ConfigSource.DYNAMIC_BROKER),
-            new SourcedValue("log.segment.bytes", "3000000", ConfigSource.DYNAMIC_DEFAULT_BROKER),
-            new SourcedValue("log.segment.bytes", "2000000", ConfigSource.STATIC_BROKER),
-            new SourcedValue("log.segment.bytes", "1073741824", ConfigSource.DEFAULT)),
+            new SourcedValue("log.segment.bytes", "4000000", ConfigSource.DYNAMIC_BROKER_CONFIG),
+            new SourcedValue(
+                "log.segment.bytes", "3000000", ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG),
+            new SourcedValue("log.segment.bytes", "2000000", ConfigSource.STATIC_BROKER_CONFIG),
+            new SourcedValue("log.segment.bytes", "1073741824", ConfigSource.DEFAULT_CONFIG)),
         layers.sources("log.segment.bytes"));
   }
 

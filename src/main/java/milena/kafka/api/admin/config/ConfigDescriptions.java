@@ -11,11 +11,11 @@ import milena.common.config.BrokerSettings;
 import milena.common.config.ClientMetricsConfig;
 import milena.common.config.ConfigLayers;
 import milena.common.config.ConfigLayers.SourcedValue;
-import milena.common.config.ConfigSource;
 import milena.common.config.GroupDefaults;
 import milena.common.config.Setting;
 import milena.common.config.TopicSettings;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /** Settings as DescribeConfigs and CreateTopics return them: value, source and synonyms. */
@@ -82,7 +82,7 @@ public final class ConfigDescriptions {
         (name, value) -> {
           List<SourcedValue> sources = new ArrayList<>();
           if (own.containsKey(name)) {
-            sources.add(new SourcedValue(name, value, ConfigSource.DYNAMIC_TOPIC));
+            sources.add(new SourcedValue(name, value, ConfigSource.TOPIC_CONFIG));
           }
           TopicSettings.brokerName(name)
               .ifPresent(above -> sources.addAll(brokerSources.apply(above)));
@@ -106,7 +106,7 @@ public final class ConfigDescriptions {
     for (String name : names) {
       Setting setting = OF_AUTHORIZER.contains(name) ? null : BrokerSettings.find(name);
       List<SourcedValue> sources = new ArrayList<>(sinceOwnName(name, layers.sources(name)));
-      sources.removeIf(each -> setting == null && each.source() == ConfigSource.DEFAULT);
+      sources.removeIf(each -> setting == null && each.source() == ConfigSource.DEFAULT_CONFIG);
       String value = setting == null ? null : inForce(layers, name);
       described.add(described(name, setting, value, isReadOnly(name, setting), sources));
     }
@@ -125,7 +125,8 @@ public final class ConfigDescriptions {
             (name, value) -> {
               Setting setting = BrokerSettings.find(name);
               List<SourcedValue> sources =
-                  List.of(new SourcedValue(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER));
+                  List.of(
+                      new SourcedValue(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG));
               described.add(described(name, setting, value, isReadOnly(name, setting), sources));
             });
     return described;
@@ -145,7 +146,7 @@ public final class ConfigDescriptions {
                   setting,
                   value,
                   false,
-                  List.of(new SourcedValue(name, value, ConfigSource.CLIENT_METRICS))));
+                  List.of(new SourcedValue(name, value, ConfigSource.CLIENT_METRICS_CONFIG))));
     }
     return described;
   }
@@ -161,13 +162,14 @@ public final class ConfigDescriptions {
       String name = setting.name();
       List<SourcedValue> sources = new ArrayList<>();
       if (own.containsKey(name)) {
-        sources.add(new SourcedValue(name, normal(setting, own.get(name)), ConfigSource.GROUP));
+        sources.add(
+            new SourcedValue(name, normal(setting, own.get(name)), ConfigSource.GROUP_CONFIG));
       }
       String above = GroupDefaults.brokerName(name);
       if (above != null) {
         sources.addAll(broker.sources(above));
       } else {
-        sources.add(new SourcedValue(name, setting.defaultText(), ConfigSource.DEFAULT));
+        sources.add(new SourcedValue(name, setting.defaultText(), ConfigSource.DEFAULT_CONFIG));
       }
       String value = normal(setting, sources.get(0).value());
       described.add(described(name, setting, value, false, sources));
@@ -211,7 +213,7 @@ public final class ConfigDescriptions {
 
   private static Described described(
       String name, Setting setting, String value, boolean readOnly, List<SourcedValue> sources) {
-    ConfigSource source = sources.isEmpty() ? ConfigSource.DEFAULT : sources.get(0).source();
+    ConfigSource source = sources.isEmpty() ? ConfigSource.DEFAULT_CONFIG : sources.get(0).source();
     boolean secret = setting == null || setting.isSensitive();
     return new Described(name, setting, secret ? null : value, source, readOnly, sources);
   }

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.config.ConfigLayers;
 import milena.common.config.ConfigLayers.SourcedValue;
-import milena.common.config.ConfigSource;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.admin.config.ConfigDescriptions.Described;
@@ -27,6 +26,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -108,7 +108,7 @@ record DescribeConfigsHandler(
               each.getKey(),
               null,
               each.getValue(),
-              ConfigSource.DYNAMIC_BROKER_LOGGER,
+              ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG,
               false,
               List.of()));
     }
@@ -131,7 +131,7 @@ record DescribeConfigsHandler(
 
   private static DescribeConfigsResourceResult entry(
       DescribeConfigsRequestData request, Described each) {
-    boolean logger = each.source() == ConfigSource.DYNAMIC_BROKER_LOGGER;
+    boolean logger = each.source() == ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG;
     DescribeConfigsResourceResult entry =
         new DescribeConfigsResourceResult()
             .setName(each.name())

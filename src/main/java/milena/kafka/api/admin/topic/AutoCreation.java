@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import milena.broker.controller.Controller;
 import milena.common.config.BrokerConfig;
-import milena.common.config.ConfigSource;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.InternalTopics;
 import milena.metadata.CreatedTopic;
@@ -19,6 +18,7 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
  * Creates missing topics that a client asks for. The answer waits briefly for them, so that the
@@ -116,7 +116,7 @@ final class AutoCreation {
 
   /** Whether the broker's settings name this one; otherwise the controller's default applies. */
   private static boolean isConfigured(BrokerConfig config, String name) {
-    return config.layers().sources(name).get(0).source() != ConfigSource.DEFAULT;
+    return config.layers().sources(name).get(0).source() != ConfigSource.DEFAULT_CONFIG;
   }
 
   /** The error for the client; most refusals only mean that the topic doesn't exist. */
