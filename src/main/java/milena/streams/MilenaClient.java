@@ -22,9 +22,9 @@ import milena.streams.link.BrokerLink;
 import milena.streams.link.ClientGuardian;
 import milena.streams.link.ClientTls;
 import milena.streams.link.CurrentLink;
-import milena.streams.link.KafkaPort;
-import milena.streams.link.TlsPort;
+import milena.streams.link.WrongPort;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.utils.KafkaThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,18 +116,13 @@ public final class MilenaClient implements AutoCloseable {
       link = new CompletableFuture<>();
     }
     LOG.warn("This client was removed from its cluster; joining again");
-    Thread thread =
-        new Thread(
-            () -> {
-              synchronized (this) {
-                if (!isClosed) {
-                  begin();
-                }
-              }
-            },
-            "milena-client-join");
-    thread.setDaemon(true);
-    thread.start();
+    KafkaThread.daemon("milena-client-join", this::beginUnlessClosed).start();
+  }
+
+  private synchronized void beginUnlessClosed() {
+    if (!isClosed) {
+      begin();
+    }
   }
 
   /** Leaves the cluster. Running streams lose their brokers and fail. */
@@ -252,34 +247,15 @@ public final class MilenaClient implements AutoCloseable {
 
     /** Fails early at ports that can't be joined like this. */
     private void failAtWrongPorts(List<Address> doors, CompletableFuture<BrokerLink> joined) {
-      Thread thread =
-          new Thread(
-              () ->
-                  doors.stream()
-                      .filter(door -> !joined.isDone())
-                      .flatMap(door -> problem(door).stream())
-                      .findFirst()
-                      .map(IllegalStateException::new)
-                      .ifPresent(joined::completeExceptionally),
-              "milena-client-ports");
-      thread.setDaemon(true);
-      thread.start();
-    }
-
-    private Optional<String> problem(Address door) {
-      String port = door.hostPort().replaceFirst(".*@", "");
-      if (KafkaPort.isAt(door)) {
-        return Optional.of(
-            port
-                + " is the port for Kafka clients. Name the controllers' port, as in"
-                + " controller.quorum.voters");
-      } else if (tls.isEmpty() && TlsPort.isAt(door)) {
-        return Optional.of(
-            port
-                + " uses TLS. If it is a controllers' port, give this program a certificate with"
-                + " MilenaClient.builder().tls(...)");
-      }
-      return Optional.empty();
+      Runnable probe =
+          () ->
+              doors.stream()
+                  .filter(door -> !joined.isDone())
+                  .flatMap(door -> WrongPort.problem(door, !tls.isEmpty()).stream())
+                  .findFirst()
+                  .map(IllegalStateException::new)
+                  .ifPresent(joined::completeExceptionally);
+      KafkaThread.daemon("milena-client-ports", probe).start();
     }
 
     private Config config(boolean isHere) {

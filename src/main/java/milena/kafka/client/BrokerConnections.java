@@ -83,14 +83,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
   }
 
   BrokerConnection connect(Endpoint endpoint) {
-    Bootstrap bootstrap =
-        new Bootstrap()
-            .group(group())
-            .channel(EventLoops.channel())
-            .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.SO_KEEPALIVE, true)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs);
+    Bootstrap bootstrap = bootstrap(group(), connectTimeoutMs);
     if (receiveBufferBytes > 0) {
       bootstrap.option(ChannelOption.SO_RCVBUF, receiveBufferBytes);
     }
@@ -98,6 +91,17 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
         new BrokerConnection(bootstrap, endpoint, clientId, timeoutMs, security.get(), logins);
     connection.ifNeverAnswered(() -> unanswered.add(endpoint));
     return connection;
+  }
+
+  /** The socket settings of every connection to another node. */
+  static Bootstrap bootstrap(EventLoopGroup loops, int connectTimeoutMs) {
+    return new Bootstrap()
+        .group(loops)
+        .channel(EventLoops.channel())
+        .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.SO_KEEPALIVE, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs);
   }
 
   /** Where connections have ended without an answer since the last call. */

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLException;
 import javax.security.sasl.SaslException;
 import milena.common.Problem;
@@ -16,6 +15,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
@@ -103,9 +103,7 @@ public final class LinkCheck {
       link.attempt =
           connection
               .send(new MetadataRequestData().setTopics(List.of()), METADATA_VERSION)
-              .handle(
-                  (answer, failure) ->
-                      failure instanceof CompletionException ? failure.getCause() : failure)
+              .handle((answer, failure) -> Errors.maybeUnwrapException(failure))
               .toCompletableFuture();
       link.attempt.thenRun(connection::close);
     }

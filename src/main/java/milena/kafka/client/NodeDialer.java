@@ -1,14 +1,11 @@
 package milena.kafka.client;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -31,7 +28,6 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import milena.common.config.QuorumConfig.Address;
 import milena.kafka.authentication.ClientSecurity;
-import milena.kafka.server.EventLoops;
 import milena.kafka.server.NodeConnections;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -133,21 +129,13 @@ public record NodeDialer(EventLoop loop, ClientSecurity security, Trust trust, E
               if (resolved.isUnresolved()) {
                 return CompletableFuture.failedFuture(new UnknownHostException(address.host()));
               }
-              ChannelFuture connecting = bootstrap().connect(resolved);
+              ChannelFuture connecting =
+                  BrokerConnections.bootstrap(loop, CONNECT_TIMEOUT_MS)
+                      .handler(new Answers())
+                      .connect(resolved);
               return stage(connecting)
                   .thenComposeAsync(done -> encrypt(connecting.channel(), address), loop);
             });
-  }
-
-  private Bootstrap bootstrap() {
-    return new Bootstrap()
-        .group(loop)
-        .channel(EventLoops.channel())
-        .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.SO_KEEPALIVE, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
-        .handler(new Answers());
   }
 
   private CompletionStage<Channel> encrypt(Channel channel, Address address) {

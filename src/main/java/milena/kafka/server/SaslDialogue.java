@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import milena.kafka.api.ApiVersionsHandler;
@@ -130,7 +129,7 @@ final class SaslDialogue {
     next.whenComplete(
         (step, failure) -> {
           if (failure != null) {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = Errors.maybeUnwrapException(failure);
             connection.fail(cause.getMessage());
           } else if (!connection.isOver()) {
             take(step, request);

@@ -82,11 +82,6 @@ public final class FetchPosition {
         : ListOffsetsRequest.LATEST_TIMESTAMP;
   }
 
-  /** The offset of the next record; -1 if unknown. */
-  public long offset() {
-    return offset;
-  }
-
   /**
    * The next request.
    *

@@ -118,17 +118,13 @@ public final class GroupMember {
     return generation;
   }
 
-  public Set<TopicPartition> owned() {
-    return owned;
-  }
-
   /** Whether this member assigns the partitions, and so must watch for changes of topics. */
   public boolean isLeader() {
     return joined != null && memberId.equals(joined.leader());
   }
 
   public List<Step> start() {
-    return join(new ArrayList<>());
+    return join();
   }
 
   /** Changes the subscription, with effect from the next heartbeat. */
@@ -156,15 +152,15 @@ public final class GroupMember {
 
   /** Handles the coordinator's response. */
   public List<Step> answered(ApiMessage answer) {
-    List<Step> steps = new ArrayList<>();
+
     if (state == State.JOINING && answer instanceof JoinGroupResponseData join) {
-      return onJoined(join, steps);
+      return onJoined(join);
     } else if (state == State.SYNCING && answer instanceof SyncGroupResponseData sync) {
-      return onSynced(sync, steps);
+      return onSynced(sync);
     } else if (state == State.STABLE && answer instanceof HeartbeatResponseData beat) {
-      return onBeat(Errors.forCode(beat.errorCode()), steps);
+      return onBeat(Errors.forCode(beat.errorCode()));
     }
-    return steps;
+    return List.of();
   }
 
   /** Handles a failed request or a missing coordinator. */
@@ -183,12 +179,12 @@ public final class GroupMember {
 
   /** Continues after {@link Wait}. */
   public List<Step> waited() {
-    List<Step> steps = new ArrayList<>();
+
     return switch (state) {
-      case JOINING -> join(steps);
-      case DESCRIBING -> describe(steps);
-      case STABLE -> wantsToJoin ? join(steps) : List.of(messages.beat(memberId, generation));
-      case SYNCING, LEFT -> steps;
+      case JOINING -> join();
+      case DESCRIBING -> describe();
+      case STABLE -> wantsToJoin ? join() : List.of(messages.beat(memberId, generation));
+      case SYNCING, LEFT -> List.of();
     };
   }
 
@@ -197,10 +193,12 @@ public final class GroupMember {
     if (state != State.DESCRIBING) {
       return List.of();
     }
-    return sync(messages.assign(joined, cluster), new ArrayList<>());
+    return sync(messages.assign(joined, cluster));
   }
 
-  private List<Step> join(List<Step> steps) {
+  /** Joins after the given steps. */
+  private List<Step> join(Step... before) {
+    List<Step> steps = new ArrayList<>(List.of(before));
     state = State.JOINING;
     wantsToJoin = false;
     if (!cooperative && !owned.isEmpty()) {
@@ -210,96 +208,77 @@ public final class GroupMember {
     return steps;
   }
 
-  private List<Step> onJoined(JoinGroupResponseData answer, List<Step> steps) {
+  private List<Step> onJoined(JoinGroupResponseData answer) {
     Errors error = Errors.forCode(answer.errorCode());
     if (error == Errors.MEMBER_ID_REQUIRED) {
       memberId = answer.memberId();
-      return join(steps);
+      return join();
     }
     if (error != Errors.NONE) {
-      return onTrouble(error, steps);
+      return onTrouble(error);
     }
     joined = answer;
     memberId = answer.memberId();
     generation = answer.generationId();
     if (isLeader() && !answer.skipAssignment()) {
       state = State.DESCRIBING;
-      return describe(steps);
+      return describe();
     }
-    return sync(List.of(), steps);
+    return sync(List.of());
   }
 
-  private List<Step> describe(List<Step> steps) {
-    steps.add(new Describe(MemberMessages.topicsOf(joined)));
-    return steps;
+  private List<Step> describe() {
+    return List.of(new Describe(MemberMessages.topicsOf(joined)));
   }
 
-  private List<Step> sync(List<SyncGroupRequestAssignment> assignments, List<Step> steps) {
+  private List<Step> sync(List<SyncGroupRequestAssignment> assignments) {
     state = State.SYNCING;
-    steps.add(messages.sync(joined, assignments));
-    return steps;
+    return List.of(messages.sync(joined, assignments));
   }
 
-  private List<Step> onSynced(SyncGroupResponseData answer, List<Step> steps) {
+  private List<Step> onSynced(SyncGroupResponseData answer) {
     Errors error = Errors.forCode(answer.errorCode());
     if (error != Errors.NONE) {
-      return onTrouble(error, steps);
+      return onTrouble(error);
     }
     Set<TopicPartition> now = messages.assigned(joined, answer);
     boolean unbroken = cooperative || generation == ownedGeneration + 1;
     Set<TopicPartition> kept = unbroken ? common(owned, now) : Set.of();
     Set<TopicPartition> gone = without(owned, kept);
-    steps.add(new Assigned(without(now, kept), kept, gone));
+    Assigned assigned = new Assigned(without(now, kept), kept, gone);
     owned = now;
     ownedGeneration = generation;
     state = State.STABLE;
     if (cooperative && !gone.isEmpty()) {
       // Others can get the revoked partitions only after another rebalance.
-      return join(steps);
+      return join(assigned);
     }
-    steps.add(new Wait(self.heartbeatMs()));
-    return steps;
+    return List.of(assigned, new Wait(self.heartbeatMs()));
   }
 
-  private List<Step> onBeat(Errors error, List<Step> steps) {
-    if (error != Errors.NONE) {
-      return onTrouble(error, steps);
-    }
-    steps.add(new Wait(self.heartbeatMs()));
-    return steps;
+  private List<Step> onBeat(Errors error) {
+    return error == Errors.NONE ? List.of(new Wait(self.heartbeatMs())) : onTrouble(error);
   }
 
-  private List<Step> onTrouble(Errors error, List<Step> steps) {
-    switch (error) {
-      case REBALANCE_IN_PROGRESS:
-        return join(steps);
-      case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION:
-        if (!owned.isEmpty()) {
-          steps.add(new Assigned(Set.of(), Set.of(), owned));
-        }
-        owned = Set.of();
-        ownedGeneration = -1;
-        generation = -1;
-        memberId = error == Errors.UNKNOWN_MEMBER_ID ? "" : memberId;
-        return join(steps);
-      case COORDINATOR_LOAD_IN_PROGRESS:
-        state = state == State.STABLE ? State.STABLE : State.JOINING;
-        steps.add(new Wait(BACKOFF_MS));
-        return steps;
-      case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE:
-        state = state == State.STABLE ? State.STABLE : State.JOINING;
-        steps.add(new ForgetCoordinator());
-        steps.add(new Wait(BACKOFF_MS));
-        return steps;
-      default:
-        if (error.exception() instanceof RetriableException) {
-          state = state == State.STABLE ? State.STABLE : State.JOINING;
-          steps.add(new Wait(BACKOFF_MS));
-          return steps;
-        }
-        steps.add(new Failed(error.exception()));
-        return steps;
+  private List<Step> onTrouble(Errors error) {
+    if (error == Errors.REBALANCE_IN_PROGRESS) {
+      return join();
     }
+    if (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.ILLEGAL_GENERATION) {
+      Set<TopicPartition> lost = owned;
+      owned = Set.of();
+      ownedGeneration = -1;
+      generation = -1;
+      memberId = error == Errors.UNKNOWN_MEMBER_ID ? "" : memberId;
+      return lost.isEmpty() ? join() : join(new Assigned(Set.of(), Set.of(), lost));
+    }
+    if (!(error.exception() instanceof RetriableException)) {
+      return List.of(new Failed(error.exception()));
+    }
+    state = state == State.STABLE ? State.STABLE : State.JOINING;
+    return error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE
+        ? List.of(new ForgetCoordinator(), new Wait(BACKOFF_MS))
+        : List.of(new Wait(BACKOFF_MS));
   }
 
   private static Set<TopicPartition> common(Set<TopicPartition> one, Set<TopicPartition> other) {

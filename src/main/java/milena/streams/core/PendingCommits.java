@@ -22,10 +22,12 @@ public final class PendingCommits<A> {
 
   /** Adds offsets to the next commit. */
   public void add(Iterable<Position> positions, A waiting) {
-    for (Position each : positions) {
-      gathering.merge(each.partition(), each, Position::later);
-    }
+    positions.forEach(this::gather);
     gatheringFor.add(waiting);
+  }
+
+  private void gather(Position position) {
+    gathering.merge(position.partition(), position, Position::later);
   }
 
   /** Whether a commit can start now. */
@@ -64,22 +66,14 @@ public final class PendingCommits<A> {
 
   /** Adds the present commit's offsets to the next one, for a retry. */
   public void retry() {
-    for (Position each : underWay.values()) {
-      gathering.merge(each.partition(), each, Position::later);
-    }
-    List<A> all = new ArrayList<>(underWayFor);
-    all.addAll(gatheringFor);
-    gatheringFor = all;
-    underWay = null;
-    underWayFor = List.of();
+    underWay.values().forEach(this::gather);
+    gatheringFor.addAll(0, end());
   }
 
   /** Ends everything and returns all requests. */
   public List<A> endAll() {
-    List<A> all = new ArrayList<>(underWayFor);
+    List<A> all = new ArrayList<>(end());
     all.addAll(gatheringFor);
-    underWay = null;
-    underWayFor = List.of();
     gathering = new HashMap<>();
     gatheringFor = new ArrayList<>();
     return all;

@@ -1,8 +1,10 @@
 package milena.streams.engine;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import milena.streams.ConsumerMessage.GroupTopicPartition;
 import milena.streams.core.Chunk;
 import milena.streams.core.FetchPosition;
@@ -152,12 +154,12 @@ public final class PartitionFeed {
     end(null);
   }
 
-  /** Stops reading because the source has failed. */
-  void fail(Throwable cause) {
-    end(cause);
-  }
-
-  private void end(Throwable cause) {
+  /**
+   * Stops reading.
+   *
+   * @param cause why the source has failed, or null
+   */
+  void end(Throwable cause) {
     Runnable ready;
     synchronized (this) {
       if (!isClosed) {
@@ -175,7 +177,7 @@ public final class PartitionFeed {
     return isClosed;
   }
 
-  /** The cause if it {@link #fail failed}; else null. */
+  /** The cause if it {@link #end ended} with one; else null. */
   synchronized Throwable failure() {
     return failure;
   }
@@ -195,9 +197,7 @@ public final class PartitionFeed {
       }
     }
     Topic topic = readSettings.topics().cached(partition.topic());
-    if (topic == null) {
-      readSettings.topics().find(partition.topic()).whenComplete((found, failure) -> rest(failure));
-    } else if (topic.leader(partition.partition()) < 0) {
+    if (topic == null || topic.leader(partition.partition()) < 0) {
       renewAndRest();
     } else if (question instanceof Read read) {
       ask(topic, read);
@@ -214,34 +214,24 @@ public final class PartitionFeed {
             readSettings.maxBytes(),
             readSettings.maxWaitMs(),
             readSettings.committedOnly());
-    readSettings
-        .link()
-        .read(topic.leader(partition.partition()), request)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure != null) {
-                renewAndRest();
-              } else {
-                carryOut(position.read(answer));
-              }
-            });
+    await(readSettings.link().read(topic.leader(partition.partition()), request), position::read);
   }
 
   private void ask(Topic topic, Lookup lookup) {
-    OffsetLookup.ask(
+    await(
+        OffsetLookup.ask(
             readSettings.link(),
             topic.leader(partition.partition()),
             partition,
             lookup.timestamp(),
-            readSettings.committedOnly())
-        .whenComplete(
-            (found, failure) -> {
-              if (failure != null) {
-                renewAndRest();
-              } else {
-                carryOut(position.lookedUp(Errors.forCode(found.errorCode()), found.offset()));
-              }
-            });
+            readSettings.committedOnly()),
+        found -> position.lookedUp(Errors.forCode(found.errorCode()), found.offset()));
+  }
+
+  private <A> void await(CompletionStage<A> asked, Function<A, Verdict> judge) {
+    asked.whenComplete(
+        (answer, failure) ->
+            carryOut(failure == null ? judge.apply(answer) : new Retry(Calls.error(failure))));
   }
 
   private void carryOut(Verdict verdict) {

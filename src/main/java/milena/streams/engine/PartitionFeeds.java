@@ -112,7 +112,7 @@ final class PartitionFeeds {
   /** Closes all feeds and fails the partitions' sources. */
   void fail(Throwable cause) {
     isOver = true;
-    feeds.values().forEach(feed -> feed.fail(cause));
+    feeds.values().forEach(feed -> feed.end(cause));
   }
 
   private void open(Map<TopicPartition, FetchPosition> positions) {

@@ -1,16 +1,10 @@
 package milena.streams.engine;
 
 import akka.stream.Attributes;
-import akka.stream.FlowShape;
-import akka.stream.Inlet;
-import akka.stream.Outlet;
-import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import milena.common.ProducerIdAndEpoch;
-import milena.streams.ProducerMessage.Envelope;
-import milena.streams.ProducerMessage.Results;
 import milena.streams.ProducerSettings;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -24,24 +18,13 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>The stage stops pulling while {@code buffer.memory} bytes or {@code parallelism} elements are
  * unacknowledged. It fails if a batch can't be written within {@code delivery.timeout.ms}.
  */
-public final class ProducerStage<K, V, P>
-    extends GraphStage<FlowShape<Envelope<K, V, P>, Results<K, V, P>>> {
+public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
   private static final short IDENTIFY_VERSION = 4;
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(10);
   private static final int ANY_TRANSACTION_TIMEOUT_MS = 60_000;
 
-  private final ProducerSettings<K, V> settings;
-  private final Inlet<Envelope<K, V, P>> in = Inlet.create("envelopes");
-  private final Outlet<Results<K, V, P>> out = Outlet.create("results");
-  private final FlowShape<Envelope<K, V, P>, Results<K, V, P>> shape = FlowShape.of(in, out);
-
   public ProducerStage(ProducerSettings<K, V> settings) {
-    this.settings = settings;
-  }
-
-  @Override
-  public FlowShape<Envelope<K, V, P>, Results<K, V, P>> shape() {
-    return shape;
+    super(settings);
   }
 
   @Override
@@ -49,15 +32,13 @@ public final class ProducerStage<K, V, P>
     return new Logic();
   }
 
-  private final class Logic extends ProducerLogic {
-    private final long bufferBytes = settings.number("buffer.memory");
-    private final RecordWriter<K, V> writer = new RecordWriter<>(settings, null, this);
+  private final class Logic extends WriterLogic {
+
     private final ArrayDeque<PendingEnvelope<K, V, P>> pendings = new ArrayDeque<>();
     private boolean isIdentified;
 
     Logic() {
-      super(shape);
-      setHandlers(in, out, this);
+      super(null);
     }
 
     @Override
@@ -121,12 +102,6 @@ public final class ProducerStage<K, V, P>
           && !writer.isBlocked()
           && writer.unacknowledgedBytes() < bufferBytes
           && pendings.size() < settings.parallelism();
-    }
-
-    private void takeMore() {
-      if (mayTakeMore() && !hasBeenPulled(in)) {
-        pull(in);
-      }
     }
 
     @Override

@@ -1,7 +1,6 @@
 package milena.streams.engine;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,13 +41,7 @@ final class TopicDirectory {
     return known.get(topic);
   }
 
-  /** Returns cached metadata or requests it; fails if the topic doesn't exist. */
-  CompletionStage<Topic> find(String topic) {
-    Topic cached = known.get(topic);
-    return cached == null ? renew(topic) : CompletableFuture.completedFuture(cached);
-  }
-
-  /** Requests new metadata. */
+  /** Requests new metadata; fails if the topic doesn't exist. */
   CompletionStage<Topic> renew(String topic) {
     CompletableFuture<Topic> fresh = new CompletableFuture<>();
     CompletableFuture<Topic> underWay = asked.putIfAbsent(topic, fresh);
@@ -89,15 +82,11 @@ final class TopicDirectory {
   CompletionStage<List<String>> matching(Pattern pattern) {
     return ask(null)
         .thenApply(
-            answer -> {
-              List<String> names = new ArrayList<>();
-              for (MetadataResponseTopic topic : answer.topics()) {
-                if (!topic.isInternal() && pattern.matcher(topic.name()).matches()) {
-                  names.add(topic.name());
-                }
-              }
-              return names;
-            });
+            answer ->
+                answer.topics().stream()
+                    .filter(topic -> !topic.isInternal() && pattern.matcher(topic.name()).matches())
+                    .map(MetadataResponseTopic::name)
+                    .toList());
   }
 
   private CompletionStage<MetadataResponseData> ask(List<MetadataRequestTopic> topics) {

@@ -1,10 +1,6 @@
 package milena.streams.engine;
 
 import akka.stream.Attributes;
-import akka.stream.FlowShape;
-import akka.stream.Inlet;
-import akka.stream.Outlet;
-import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,7 +9,6 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import milena.streams.ConsumerMessage.Committable;
 import milena.streams.ProducerMessage.Envelope;
-import milena.streams.ProducerMessage.Results;
 import milena.streams.ProducerSettings;
 import milena.streams.core.TransactionalProducer;
 import milena.streams.core.TransactionalProducer.AddOffsets;
@@ -35,33 +30,24 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
  * {@code buffer.memory} bytes, when a source's group rebalances, and at the stream's end. While it
  * is, the stage takes nothing. A failure aborts it before the stage fails.
  */
-public final class TransactionalStage<K, V, C extends Committable>
-    extends GraphStage<FlowShape<Envelope<K, V, C>, Results<K, V, C>>> {
+public final class TransactionalStage<K, V, C extends Committable> extends WritingStage<K, V, C> {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-  private final ProducerSettings<K, V> settings;
   private final String transactionalId;
-  private final Inlet<Envelope<K, V, C>> in = Inlet.create("envelopes");
-  private final Outlet<Results<K, V, C>> out = Outlet.create("results");
-  private final FlowShape<Envelope<K, V, C>, Results<K, V, C>> shape = FlowShape.of(in, out);
 
   /**
    * @throws ConfigException when the settings don't allow transactions
    */
   public TransactionalStage(ProducerSettings<K, V> settings, String transactionalId) {
+    super(settings);
     if (!settings.isIdempotent()) {
       throw new ConfigException("Transactions need acks=all and enable.idempotence=true");
     }
     if (transactionalId.isEmpty()) {
       throw new ConfigException("A transactional id must not be empty");
     }
-    this.settings = settings;
-    this.transactionalId = transactionalId;
-  }
 
-  @Override
-  public FlowShape<Envelope<K, V, C>, Results<K, V, C>> shape() {
-    return shape;
+    this.transactionalId = transactionalId;
   }
 
   @Override
@@ -69,7 +55,7 @@ public final class TransactionalStage<K, V, C extends Committable>
     return new Logic();
   }
 
-  private final class Logic extends ProducerLogic implements TransactionSources.Stage {
+  private final class Logic extends WriterLogic implements TransactionSources.Stage {
     private final TransactionalProducer producer =
         new TransactionalProducer(
             new TransactionalProducer.Identity(
@@ -80,9 +66,9 @@ public final class TransactionalStage<K, V, C extends Committable>
     private final CoordinatorLink coordinator =
         new CoordinatorLink(
             settings.brokers().link(), CoordinatorType.TRANSACTION, transactionalId);
-    private final RecordWriter<K, V> writer = new RecordWriter<>(settings, transactionalId, this);
+
     private final TransactionSources sources = new TransactionSources(this);
-    private final long bufferBytes = settings.number("buffer.memory");
+
     private final Runnable commit = () -> carryOut(producer.commit());
 
     /** The next element, which has to wait for a lease or for the next transaction. */
@@ -93,8 +79,7 @@ public final class TransactionalStage<K, V, C extends Committable>
     private long bytesBefore;
 
     Logic() {
-      super(shape);
-      setHandlers(in, out, this);
+      super(transactionalId);
     }
 
     private static long nowMs() {
@@ -222,9 +207,7 @@ public final class TransactionalStage<K, V, C extends Committable>
         commit.run();
       }
       emit();
-      if (mayTakeMore() && !hasBeenPulled(in)) {
-        pull(in);
-      }
+      takeMore();
     }
 
     private void take(PendingEnvelope<K, V, C> pending) {

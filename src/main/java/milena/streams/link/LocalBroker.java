@@ -2,13 +2,11 @@ package milena.streams.link;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica.Append;
@@ -29,6 +27,7 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Serves streams on behalf of this node's broker. Reads use the published views, and wait for a
@@ -208,12 +207,7 @@ public final class LocalBroker {
 
   private static ByteBuffer bytesOf(LogSlice slice) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
-    FileChannel channel = slice.channel();
-    while (bytes.hasRemaining()) {
-      if (channel.read(bytes, slice.position() + bytes.position()) < 0) {
-        throw new IOException("The segment ends before its last indexed batch");
-      }
-    }
+    Utils.readFullyOrFail(slice.channel(), bytes, slice.position(), "batches");
     return bytes.flip();
   }
 
@@ -237,7 +231,6 @@ public final class LocalBroker {
     private final PartitionHandle handle;
     private final ReadRequest request;
     private final CompletableFuture<Void> due = new CompletableFuture<>();
-    private final AtomicBoolean ended = new AtomicBoolean();
 
     ParkedRead(PartitionHandle handle, ReadRequest request) {
       this.handle = handle;
@@ -260,8 +253,7 @@ public final class LocalBroker {
 
     @Override
     public void published(PartitionView view) {
-      boolean worthALook = !view.leading() || request.offset() < visibleEnd(view, request);
-      if (worthALook && ended.compareAndSet(false, true)) {
+      if (!view.leading() || request.offset() < visibleEnd(view, request)) {
         due.complete(null);
       }
     }

@@ -13,6 +13,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Encodes requests and responses. A request's first byte is its type. The records of reads and
@@ -161,14 +162,8 @@ final class Payloads {
     }
     long baseOffset = from.getLong();
     long appendTimeMs = from.getLong();
-    boolean hasMessage = from.getShort() >= 0;
-    byte[] message = new byte[from.remaining()];
-    from.get(message);
-    return new WriteAnswer(
-        error,
-        hasMessage ? new String(message, StandardCharsets.UTF_8) : null,
-        baseOffset,
-        appendTimeMs);
+    String message = from.getShort() < 0 ? null : Utils.utf8(from);
+    return new WriteAnswer(error, message, baseOffset, appendTimeMs);
   }
 
   private static ByteBuffer message(ApiMessage message, short version) {
@@ -180,9 +175,7 @@ final class Payloads {
   }
 
   private static String string(ByteBuffer from) {
-    byte[] string = new byte[from.getShort()];
-    from.get(string);
-    return new String(string, StandardCharsets.UTF_8);
+    return new ByteBufferAccessor(from).readString(from.getShort());
   }
 
   private static void put(TopicIdPartition partition, ByteBuffer to) {

@@ -2,10 +2,8 @@ package milena.streams.link;
 
 import akka.util.ByteString;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,21 +25,12 @@ final class PendingRequests {
   /** Silence after a request's expected time before a broker is suspected. */
   static final Duration PATIENCE = Duration.ofMillis(500);
 
-  private static final class Pending {
-    final int broker;
-    final long expectedNanos;
-    final long deadlineNanos;
-    final CompletableFuture<ByteString> done;
-    final Parts parts = new Parts();
-
-    Pending(
-        int broker, long expectedNanos, long deadlineNanos, CompletableFuture<ByteString> done) {
-      this.broker = broker;
-      this.expectedNanos = expectedNanos;
-      this.deadlineNanos = deadlineNanos;
-      this.done = done;
-    }
-  }
+  private record Pending(
+      int broker,
+      long expectedNanos,
+      long deadlineNanos,
+      CompletableFuture<ByteString> done,
+      Parts parts) {}
 
   private final Map<Long, Pending> pending = new HashMap<>();
   private final Map<Integer, Long> heardNanos = new HashMap<>();
@@ -60,7 +49,8 @@ final class PendingRequests {
       Duration timeout,
       CompletableFuture<ByteString> done) {
     long expected = nowNanos + grace.toNanos() + PATIENCE.toNanos();
-    pending.put(++lastId, new Pending(broker, expected, nowNanos + timeout.toNanos(), done));
+    pending.put(
+        ++lastId, new Pending(broker, expected, nowNanos + timeout.toNanos(), done, new Parts()));
     return lastId;
   }
 
@@ -112,15 +102,8 @@ final class PendingRequests {
   }
 
   private List<Pending> take(Predicate<Pending> which) {
-    List<Pending> taken = new ArrayList<>();
-    Iterator<Pending> all = pending.values().iterator();
-    while (all.hasNext()) {
-      Pending each = all.next();
-      if (which.test(each)) {
-        all.remove();
-        taken.add(each);
-      }
-    }
+    List<Pending> taken = pending.values().stream().filter(which).toList();
+    pending.values().removeIf(which);
     return taken;
   }
 

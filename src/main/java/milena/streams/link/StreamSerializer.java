@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import milena.streams.link.StreamMessage.Answer;
 import milena.streams.link.StreamMessage.Ask;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Serializes {@link StreamMessage}s straight into remoting frames:
@@ -52,9 +53,7 @@ public final class StreamSerializer extends SerializerWithStringManifest
     byte[] address = address(whole);
     ByteBuffer to = ByteBuffer.allocate(HEAD + 2 + address.length + whole.bytes().size());
     write(whole, address, to);
-    byte[] bytes = new byte[to.flip().remaining()];
-    to.get(bytes);
-    return bytes;
+    return Utils.toArray(to.flip());
   }
 
   @Override

@@ -1,0 +1,76 @@
+package milena.streams.engine;
+
+import akka.stream.FlowShape;
+import akka.stream.Inlet;
+import akka.stream.Outlet;
+import akka.stream.stage.AsyncCallback;
+import akka.stream.stage.GraphStage;
+import akka.stream.stage.InHandler;
+import akka.stream.stage.OutHandler;
+import akka.stream.stage.TimerGraphStageLogic;
+import java.time.Duration;
+import milena.streams.ProducerMessage.Envelope;
+import milena.streams.ProducerMessage.Results;
+import milena.streams.ProducerSettings;
+
+/**
+ * A flow that writes the records of envelopes and emits their results.
+ *
+ * @param <P> type of the passed value
+ */
+abstract class WritingStage<K, V, P>
+    extends GraphStage<FlowShape<Envelope<K, V, P>, Results<K, V, P>>> {
+
+  final ProducerSettings<K, V> settings;
+  final Inlet<Envelope<K, V, P>> in = Inlet.create("envelopes");
+  final Outlet<Results<K, V, P>> out = Outlet.create("results");
+  private final FlowShape<Envelope<K, V, P>, Results<K, V, P>> shape = FlowShape.of(in, out);
+
+  WritingStage(ProducerSettings<K, V> settings) {
+    this.settings = settings;
+  }
+
+  @Override
+  public FlowShape<Envelope<K, V, P>, Results<K, V, P>> shape() {
+    return shape;
+  }
+
+  /** One run of the flow, which owns a {@link RecordWriter}. */
+  abstract class WriterLogic extends TimerGraphStageLogic
+      implements InHandler, OutHandler, RecordWriter.Stage {
+    final long bufferBytes = settings.number("buffer.memory");
+    final RecordWriter<K, V> writer;
+    private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
+
+    /**
+     * @param transactionalId null without transactions
+     */
+    WriterLogic(String transactionalId) {
+      super(shape);
+      writer = new RecordWriter<>(settings, transactionalId, this);
+      setHandlers(in, out, this);
+    }
+
+    /** Requests the next element, if there is room for it. */
+    final void takeMore() {
+      if (mayTakeMore() && !hasBeenPulled(in)) {
+        pull(in);
+      }
+    }
+
+    @Override
+    public final void then(Runnable task) {
+      tasks.invoke(task);
+    }
+
+    @Override
+    public final void later(Duration time, Runnable task) {
+      scheduleOnce(task, time);
+    }
+
+    @Override
+    public final void onTimer(Object task) {
+      ((Runnable) task).run();
+    }
+  }
+}
