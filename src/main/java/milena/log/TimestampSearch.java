@@ -9,7 +9,7 @@ import milena.log.segment.Segment;
 import milena.log.segment.SegmentFile;
 import milena.log.segment.SegmentIndexes;
 import milena.record.RecordBatch;
-import milena.record.RecordTimes;
+import milena.record.RecordScanner;
 import org.apache.kafka.common.InvalidRecordException;
 
 /**
@@ -120,7 +120,7 @@ final class TimestampSearch {
 
   private static long largestIn(RecordBatch batch, long fromOffset) {
     long largestMs = -1;
-    try (RecordTimes records = new RecordTimes(batch)) {
+    try (RecordScanner records = RecordScanner.of(batch)) {
       while (records.next()) {
         if (records.offset() >= fromOffset) {
           largestMs = Math.max(largestMs, records.timestampMs());
@@ -147,7 +147,7 @@ final class TimestampSearch {
           continue;
         }
         int epoch = header.partitionLeaderEpoch();
-        try (RecordTimes records = new RecordTimes(headers.readWhole())) {
+        try (RecordScanner records = RecordScanner.of(headers.readWhole())) {
           while (records.next()) {
             if (records.timestampMs() >= timestampMs && records.offset() >= fromOffset) {
               return Optional.of(

@@ -137,10 +137,7 @@ public final class BatchBuilder implements AutoCloseable {
 
   /** Appends a record behind the last one. */
   public BatchBuilder append(long timestampMs, byte[] key, byte[] value) {
-    return append(
-        timestampMs,
-        key == null ? null : ByteBuffer.wrap(key),
-        value == null ? null : ByteBuffer.wrap(value));
+    return append(timestampMs, wrapped(key), wrapped(value));
   }
 
   /** Appends a record behind the last one. */

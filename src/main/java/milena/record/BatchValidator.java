@@ -225,17 +225,15 @@ public final class BatchValidator implements AutoCloseable {
   private Outcome checkRecords(RecordBatch batch, LogConfig config, long nowMs) {
     boolean stampedBySender = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
     boolean createTime = config.batches().timestampType() == TimestampType.CREATE_TIME;
-    long baseTimestamp = batch.baseTimestamp();
-    long fixedTimestamp = batch.maxTimestamp();
+    long baseOffset = batch.baseOffset();
     int count = batch.recordCount();
     maxTimestamp = RecordBatch.NO_TIMESTAMP;
     consecutive = true;
     invalid = null;
     invalidError = Errors.INVALID_RECORD;
     walk.start(batch);
-    for (int i = 0; i < count; i++) {
-      walk.next();
-      long timestamp = stampedBySender ? fixedTimestamp : baseTimestamp + walk.timestampDelta();
+    for (int i = 0; walk.next(); i++) {
+      long timestamp = walk.timestampMs();
       if (config.compaction().enabled() && !walk.hasKey()) {
         refuse(i, Errors.INVALID_RECORD, "A compacted topic takes no record without a key");
       } else if (createTime && timestamp != RecordBatch.NO_TIMESTAMP) {
@@ -245,7 +243,7 @@ public final class BatchValidator implements AutoCloseable {
       } else if (stampedBySender) {
         refuse(i, Errors.INVALID_TIMESTAMP, "A producer can't stamp records with an append time");
       }
-      consecutive &= walk.offsetDelta() == i;
+      consecutive &= walk.offset() == baseOffset + i;
       if (timestamp > maxTimestamp) {
         maxTimestamp = timestamp;
       }

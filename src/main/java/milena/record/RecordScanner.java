@@ -4,17 +4,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.BufferSupplier;
 import org.xerial.snappy.SnappyError;
 
 /**
- * Scans a batch's records: their structure, offset and timestamp deltas, and whether they have a
- * key. Skips keys, values and headers, and allocates nothing per record. Compressed batches are
- * read through a small window, so that their expanded size doesn't matter.
+ * Scans a batch's records: their structure, offsets and timestamps, and whether they have a key.
+ * Skips keys, values and headers, and allocates nothing per record. Compressed batches are read
+ * through a small window, so that their expanded size doesn't matter.
  *
  * <p>All methods throw {@link InvalidRecordException} for invalid records.
  */
-final class RecordScanner implements AutoCloseable {
+public final class RecordScanner implements AutoCloseable {
   private static final int WINDOW_SIZE = 16 * 1024;
 
   private final BufferSupplier codecBuffers;
@@ -27,6 +28,10 @@ final class RecordScanner implements AutoCloseable {
   /** Bytes of the batch that lie before the window. */
   private long before;
 
+  private long baseOffset;
+  private long baseTimestampMs;
+  private boolean hasAppendTime;
+  private int recordsLeft;
   private long timestampDelta;
   private int offsetDelta;
   private int keySize;
@@ -35,8 +40,19 @@ final class RecordScanner implements AutoCloseable {
     this.codecBuffers = codecBuffers;
   }
 
-  /** Starts at the first record of a whole batch. */
+  /** A scanner for one whole batch. */
+  public static RecordScanner of(RecordBatch batch) {
+    RecordScanner scanner = new RecordScanner(BufferSupplier.NO_CACHING);
+    // Compaction leaves empty batches, which may still be marked as compressed.
+    return batch.recordCount() > 0 ? scanner.start(batch) : scanner;
+  }
+
+  /** Moves before the first record of a whole batch. */
   RecordScanner start(RecordBatch batch) {
+    baseOffset = batch.baseOffset();
+    hasAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
+    baseTimestampMs = hasAppendTime ? batch.maxTimestamp() : batch.baseTimestamp();
+    recordsLeft = batch.recordCount();
     ByteBuffer bytes = batch.bytes();
     int from = batch.position() + RecordBatch.HEADER_SIZE;
     int to = batch.position() + batch.sizeInBytes();
@@ -57,8 +73,12 @@ final class RecordScanner implements AutoCloseable {
     return this;
   }
 
-  /** Reads the next record's structure and deltas. */
-  void next() {
+  /** Moves to the next record; false after as many as the batch's header says. */
+  public boolean next() {
+    if (recordsLeft <= 0) {
+      return false;
+    }
+    recordsLeft--;
     int size = varint();
     if (size < 0) {
       throw new InvalidRecordException("A record has the negative size " + size);
@@ -86,14 +106,16 @@ final class RecordScanner implements AutoCloseable {
       throw new InvalidRecordException(
           "A record has the size " + size + ", but its fields take " + (consumed() - from));
     }
+    return true;
   }
 
-  long timestampDelta() {
-    return timestampDelta;
+  /** The record's create time, or the batch's append time. */
+  public long timestampMs() {
+    return hasAppendTime ? baseTimestampMs : baseTimestampMs + timestampDelta;
   }
 
-  int offsetDelta() {
-    return offsetDelta;
+  public long offset() {
+    return baseOffset + offsetDelta;
   }
 
   boolean hasKey() {

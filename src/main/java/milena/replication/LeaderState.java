@@ -87,7 +87,6 @@ public final class LeaderState {
       throw new IllegalArgumentException(
           "The high watermark " + highWatermark + " is past the log's end " + logEnd);
     }
-
     this.leaderEpoch = leaderEpoch;
     this.epochStart = logEnd;
     this.followers = new Followers(self, brokers);
