@@ -10,34 +10,15 @@ import milena.log.segment.LeaderEpochs;
  * Truncates a log: its segments, leader epochs, producer states and recovery point. Owned by the
  * log's writer.
  */
-final class LogTruncation {
-  private final LogSegments segments;
-  private final LogTail tail;
-  private final LeaderEpochCheckpoint epochs;
-  private final ProducerStates producers;
-  private final ProducerSnapshots snapshots;
-  private final RecoveryPoint recoveryPoint;
-  private final LogStatus status;
-  private final LogCleanup cleanup;
-
-  LogTruncation(
-      LogSegments segments,
-      LogTail tail,
-      LeaderEpochCheckpoint epochs,
-      ProducerStates producers,
-      ProducerSnapshots snapshots,
-      RecoveryPoint recoveryPoint,
-      LogStatus status,
-      LogCleanup cleanup) {
-    this.segments = segments;
-    this.tail = tail;
-    this.epochs = epochs;
-    this.producers = producers;
-    this.snapshots = snapshots;
-    this.recoveryPoint = recoveryPoint;
-    this.status = status;
-    this.cleanup = cleanup;
-  }
+record LogTruncation(
+    LogSegments segments,
+    LogTail tail,
+    LeaderEpochCheckpoint epochs,
+    ProducerStates producers,
+    ProducerSnapshots snapshots,
+    RecoveryPoint recoveryPoint,
+    LogStatus status,
+    LogCleanup cleanup) {
 
   /** Truncates to the offset; false if the log already ends there or before. */
   boolean cutAt(long offset, int indexIntervalBytes) throws IOException {

@@ -83,16 +83,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.idleness = new IdleExpiry(server, gate, requests::isAnyStarted);
   }
 
-  String listenerName() {
-    return client.listenerName();
-  }
-
   ClientIdentity client() {
     return client;
-  }
-
-  EventLoop eventLoop() {
-    return eventLoop;
   }
 
   /** The time of the last traffic, by the server's clock; any thread. */

@@ -30,7 +30,7 @@ final class ClientConnections {
    */
   void closeLeastRecentlyUsed(int count, String sparedListener) {
     all.stream()
-        .filter(connection -> !connection.listenerName().equals(sparedListener))
+        .filter(connection -> !connection.client().listenerName().equals(sparedListener))
         .filter(ClientConnection::isEvictable)
         .map(connection -> new Use(connection, connection.lastUsedNanos()))
         .sorted(Comparator.comparingLong(Use::lastNanos))
@@ -44,7 +44,7 @@ final class ClientConnections {
   /** Closes the connections of some listeners and drops their requests. */
   void end(Predicate<String> listeners) {
     all.stream()
-        .filter(connection -> listeners.test(connection.listenerName()))
+        .filter(connection -> listeners.test(connection.client().listenerName()))
         .forEach(ClientConnection::end);
   }
 }

@@ -68,15 +68,16 @@ final class ConnectionGauges implements Metrics.Source {
               samples.add(ACCEPTED, accepted, listener);
               open.put(listener, new int[loops.size()]);
             });
-    for (ClientConnection each : server.connections().all()) {
+    for (ClientConnection connection : server.connections().all()) {
+      ClientIdentity each = connection.client();
       String listener = each.listenerName();
       open.computeIfAbsent(listener, name -> new int[loops.size()])[
           loops.indexOf(each.eventLoop())]++;
-      String name = each.client().clientSoftwareName();
+      String name = each.clientSoftwareName();
       List<String> client =
           name.isEmpty()
               ? List.of("unknown", "unknown", listener)
-              : List.of(name, each.client().clientSoftwareVersion(), listener);
+              : List.of(name, each.clientSoftwareVersion(), listener);
       if (software.size() < SOFTWARE_MAX || software.containsKey(client)) {
         software.merge(client, 1, Integer::sum);
       }

@@ -2,7 +2,6 @@ package milena.kafka.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import java.util.Optional;
 import milena.kafka.server.limits.Logins;
 import milena.kafka.server.limits.LongNames;
 import milena.kafka.server.wire.RequestReader;
@@ -22,14 +21,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 record LoginRequest(
     ApiKeys api, short version, int correlationId, String clientId, ApiMessage message) {
-  /** API key, version and correlation id. */
-  private static final int HEADER_BYTES_MIN = 8;
-
-  /** The API that a request names; empty if there is none. */
-  static Optional<ApiKeys> api(ByteBuf frame) {
-    short key = frame.readableBytes() < HEADER_BYTES_MIN ? -1 : frame.getShort(frame.readerIndex());
-    return ApiKeys.hasId(key) ? Optional.of(ApiKeys.forId(key)) : Optional.empty();
-  }
 
   /**
    * Reads a request with a header.

@@ -30,8 +30,6 @@ import org.apache.kafka.common.requests.FetchRequest;
  * #retain}, {@link #release} and {@link #accept} may be called from other threads.
  */
 final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwable> {
-  /** Every header begins with API key, API version and correlation id. */
-  private static final int HEADER_BYTES_MIN = 8;
 
   /** How long a large request waits for room in the heap. Clients give up after 30 s. */
   static final long HEAP_WAIT_MS = 10_000;
@@ -76,14 +74,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     this.bytes = bytes;
     this.receivedNanos = receivedNanos;
     this.timing = new RequestTiming(receivedNanos);
-    this.api =
-        bytes >= HEADER_BYTES_MIN && ApiKeys.hasId(apiKey()) ? ApiKeys.forId(apiKey()) : null;
+    this.api = RequestReader.api(buffer, index, bytes);
     this.handler = api == null ? null : server.registry().find(api);
     server.budget().take(bytes);
-  }
-
-  short apiKey() {
-    return buffer.getShort(index);
   }
 
   short version() {
@@ -96,10 +89,10 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
 
   /** For log lines. */
   String describe() {
-    if (bytes < HEADER_BYTES_MIN) {
+    if (bytes < RequestReader.HEADER_BYTES_MIN) {
       return "a frame of " + bytes + " bytes";
     }
-    return (api == null ? "API key " + apiKey() : api.name) + " version " + version();
+    return (api == null ? "API key " + buffer.getShort(index) : api.name) + " version " + version();
   }
 
   boolean overlaps() {

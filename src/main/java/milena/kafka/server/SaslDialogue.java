@@ -2,7 +2,6 @@ package milena.kafka.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +14,7 @@ import milena.kafka.authentication.SaslLogin.Refuse;
 import milena.kafka.authentication.SaslLogin.Step;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.LoginCounters.End;
+import milena.kafka.server.wire.RequestReader;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -55,16 +55,16 @@ final class SaslDialogue {
       serve(LoginRequest.bareToken(frame));
       return;
     }
-    Optional<ApiKeys> api = LoginRequest.api(frame);
-    if (api.isEmpty() || !attempt.login().expects(api.get())) {
+    ApiKeys api = RequestReader.api(frame, frame.readerIndex(), frame.readableBytes());
+    if (api == null || !attempt.login().expects(api)) {
       connection.fail("it sent another request instead of its login");
       return;
     }
     LoginRequest request;
     try {
-      request = LoginRequest.read(api.get(), frame);
+      request = LoginRequest.read(api, frame);
     } catch (RuntimeException e) {
-      connection.fail("its " + api.get().name + " request is malformed: " + e);
+      connection.fail("its " + api.name + " request is malformed: " + e);
       return;
     }
     serve(request);

@@ -1,5 +1,6 @@
 package milena.kafka.server.wire;
 
+import io.netty.buffer.ByteBuf;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
@@ -18,6 +19,9 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * objects of hundreds. It stops before it makes the objects that exceed the limit.
  */
 public final class RequestReader extends ByteBufferAccessor {
+  /** Every header begins with API key, API version and correlation id. */
+  public static final int HEADER_BYTES_MIN = 8;
+
   /** An entry of a list or a tagged field: its objects, its handler's and those of its answer. */
   static final int ENTRY_BYTES = 512;
 
@@ -84,6 +88,12 @@ public final class RequestReader extends ByteBufferAccessor {
   public RequestReader(ByteBuffer buffer, long heapBytesMax) {
     super(buffer);
     this.heapBytesMax = heapBytesMax;
+  }
+
+  /** The API of the frame at this index; null if its key is unknown, or it is too short for one. */
+  public static ApiKeys api(ByteBuf buffer, int index, int bytes) {
+    short key = bytes < HEADER_BYTES_MIN ? -1 : buffer.getShort(index);
+    return ApiKeys.hasId(key) ? ApiKeys.forId(key) : null;
   }
 
   public long heapBytes() {
