@@ -4,14 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import milena.node.MilenaNode;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * A cluster in this JVM whose nodes have the ids 1, 2, 3 ... By default, each is broker and
@@ -203,13 +202,8 @@ public final class MilenaCluster implements AutoCloseable {
   }
 
   static void delete(Path directory) {
-    if (Files.notExists(directory)) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(directory)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
+    try {
+      Utils.delete(directory.toFile());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import milena.log.LogView.AbortedTransaction;
-import milena.log.segment.BatchHeaders;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
+import org.apache.kafka.common.utils.Utils;
 
 /** Reads a log as Kafka's read_committed consumers do, one fetch after another. */
 final class CommittedReader {
@@ -29,7 +29,7 @@ final class CommittedReader {
           break;
         }
         ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
-        BatchHeaders.readFully(slice.channel(), bytes, slice.position());
+        Utils.readFully(slice.channel(), bytes, slice.position());
         take(bytes.flip(), next, view.abortedTransactions(next, slice.nextOffset()), found);
         next = slice.nextOffset();
       }

@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import milena.common.config.LogConfig;
 import milena.log.compaction.Compaction;
 import milena.log.producer.AppendOutcome;
-import milena.log.segment.BatchHeaders;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
@@ -307,7 +307,7 @@ public class RandomTransactionsTest extends JUnitSuite {
         try (LogSlice slice =
             log.view().read(copy.logEndOffset(), log.logEndOffset(), 1000, true)) {
           ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
-          BatchHeaders.readFully(slice.channel(), bytes, slice.position());
+          Utils.readFully(slice.channel(), bytes, slice.position());
           appended(copy.appendAsFollower(bytes.flip(), 0, nowMs));
           copy.writeStaged();
         }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import milena.log.compaction.CompactionLimits;
 import milena.log.producer.AppendOutcome;
-import milena.log.segment.BatchHeaders;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
@@ -14,6 +13,7 @@ import milena.record.RecordBatches;
 import milena.record.RecordCursor;
 import milena.record.VerificationGuard;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.utils.Utils;
 
 /** Creates batches for tests of the log, and reads records back. */
 public final class TestBatches {
@@ -83,7 +83,7 @@ public final class TestBatches {
         }
         slice.load();
         ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
-        BatchHeaders.readFully(slice.channel(), bytes, slice.position());
+        Utils.readFully(slice.channel(), bytes, slice.position());
         next = slice.nextOffset();
         if (collect(bytes.flip(), from, read) > next) {
           throw new AssertionError("What comes after a slice begins in it");

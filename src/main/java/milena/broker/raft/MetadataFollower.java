@@ -11,13 +11,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Updates the {@link FollowedMetadataLog} from one voter. It turns to the next voter when that one
@@ -209,8 +209,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
         .pipeToSelf(
             CompletableFuture.supplyAsync(() -> ImageCodec.decode(whole), blocking),
             (image, failure) ->
-                failure instanceof CompletionException wrapped
-                        && wrapped.getCause() instanceof LaterReleaseException later
+                Errors.maybeUnwrapException(failure) instanceof LaterReleaseException later
                     ? new NeedsLaterRelease(later)
                     : new Decoded(image));
     return this;

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -20,6 +19,7 @@ import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpRequest;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,7 +129,7 @@ public final class Console implements HttpHandler {
   }
 
   private static HttpAnswer failed(String path, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Errors.maybeUnwrapException(failure);
     if (cause instanceof HttpFailure known) {
       return refused(known);
     } else if (cause instanceof RejectedExecutionException) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import milena.record.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 
 /** Finds the next valid batch after damage by trying each byte. */
 final class BatchFinder {
@@ -23,7 +24,7 @@ final class BatchFinder {
     int start = from;
     while (limit - start >= RecordBatch.HEADER_SIZE) {
       window.clear().limit(Math.min(window.capacity(), limit - start));
-      BatchHeaders.readFully(file, window, start);
+      Utils.readFully(file, window, start);
       window.flip();
       int last = window.limit() - RecordBatch.HEADER_SIZE;
       for (int at = 0; at <= last; at++) {

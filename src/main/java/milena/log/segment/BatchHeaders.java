@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import milena.record.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Reads the headers of a segment file's batches with as few reads as possible. Doesn't verify
@@ -99,7 +100,7 @@ public final class BatchHeaders {
   private void readChunk() throws IOException {
     chunk.clear().limit(Math.min(chunkBytes, limit - position));
     chunkPosition = position;
-    readFully(file, chunk, position);
+    Utils.readFully(file, chunk, position);
     chunk.flip();
   }
 
@@ -131,23 +132,10 @@ public final class BatchHeaders {
     ByteBuffer whole = ByteBuffer.allocate(batch.sizeInBytes());
     int inChunk = position - chunkPosition;
     whole.put(chunk.slice(inChunk, Math.min(whole.capacity(), chunk.limit() - inChunk)));
-    readFully(file, whole, (long) position + whole.position());
+    Utils.readFully(file, whole, (long) position + whole.position());
     if (whole.hasRemaining()) {
       throw new EOFException("The segment ends within the batch at " + position);
     }
     return RecordBatch.at(whole.flip(), 0);
-  }
-
-  /** Reads until the buffer is full or the file ends. */
-  public static void readFully(FileChannel file, ByteBuffer into, long position)
-      throws IOException {
-    long at = position;
-    while (into.hasRemaining()) {
-      int read = file.read(into, at);
-      if (read < 0) {
-        return;
-      }
-      at += read;
-    }
   }
 }

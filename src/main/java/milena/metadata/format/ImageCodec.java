@@ -4,7 +4,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 import milena.metadata.BrokerEvent;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
@@ -19,6 +18,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.ByteUtils;
+import org.apache.kafka.common.utils.Crc32C;
 
 /**
  * The binary format of an image: the shortest list of events that creates it, and the number of its
@@ -110,8 +110,6 @@ public final class ImageCodec {
   }
 
   private static int checksum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES);
-    return (int) crc.getValue();
+    return (int) Crc32C.compute(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES);
   }
 }
