@@ -152,7 +152,6 @@ public final class GroupMember {
 
   /** Handles the coordinator's response. */
   public List<Step> answered(ApiMessage answer) {
-
     if (state == State.JOINING && answer instanceof JoinGroupResponseData join) {
       return onJoined(join);
     } else if (state == State.SYNCING && answer instanceof SyncGroupResponseData sync) {
@@ -179,7 +178,6 @@ public final class GroupMember {
 
   /** Continues after {@link Wait}. */
   public List<Step> waited() {
-
     return switch (state) {
       case JOINING -> join();
       case DESCRIBING -> describe();

@@ -81,17 +81,13 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   }
 
   private final ConsumerSettings<?, ?> settings;
-
   private final Listener listener;
   private final CompletableFuture<Done> closed;
   private final TimerScheduler<Command> timers;
-
   private final GroupOffsets offsets;
-
   private final SourceLeases leases;
   private final GroupMembership membership;
   private final PartitionFeeds partitionFeeds;
-
   private boolean hasFailed;
   private boolean isStopped;
   private boolean isClosing;
@@ -107,7 +103,6 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     super(context);
     this.timers = timers;
     this.settings = settings;
-
     this.listener = listener;
     this.closed = closed;
     TopicDirectory topics =

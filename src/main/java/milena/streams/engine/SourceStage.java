@@ -82,7 +82,6 @@ abstract class SourceStage<K, V, M, T>
 
     SessionLogic() {
       super(shape);
-
       this.control = new SessionControl(() -> tasks.invoke(this::completeStage));
       setHandler(out, this);
     }

@@ -32,7 +32,6 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
  */
 public final class TransactionalStage<K, V, C extends Committable> extends WritingStage<K, V, C> {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
-
   private final String transactionalId;
 
   /**
@@ -66,9 +65,7 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
     private final CoordinatorLink coordinator =
         new CoordinatorLink(
             settings.brokers().link(), CoordinatorType.TRANSACTION, transactionalId);
-
     private final TransactionSources sources = new TransactionSources(this);
-
     private final Runnable commit = () -> carryOut(producer.commit());
 
     /** The next element, which has to wait for a lease or for the next transaction. */
