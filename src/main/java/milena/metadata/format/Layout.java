@@ -19,6 +19,9 @@ import org.apache.kafka.common.utils.ByteUtils;
  * The bytes of one type of value. Larger layouts are put together from smaller ones, so a format is
  * said once for writing and reading. Damaged bytes throw {@link IllegalArgumentException}, missing
  * ones {@link java.nio.BufferUnderflowException}.
+ *
+ * <p>{@link milena.common.Codec} does this for Kafka's formats. This format is Milena's own: its
+ * numbers and lengths are encoded differently, and its ids refer to earlier ones.
  */
 record Layout<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) {
 

@@ -4,6 +4,7 @@ import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import java.util.Collection;
 import java.util.Map;
 import milena.access.AclDecisions;
+import milena.broker.membership.NodeCertificates;
 import milena.broker.membership.NodeTls;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
@@ -37,9 +38,10 @@ public final class ClientTls {
         new NodeTls(
             engines(new SslFactory(ConnectionMode.SERVER, "required", false), values),
             engines(new SslFactory(ConnectionMode.CLIENT), values),
-            controllers,
-            AclDecisions.superUsers(settings.getOrDefault("super.users", "")),
-            settings.getOrDefault("ssl.principal.mapping.rules", "DEFAULT"));
+            new NodeCertificates(
+                controllers,
+                AclDecisions.superUsers(settings.getOrDefault("super.users", "")),
+                settings.getOrDefault("ssl.principal.mapping.rules", "DEFAULT")));
     return SSLEngineProviderSetup.create(system -> tls);
   }
 
