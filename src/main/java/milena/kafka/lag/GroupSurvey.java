@@ -16,6 +16,7 @@ import milena.kafka.api.RequestSender;
 import milena.kafka.lag.GroupDescription.Member;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -96,9 +97,17 @@ public final class GroupSurvey {
       return CompletableFuture.completedFuture(before);
     }
     GroupListing group = before.get().listing();
-    return describe(new Batch(group.coordinator(), type), List.of(group.name()))
-        .thenApply(
-            all -> all.stream().findAny().map(next -> better(before.get(), next)).or(() -> before));
+    return new DescribeRequests(brokers, group.coordinator())
+        .describe(type, List.of(group.name()))
+        .thenApply(all -> Optional.of(better(before.get(), all.get(0))))
+        // An older broker lacks the type, but one that is gone may have had the group.
+        .exceptionally(
+            failure -> isTransient(Errors.forException(failure)) ? Optional.empty() : before);
+  }
+
+  /** Whether asking again may help, perhaps at another coordinator. */
+  public static boolean isTransient(Errors error) {
+    return error.exception() instanceof RetriableException;
   }
 
   private static GroupDescription better(GroupDescription unknown, GroupDescription next) {

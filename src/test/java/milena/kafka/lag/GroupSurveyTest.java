@@ -64,6 +64,17 @@ public class GroupSurveyTest extends JUnitSuite {
   }
 
   @Test
+  public void aCoordinatorThatFallsSilentHasNotAnswered() {
+    RequestSender broker =
+        (id, request, version) ->
+            request.apiKey() == DEAD.apiKey()
+                ? CompletableFuture.completedFuture(DEAD)
+                : CompletableFuture.failedFuture(Errors.REQUEST_TIMED_OUT.exception());
+    GroupSurvey survey = new GroupSurvey(broker, new ClusterOffsets(broker, Map.of()));
+    assertTrue(survey.find(1, "billing").toCompletableFuture().join().isEmpty());
+  }
+
+  @Test
   public void findsAStreamsGroupThatIsNotReady() {
     var topology = new StreamsGroupDescribeResponseData.Topology().setSubtopologies(null);
     var described = new StreamsGroupDescribeResponseData.DescribedGroup().setTopology(topology);

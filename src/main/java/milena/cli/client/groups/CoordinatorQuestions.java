@@ -17,7 +17,6 @@ import org.apache.kafka.clients.admin.internals.CoordinatorStrategy;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
@@ -48,7 +47,7 @@ record CoordinatorQuestions(BrokerQuestions brokers, String group) {
   }
 
   private static boolean isFinal(GroupDescription described) {
-    return !(described.error().error().exception() instanceof RetriableException);
+    return !GroupSurvey.isTransient(described.error().error());
   }
 
   /** The offsets from which the group goes on. */
