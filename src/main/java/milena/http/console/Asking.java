@@ -1,15 +1,15 @@
 package milena.http.console;
 
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import milena.kafka.api.Answers;
 import milena.kafka.api.RequestSender;
 import milena.kafka.lag.ClusterOffsets;
 import milena.kafka.lag.GroupSurvey;
@@ -44,27 +44,12 @@ final class Asking {
         .toList();
   }
 
-  /** Asks several brokers at the same time. Those that fail or are too slow are left out. */
-  @SuppressWarnings("unchecked") // The caller knows the answer to its own request.
+  /** Asks several brokers at the same time. Those that fail are left out. */
   static <R> Map<Integer, R> each(
-      Collection<Integer> brokers, IntFunction<CompletionStage<?>> ask) {
-    Map<Integer, CompletableFuture<?>> asked = new LinkedHashMap<>();
-    for (int broker : brokers) {
-      asked.put(
-          broker,
-          ask.apply(broker)
-              .toCompletableFuture()
-              .copy()
-              .completeOnTimeout(null, PATIENCE_MS, TimeUnit.MILLISECONDS)
-              .exceptionally(failure -> null));
-    }
-    Map<Integer, R> answers = new LinkedHashMap<>();
-    asked.forEach(
-        (broker, answer) -> {
-          if (answer.join() != null) {
-            answers.put(broker, (R) answer.join());
-          }
-        });
+      Collection<Integer> brokers, Function<Integer, CompletionStage<R>> ask) {
+    Map<Integer, R> answers =
+        Answers.byKey(brokers, broker -> ask.apply(broker).exceptionally(failure -> null)).join();
+    answers.values().removeIf(Objects::isNull);
     return answers;
   }
 
@@ -76,7 +61,11 @@ final class Asking {
   static Map<Integer, DescribeLogDirsResponseData> directories(
       ClusterAccess cluster, Collection<Integer> brokers, List<TopicImage> topics) {
     return each(
-        brokers, broker -> cluster.ask(broker, directoriesRequest(topics), DIRECTORIES_VERSION));
+        brokers,
+        broker ->
+            impatient(cluster)
+                .send(broker, directoriesRequest(topics), DIRECTORIES_VERSION)
+                .thenApply(DescribeLogDirsResponseData.class::cast));
   }
 
   private static DescribeLogDirsRequestData directoriesRequest(List<TopicImage> topics) {
@@ -94,12 +83,13 @@ final class Asking {
   /** What leaders know about their followers in some partitions of a topic. */
   static Collection<DescribeQuorumResponseData> followers(
       ClusterAccess cluster, String topic, Map<Integer, List<Integer>> byLeader) {
-    Map<Integer, DescribeQuorumResponseData> answers =
-        each(
+    return each(
             byLeader.keySet(),
             leader ->
-                cluster.ask(leader, quorumRequest(topic, byLeader.get(leader)), QUORUM_VERSION));
-    return answers.values();
+                impatient(cluster)
+                    .send(leader, quorumRequest(topic, byLeader.get(leader)), QUORUM_VERSION)
+                    .thenApply(DescribeQuorumResponseData.class::cast))
+        .values();
   }
 
   private static DescribeQuorumRequestData quorumRequest(String topic, List<Integer> partitions) {

@@ -1,14 +1,10 @@
 package milena.http.console;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 
 /**
  * The size of every topic. Asks all brokers at most once in ten seconds, and only while somebody
@@ -52,25 +48,7 @@ final class DiskUse {
   }
 
   private Map<String, Long> read() {
-    Map<TopicPartition, Long> largest = new HashMap<>();
-    Map<Integer, DescribeLogDirsResponseData> answers =
-        Asking.directories(cluster, Asking.live(cluster.image()), null);
-    for (DescribeLogDirsResponseData answer : answers.values()) {
-      for (var directory : answer.results()) {
-        for (DescribeLogDirsTopic topic : directory.topics()) {
-          topic
-              .partitions()
-              .forEach(
-                  partition ->
-                      largest.merge(
-                          new TopicPartition(topic.name(), partition.partitionIndex()),
-                          partition.partitionSize(),
-                          Math::max));
-        }
-      }
-    }
-    Map<String, Long> sizes = new HashMap<>();
-    largest.forEach((partition, size) -> sizes.merge(partition.topic(), size, Long::sum));
-    return sizes;
+    return Replicas.byTopic(
+        Replicas.sizes(Asking.directories(cluster, Asking.live(cluster.image()), null)));
   }
 }

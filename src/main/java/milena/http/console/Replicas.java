@@ -1,6 +1,7 @@
 package milena.http.console;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -96,26 +98,41 @@ final class Replicas {
         || !isReserved && !broker.directories().contains(directory);
   }
 
-  /** The bytes of each replica by partition and broker, from the brokers that answer. */
-  static Map<Integer, Map<Integer, Long>> sizes(ClusterAccess cluster, TopicImage topic) {
+  /** The bytes of a topic's replicas by partition and broker, from the brokers that answer. */
+  static Map<TopicPartition, Map<Integer, Long>> sizes(ClusterAccess cluster, TopicImage topic) {
     TreeSet<Integer> brokers = new TreeSet<>();
     topic.partitions().forEach(partition -> brokers.addAll(partition.replicas()));
     brokers.retainAll(Asking.live(cluster.image()));
-    Map<Integer, DescribeLogDirsResponseData> answers =
-        Asking.directories(cluster, brokers, List.of(topic));
-    Map<Integer, Map<Integer, Long>> sizes = new HashMap<>();
-    answers.forEach(
-        (broker, answer) ->
-            answer.results().stream()
-                .flatMap(directory -> directory.topics().stream())
-                .flatMap(each -> each.partitions().stream())
-                .filter(partition -> !partition.isFutureKey())
-                .forEach(
-                    partition ->
-                        sizes
-                            .computeIfAbsent(partition.partitionIndex(), any -> new HashMap<>())
-                            .put(broker, partition.partitionSize())));
+    return sizes(Asking.directories(cluster, brokers, List.of(topic)));
+  }
+
+  /** The same of all replicas in the brokers' answers. A copy to another disk doesn't count. */
+  static Map<TopicPartition, Map<Integer, Long>> sizes(
+      Map<Integer, DescribeLogDirsResponseData> answers) {
+    Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
+    for (var answer : answers.entrySet()) {
+      for (var directory : answer.getValue().results()) {
+        for (var topic : directory.topics()) {
+          for (var replica : topic.partitions()) {
+            if (!replica.isFutureKey()) {
+              TopicPartition name = new TopicPartition(topic.name(), replica.partitionIndex());
+              sizes
+                  .computeIfAbsent(name, any -> new HashMap<>())
+                  .put(answer.getKey(), replica.partitionSize());
+            }
+          }
+        }
+      }
+    }
     return sizes;
+  }
+
+  /** The bytes of one copy of each topic: of each partition, its largest replica. */
+  static Map<String, Long> byTopic(Map<TopicPartition, Map<Integer, Long>> sizes) {
+    Map<String, Long> sums = new HashMap<>();
+    sizes.forEach(
+        (name, its) -> sums.merge(name.topic(), Collections.max(its.values()), Long::sum));
+    return sums;
   }
 
   /** The followers' distances by partition and broker, from the leaders that answer. */

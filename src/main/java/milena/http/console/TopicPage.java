@@ -64,14 +64,15 @@ record TopicPage(
     Map<TopicPartition, Long> ends = Asking.one(offsets.ends(all));
     boolean seesSettings = TopicList.seesSettings(cluster, name);
     boolean seesDisks = TopicList.seesDisks(cluster);
-    Map<Integer, Map<Integer, Long>> sizes = seesDisks ? Replicas.sizes(cluster, topic) : Map.of();
+    Map<TopicPartition, Map<Integer, Long>> sizes =
+        seesDisks ? Replicas.sizes(cluster, topic) : Map.of();
     Rows<Integer> page = shown(cluster, topic, query);
     Map<Integer, Map<Integer, Distance>> distances =
         seesDisks ? Replicas.distances(cluster, topic, page.rows()) : Map.of();
     List<Row> rows = new ArrayList<>();
     for (int index : page.rows()) {
       PartitionImage partition = topic.partition(index);
-      Map<Integer, Long> bytes = sizes.getOrDefault(index, Map.of());
+      Map<Integer, Long> bytes = sizes.getOrDefault(all.get(index), Map.of());
       rows.add(
           new Row(
               index,
@@ -97,7 +98,7 @@ record TopicPage(
         ends.entrySet().stream()
             .mapToLong(end -> end.getValue() - starts.getOrDefault(end.getKey(), end.getValue()))
             .sum(),
-        seesDisks ? sizes.values().stream().mapToLong(TopicPage::largest).sum() : null,
+        seesDisks ? Replicas.byTopic(sizes).getOrDefault(name, 0L) : null,
         unwritable(cluster, topic, settings),
         cluster.may(AclOperation.READ, ResourceType.TOPIC, name),
         page.with(rows));
@@ -112,10 +113,6 @@ record TopicPage(
             .boxed()
             .toList();
     return Rows.of(shown, query, Map.of("partition", Integer::compare), "partition");
-  }
-
-  private static long largest(Map<Integer, Long> sizes) {
-    return sizes.values().stream().mapToLong(Long::longValue).max().orElse(0);
   }
 
   private static PartitionHealth health(ClusterAccess cluster, TopicImage topic, int index) {
