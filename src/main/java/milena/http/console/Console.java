@@ -3,6 +3,7 @@ package milena.http.console;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,11 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.access.Requester;
+import milena.common.IdleThreads;
 import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
@@ -33,6 +35,10 @@ public final class Console implements HttpHandler {
   private static final String LOGIN = API + "login";
   private static final String LIVE = "live/";
   private static final int THREADS = 8;
+
+  /** Questions that wait for a thread. Further ones are refused. */
+  private static final int WAITING_MAX = 500;
+
   private static final long PAGE_MS = 400;
 
   /** The start page asks about every partition and group, and may stay open all day. */
@@ -50,7 +56,11 @@ public final class Console implements HttpHandler {
   private final Optional<PasswordLogin> login;
   private final Sessions sessions;
   private final LoginQueue logins = new LoginQueue();
-  private final ThreadPoolExecutor threads = ConsoleThreads.create("milena-console", THREADS);
+  private final Executor threads =
+      IdleThreads.pool(
+          THREADS,
+          WAITING_MAX,
+          new DefaultThreadFactory("milena-console", true, Thread.MIN_PRIORITY));
 
   /**
    * @param self this broker's id

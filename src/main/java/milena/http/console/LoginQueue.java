@@ -1,11 +1,13 @@
 package milena.http.console;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import milena.common.IdleThreads;
 import milena.quota.LoginFailures;
 
 /**
@@ -18,7 +20,11 @@ final class LoginQueue {
 
   private final LoginFailures failures = new LoginFailures();
   private final Semaphore places = new Semaphore(WAITING_MAX);
-  private final Executor thread = ConsoleThreads.create("milena-console-login", 1);
+  private final Executor thread =
+      IdleThreads.pool(
+          1,
+          WAITING_MAX,
+          new DefaultThreadFactory("milena-console-login", true, Thread.MIN_PRIORITY));
 
   /**
    * Returns the check's result, or fails with a {@link HttpFailure} when too many wait.

@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import milena.common.IdleThreads;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpRequest;
@@ -37,18 +36,11 @@ public final class MetricsPage implements HttpHandler {
   private final Deque<PageWriter> sending = new ArrayDeque<>();
 
   /** Collects one page at a time, and ends when nobody asks. */
-  private final ThreadPoolExecutor thread =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          10,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(WAITING_MAX),
-          new DefaultThreadFactory("milena-metrics", true));
+  private final Executor thread =
+      IdleThreads.pool(1, WAITING_MAX, new DefaultThreadFactory("milena-metrics", true));
 
   public MetricsPage(Metrics metrics) {
     this.metrics = metrics;
-    thread.allowCoreThreadTimeOut(true);
   }
 
   @Override

@@ -3,14 +3,13 @@ package milena.kafka.server.limits;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import milena.common.IdleThreads;
 
 /**
  * The connections whose clients are not known yet, on all listeners. Their requests have a small
@@ -48,17 +47,11 @@ public final class Logins {
 
   private static Executor threads(int max, String name) {
     ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            max,
-            max,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(WAITING_MAX),
-            new DefaultThreadFactory(name, true),
-            (task, full) -> {
-              throw new RejectedExecutionException("too many clients are logging in");
-            });
-    threads.allowCoreThreadTimeOut(true);
+        IdleThreads.pool(max, WAITING_MAX, new DefaultThreadFactory(name, true));
+    threads.setRejectedExecutionHandler(
+        (task, full) -> {
+          throw new RejectedExecutionException("too many clients are logging in");
+        });
     return threads;
   }
 
