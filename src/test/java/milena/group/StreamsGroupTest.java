@@ -223,7 +223,8 @@ public class StreamsGroupTest extends JUnitSuite {
     driver.restart();
     assertNull("the next coordinator changes nothing", two.beat().assigned());
 
-    answer(new Leave("one", false));
+    assertEquals(
+        new Heartbeat(-1, 0, List.of(), null, 0, null, List.of()), answer(new Leave("one", false)));
     two.beat();
     assertEquals(all(), two.tasks);
   }

@@ -19,11 +19,11 @@ public interface GroupResponse {
   /**
    * The request did not reach the group, or concerns another kind of groups or of members.
    *
-   * @param why null where the error says it all
+   * @param why for the client; the error's own message where that says it all
    */
   record Refused(Errors error, String why) implements GroupResponse {
     public Refused(Errors error) {
-      this(error, null);
+      this(error, error.message());
     }
 
     /** A group's answer to requests that only other kinds of groups know. */

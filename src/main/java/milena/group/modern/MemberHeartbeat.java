@@ -2,6 +2,7 @@ package milena.group.modern;
 
 import java.util.Set;
 import milena.group.message.GroupRequest;
+import org.apache.kafka.common.errors.InvalidRequestException;
 
 /**
  * What the heartbeats of all kinds say: a member joins, shows that it lives, or leaves.
@@ -12,6 +13,17 @@ import milena.group.message.GroupRequest;
 public interface MemberHeartbeat<M, P> extends GroupRequest {
   int JOINS = 0;
   int LEAVES = -1;
+
+  /**
+   * Checks one rule for the form of a heartbeat, before the group sees it.
+   *
+   * @throws InvalidRequestException with the fault as its message
+   */
+  static void require(boolean isRight, String fault) {
+    if (!isRight) {
+      throw new InvalidRequestException(fault);
+    }
+  }
 
   String memberId();
 

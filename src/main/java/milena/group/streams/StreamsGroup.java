@@ -10,7 +10,6 @@ import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Acknowledged;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
@@ -155,7 +154,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
       endedBy = leave.memberId();
     }
     remove(List.of(leave.memberId()), draft);
-    return new Acknowledged();
+    return new StreamsResponse.Heartbeat(Heartbeat.LEAVES, 0, List.of(), null, 0, null, List.of());
   }
 
   // Rebalances ------------------------------------------------------------------------------

@@ -66,6 +66,6 @@ public sealed interface StreamsRequest extends GroupRequest {
     }
   }
 
-  /** StreamsGroupHeartbeat with epoch -1. It is only acknowledged. */
+  /** StreamsGroupHeartbeat with epoch -1. */
   record Leave(String memberId, boolean endsApplication) implements StreamsRequest {}
 }

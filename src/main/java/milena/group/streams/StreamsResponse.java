@@ -10,7 +10,7 @@ import milena.group.streams.Topology.InternalTopic;
 public sealed interface StreamsResponse extends GroupResponse {
 
   /**
-   * @param epoch the member's
+   * @param epoch the member's; -1 when it has left
    * @param statuses what the member must know about the group
    * @param assigned the member's tasks; null for no change
    * @param endpointEpoch grows when the endpoints' partitions may have changed

@@ -44,6 +44,11 @@ public final class AuthorizedOperations {
 
   private AuthorizedOperations() {}
 
+  /** What the description of a group says, before an authorizer narrows it. */
+  public static int ofGroup(boolean isWanted) {
+    return isWanted ? GROUP : UNKNOWN;
+  }
+
   private static int bits(AclOperation... operations) {
     return Utils.to32BitField(
         Stream.of(operations).map(AclOperation::code).collect(Collectors.toSet()));

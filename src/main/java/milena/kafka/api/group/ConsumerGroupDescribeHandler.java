@@ -35,13 +35,8 @@ record ConsumerGroupDescribeHandler(
   @Override
   public CompletionStage<ConsumerGroupDescribeResponseData> handle(
       RequestContext context, ConsumerGroupDescribeRequestData request) {
-    if (!protocols.servesConsumerGroups()) {
-      throw Errors.UNSUPPORTED_VERSION.exception();
-    }
-    int operations =
-        request.includeAuthorizedOperations()
-            ? AuthorizedOperations.GROUP
-            : AuthorizedOperations.UNKNOWN;
+    protocols.requireConsumerGroups();
+    int operations = AuthorizedOperations.ofGroup(request.includeAuthorizedOperations());
     return Answers.inTurns(
             request.groupIds().stream().map(groupId -> describe(groupId, operations)))
         .thenApply(all -> new ConsumerGroupDescribeResponseData().setGroups(all));

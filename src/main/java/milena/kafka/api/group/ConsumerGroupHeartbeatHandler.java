@@ -1,5 +1,7 @@
 package milena.kafka.api.group;
 
+import static milena.group.modern.MemberHeartbeat.require;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +15,7 @@ import milena.group.consumer.ConsumerResponse;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
@@ -29,12 +32,11 @@ record ConsumerGroupHeartbeatHandler(
   @Override
   public CompletionStage<ConsumerGroupHeartbeatResponseData> handle(
       RequestContext context, ConsumerGroupHeartbeatRequestData request) {
-    if (!protocols.servesConsumerGroups()) {
-      return refused(Errors.UNSUPPORTED_VERSION, Errors.UNSUPPORTED_VERSION.message());
-    }
-    String problem = problem(request, context.apiVersion());
-    if (problem != null) {
-      return refused(Errors.INVALID_REQUEST, problem);
+    try {
+      protocols.requireConsumerGroups();
+      check(request, context.apiVersion());
+    } catch (ApiException e) {
+      return refused(Errors.forException(e), e.getMessage());
     }
     String pattern = request.subscribedTopicRegex();
     if (pattern == null || pattern.isEmpty()) {
@@ -61,37 +63,29 @@ record ConsumerGroupHeartbeatHandler(
         refusal -> failed(refusal.error(), refusal.why()));
   }
 
-  /** What is wrong with the request's form; null if nothing is. */
-  private static String problem(ConsumerGroupHeartbeatRequestData request, short version) {
+  private static void check(ConsumerGroupHeartbeatRequestData request, short version) {
     int epoch = request.memberEpoch();
     boolean needsId =
         version >= WITH_OWN_MEMBER_ID || epoch > 0 || epoch == ConsumerRequest.Heartbeat.LEAVES;
-    if (needsId && request.memberId().isBlank()) {
-      return "MemberId can't be empty.";
-    } else if (request.groupId().isBlank()) {
-      return "GroupId can't be empty.";
-    } else if (isBlank(request.instanceId())) {
-      return "InstanceId can't be empty.";
-    } else if (isBlank(request.rackId())) {
-      return "RackId can't be empty.";
-    } else if (epoch < ConsumerRequest.Heartbeat.LEAVES_FOR_A_WHILE) {
-      return "MemberEpoch is invalid.";
-    } else if (epoch == ConsumerRequest.Heartbeat.LEAVES_FOR_A_WHILE) {
-      return request.instanceId() == null ? "InstanceId can't be null." : null;
+    require(!needsId || !request.memberId().isBlank(), "MemberId can't be empty.");
+    require(!request.groupId().isBlank(), "GroupId can't be empty.");
+    require(!isBlank(request.instanceId()), "InstanceId can't be empty.");
+    require(!isBlank(request.rackId()), "RackId can't be empty.");
+    require(epoch >= ConsumerRequest.Heartbeat.LEAVES_FOR_A_WHILE, "MemberEpoch is invalid.");
+    if (epoch == ConsumerRequest.Heartbeat.LEAVES_FOR_A_WHILE) {
+      require(request.instanceId() != null, "InstanceId can't be null.");
+    } else if (epoch == ConsumerRequest.Heartbeat.JOINS) {
+      require(
+          request.rebalanceTimeoutMs() != -1,
+          "RebalanceTimeoutMs must be provided in first request.");
+      require(
+          request.topicPartitions() != null && request.topicPartitions().isEmpty(),
+          "TopicPartitions must be empty when (re-)joining.");
+      require(
+          request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null,
+          "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when"
+              + " (re-)joining.");
     }
-    return epoch == ConsumerRequest.Heartbeat.JOINS ? problemOfJoin(request) : null;
-  }
-
-  private static String problemOfJoin(ConsumerGroupHeartbeatRequestData request) {
-    if (request.rebalanceTimeoutMs() == -1) {
-      return "RebalanceTimeoutMs must be provided in first request.";
-    } else if (request.topicPartitions() == null || !request.topicPartitions().isEmpty()) {
-      return "TopicPartitions must be empty when (re-)joining.";
-    } else if (request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null) {
-      return "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when"
-          + " (re-)joining.";
-    }
-    return null;
   }
 
   private static boolean isBlank(String text) {
@@ -149,8 +143,6 @@ record ConsumerGroupHeartbeatHandler(
   }
 
   private static ConsumerGroupHeartbeatResponseData failed(Errors error, String why) {
-    return new ConsumerGroupHeartbeatResponseData()
-        .setErrorCode(error.code())
-        .setErrorMessage(why == null ? error.message() : why);
+    return new ConsumerGroupHeartbeatResponseData().setErrorCode(error.code()).setErrorMessage(why);
   }
 }

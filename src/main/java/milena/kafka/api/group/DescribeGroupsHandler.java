@@ -17,42 +17,35 @@ import org.apache.kafka.common.requests.DescribeGroupsResponse;
 /** DescribeGroups: the members of classic groups. */
 record DescribeGroupsHandler(GroupCoordinators groups)
     implements ApiHandler<DescribeGroupsRequestData> {
-  private static final short WITH_AUTHORIZED_OPERATIONS = 3;
   private static final short WITH_GROUP_NOT_FOUND = 6;
   private static final short WITH_TAGS = 5;
 
   @Override
   public CompletionStage<DescribeGroupsResponseData> handle(
       RequestContext context, DescribeGroupsRequestData request) {
-    boolean wantsOperations =
-        request.includeAuthorizedOperations() && context.apiVersion() >= WITH_AUTHORIZED_OPERATIONS;
+    int operations = AuthorizedOperations.ofGroup(request.includeAuthorizedOperations());
     return Answers.inTurns(
-            request.groups().stream()
-                .map(groupId -> describe(groupId, context.apiVersion(), wantsOperations)))
+            request.groups().stream().map(id -> describe(id, context.apiVersion(), operations)))
         .thenApply(all -> new DescribeGroupsResponseData().setGroups(all));
   }
 
-  private CompletionStage<DescribedGroup> describe(
-      String groupId, short version, boolean wantsOperations) {
+  private CompletionStage<DescribedGroup> describe(String groupId, short version, int operations) {
     return groups.ask(
         groupId,
         new Describe(),
         Described.class,
-        described -> answer(groupId, described, version, wantsOperations),
+        described -> answer(groupId, described, version).setAuthorizedOperations(operations),
         refusal -> DescribeGroupsResponse.groupError(groupId, refusal));
   }
 
-  private static DescribedGroup answer(
-      String groupId, Described described, short version, boolean wantsOperations) {
+  private static DescribedGroup answer(String groupId, Described described, short version) {
     DescribedGroup group =
         new DescribedGroup()
             .setGroupId(groupId)
             .setGroupState(described.state())
             .setProtocolType(described.protocolType())
             .setProtocolData(described.protocolName())
-            .setMembers(described.members())
-            .setAuthorizedOperations(
-                wantsOperations ? AuthorizedOperations.GROUP : AuthorizedOperations.UNKNOWN);
+            .setMembers(described.members());
     if (version < WITH_TAGS) {
       group.members().forEach(member -> member.unknownTaggedFields().clear());
     }

@@ -7,7 +7,8 @@ import milena.metadata.decision.FeatureLevels;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The newer group protocols that this broker serves now.
+ * The newer group protocols that this broker serves now. Each method fails the request with
+ * UNSUPPORTED_VERSION unless its kind of groups is on.
  *
  * @param enabled by name, from {@code group.coordinator.rebalance.protocols}
  */
@@ -16,23 +17,22 @@ public record GroupProtocols(ImageSource images, Collection<String> enabled) {
     enabled = Set.copyOf(enabled);
   }
 
-  boolean servesConsumerGroups() {
-    return isOn(FeatureLevels.GROUP_VERSION) && enabled.contains("consumer");
+  void requireConsumerGroups() {
+    require(FeatureLevels.GROUP_VERSION, enabled.contains("consumer"));
   }
 
-  public boolean servesStreamsGroups() {
-    return isOn(FeatureLevels.STREAMS_VERSION) && enabled.contains("streams");
+  public void requireStreamsGroups() {
+    require(FeatureLevels.STREAMS_VERSION, enabled.contains("streams"));
   }
 
-  /** Fails the request unless share groups are on. */
+  /** Only the cluster's feature decides about share groups. */
   public void requireShareGroups() {
-    if (!isOn(FeatureLevels.SHARE_VERSION)) {
+    require(FeatureLevels.SHARE_VERSION, true);
+  }
+
+  private void require(String feature, boolean isEnabled) {
+    if (!isEnabled || FeatureLevels.groupProtocol(images.current(), feature) <= 0) {
       throw Errors.UNSUPPORTED_VERSION.exception();
     }
-  }
-
-  /** Whether the cluster has turned on a feature of groups. */
-  private boolean isOn(String feature) {
-    return FeatureLevels.groupProtocol(images.current(), feature) > 0;
   }
 }

@@ -1,5 +1,7 @@
 package milena.kafka.api.streams;
 
+import static milena.group.modern.MemberHeartbeat.require;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -95,12 +97,6 @@ final class HeartbeatRequests {
 
   private static boolean isEmpty(Collection<?> elements) {
     return elements == null || elements.isEmpty();
-  }
-
-  private static void require(boolean isRight, String fault) {
-    if (!isRight) {
-      throw new InvalidRequestException(fault);
-    }
   }
 
   private static Set<Task> tasks(StreamsGroupHeartbeatRequestData request) {

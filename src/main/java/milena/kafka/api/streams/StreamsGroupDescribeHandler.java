@@ -6,8 +6,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.Describe;
-import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupType;
 import milena.group.modern.Description.DescribedMember;
 import milena.group.streams.StreamsMember;
@@ -31,7 +29,6 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
-import org.apache.kafka.common.protocol.Errors;
 
 /** StreamsGroupDescribe: the members of applications, their tasks and topologies. */
 record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols protocols)
@@ -40,28 +37,28 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
   @Override
   public CompletionStage<StreamsGroupDescribeResponseData> handle(
       RequestContext context, StreamsGroupDescribeRequestData request) {
-    if (!protocols.servesStreamsGroups()) {
-      throw Errors.UNSUPPORTED_VERSION.exception();
-    }
-    return Answers.inTurns(
-            request.groupIds().stream()
-                .map(
-                    id ->
-                        groups
-                            .ask(id, new Describe(GroupType.STREAMS))
-                            .thenApply(
-                                response ->
-                                    answer(response, request.includeAuthorizedOperations())
-                                        .setGroupId(id))))
+    protocols.requireStreamsGroups();
+    int operations = AuthorizedOperations.ofGroup(request.includeAuthorizedOperations());
+    return Answers.inTurns(request.groupIds().stream().map(id -> describe(id, operations)))
         .thenApply(all -> new StreamsGroupDescribeResponseData().setGroups(all));
   }
 
-  private static DescribedGroup answer(GroupResponse response, boolean wantsOperations) {
-    if (!(response instanceof Described group)) {
-      Errors error = ((Refused) response).error();
-      return new DescribedGroup().setErrorCode(error.code()).setErrorMessage(error.message());
-    }
+  private CompletionStage<DescribedGroup> describe(String groupId, int operations) {
+    return groups.ask(
+        groupId,
+        new Describe(GroupType.STREAMS),
+        Described.class,
+        described -> answer(groupId, described).setAuthorizedOperations(operations),
+        error ->
+            new DescribedGroup()
+                .setGroupId(groupId)
+                .setErrorCode(error.code())
+                .setErrorMessage(error.message()));
+  }
+
+  private static DescribedGroup answer(String groupId, Described group) {
     return new DescribedGroup()
+        .setGroupId(groupId)
         .setGroupState(group.description().state())
         .setGroupEpoch(group.description().epoch())
         .setAssignmentEpoch(group.description().targetEpoch())
@@ -69,9 +66,7 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
         .setMembers(
             group.description().members().stream()
                 .map(StreamsGroupDescribeHandler::member)
-                .toList())
-        .setAuthorizedOperations(
-            wantsOperations ? AuthorizedOperations.GROUP : AuthorizedOperations.UNKNOWN);
+                .toList());
   }
 
   private static StreamsGroupDescribeResponseData.Topology topology(Topology from) {

@@ -8,8 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
-import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
 import milena.group.streams.EndpointPartitions;
 import milena.group.streams.GroupStatus;
 import milena.group.streams.StreamsResponse.Heartbeat;
@@ -42,64 +40,56 @@ record StreamsGroupHeartbeatHandler(
   @Override
   public CompletionStage<StreamsGroupHeartbeatResponseData> handle(
       RequestContext context, StreamsGroupHeartbeatRequestData request) {
-    if (!protocols.servesStreamsGroups()) {
-      throw Errors.UNSUPPORTED_VERSION.exception();
-    }
+    protocols.requireStreamsGroups();
     try {
       return groups
-          .ask(request.groupId(), HeartbeatRequests.read(context, request))
-          .thenCompose(
-              response ->
-                  response instanceof Heartbeat heartbeat && !heartbeat.missing().isEmpty()
-                      ? topics
-                          .create(
-                              context,
-                              heartbeat.missing(),
-                              PAUSED_INTERVALS * heartbeat.intervalMs())
-                          .thenApply(failures -> answer(request, heartbeat, failures))
-                      : CompletableFuture.completedFuture(
-                          answer(request, response, new TreeMap<>())));
+          .askForReason(
+              request.groupId(),
+              HeartbeatRequests.read(context, request),
+              Heartbeat.class,
+              heartbeat ->
+                  createTopics(context, heartbeat)
+                      .thenApply(failures -> answer(request.memberId(), heartbeat, failures)),
+              refused -> refusal(refused.error(), refused.why()))
+          .thenCompose(answer -> answer);
     } catch (ApiException e) {
-      return CompletableFuture.completedFuture(refusal(Errors.forException(e), e.getMessage()));
+      return refusal(Errors.forException(e), e.getMessage());
     }
   }
 
+  private CompletionStage<SortedMap<String, String>> createTopics(
+      RequestContext context, Heartbeat heartbeat) {
+    return heartbeat.missing().isEmpty()
+        ? CompletableFuture.completedFuture(new TreeMap<>())
+        : topics.create(context, heartbeat.missing(), PAUSED_INTERVALS * heartbeat.intervalMs());
+  }
+
   private static StreamsGroupHeartbeatResponseData answer(
-      StreamsGroupHeartbeatRequestData request,
-      GroupResponse response,
-      SortedMap<String, String> failures) {
-    if (response instanceof Refused refused) {
-      return refusal(refused.error(), refused.why());
-    }
+      String memberId, Heartbeat heartbeat, SortedMap<String, String> failures) {
     StreamsGroupHeartbeatResponseData answer =
         new StreamsGroupHeartbeatResponseData()
-            .setMemberId(request.memberId())
-            .setMemberEpoch(request.memberEpoch())
-            .setStatus(List.of());
-    if (response instanceof Heartbeat heartbeat) {
+            .setMemberId(memberId)
+            .setMemberEpoch(heartbeat.epoch())
+            .setHeartbeatIntervalMs(heartbeat.intervalMs())
+            .setStatus(heartbeat.statuses().stream().map(each -> status(each, failures)).toList())
+            .setEndpointInformationEpoch(heartbeat.endpointEpoch());
+    if (heartbeat.assigned() != null) {
       answer
-          .setMemberEpoch(heartbeat.epoch())
-          .setHeartbeatIntervalMs(heartbeat.intervalMs())
-          .setStatus(heartbeat.statuses().stream().map(status -> status(status, failures)).toList())
-          .setEndpointInformationEpoch(heartbeat.endpointEpoch());
-      if (heartbeat.assigned() != null) {
-        answer
-            .setActiveTasks(tasks(heartbeat.assigned(), Role.ACTIVE))
-            .setStandbyTasks(tasks(heartbeat.assigned(), Role.STANDBY))
-            .setWarmupTasks(List.of());
-      }
-      if (heartbeat.endpoints() != null) {
-        answer.setPartitionsByUserEndpoint(
-            heartbeat.endpoints().stream().map(StreamsGroupHeartbeatHandler::endpoint).toList());
-      }
+          .setActiveTasks(tasks(heartbeat.assigned(), Role.ACTIVE))
+          .setStandbyTasks(tasks(heartbeat.assigned(), Role.STANDBY))
+          .setWarmupTasks(List.of());
+    }
+    if (heartbeat.endpoints() != null) {
+      answer.setPartitionsByUserEndpoint(
+          heartbeat.endpoints().stream().map(StreamsGroupHeartbeatHandler::endpoint).toList());
     }
     return answer;
   }
 
-  private static StreamsGroupHeartbeatResponseData refusal(Errors error, String why) {
-    return new StreamsGroupHeartbeatResponseData()
-        .setErrorCode(error.code())
-        .setErrorMessage(why == null ? error.message() : why);
+  private static CompletionStage<StreamsGroupHeartbeatResponseData> refusal(
+      Errors error, String why) {
+    return CompletableFuture.completedFuture(
+        new StreamsGroupHeartbeatResponseData().setErrorCode(error.code()).setErrorMessage(why));
   }
 
   private static Status status(GroupStatus status, SortedMap<String, String> failures) {

@@ -36,10 +36,7 @@ record ShareGroupDescribeHandler(
   public CompletionStage<ShareGroupDescribeResponseData> handle(
       RequestContext context, ShareGroupDescribeRequestData request) {
     protocols.requireShareGroups();
-    int operations =
-        request.includeAuthorizedOperations()
-            ? AuthorizedOperations.GROUP
-            : AuthorizedOperations.UNKNOWN;
+    int operations = AuthorizedOperations.ofGroup(request.includeAuthorizedOperations());
     return Answers.inTurns(request.groupIds().stream().map(id -> describe(id, operations)))
         .thenApply(all -> new ShareGroupDescribeResponseData().setGroups(all));
   }

@@ -1,6 +1,7 @@
 package milena.kafka.api.share.group;
 
 import static java.util.stream.Collectors.toMap;
+import static milena.group.modern.MemberHeartbeat.require;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,6 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.group.GroupProtocols;
 import milena.share.state.ShareStateRequest;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.Assignment;
@@ -64,12 +64,6 @@ record ShareGroupHeartbeatHandler(
         request.memberEpoch() != ShareRequest.Heartbeat.JOINS
             || request.subscribedTopicNames() != null && !request.subscribedTopicNames().isEmpty(),
         "A member that joins must have SubscribedTopicNames.");
-  }
-
-  private static void require(boolean isGood, String otherwise) {
-    if (!isGood) {
-      throw new InvalidRequestException(otherwise);
-    }
   }
 
   /** The group asks again after a while for what can't be created now. */
