@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import milena.common.IdleThreads;
+import milena.broker.dispatch.IdleThreads;
 import milena.quota.LoginFailures;
 
 /**

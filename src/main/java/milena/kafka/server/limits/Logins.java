@@ -9,7 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import milena.common.IdleThreads;
+import milena.broker.dispatch.IdleThreads;
 
 /**
  * The connections whose clients are not known yet, on all listeners. Their requests have a small

@@ -1,4 +1,4 @@
-package milena.common;
+package milena.broker.dispatch;
 
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
