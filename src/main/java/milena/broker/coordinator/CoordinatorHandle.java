@@ -102,17 +102,16 @@ final class CoordinatorHandle<Q, R, V> {
     return wake() && mailbox.reports.add(news);
   }
 
-  /** A marker is committed. Runs {@code noted} when reads show that, or if nothing is left. */
-  void transactionEnded(long producerId, boolean committed, long offset, Runnable noted) {
+  /** A marker is committed. Completes when reads show that, or if nothing is left. */
+  CompletableFuture<Void> transactionEnded(long producerId, boolean committed, long offset) {
+    CompletableFuture<Void> noted = new CompletableFuture<>();
     Runnable news =
         () -> {
           state.transactionEnded(producerId, committed, offset);
           publish();
-          noted.run();
+          noted.complete(null);
         };
-    if (!report(news)) {
-      noted.run();
-    }
+    return report(news) ? noted : CompletableFuture.completedFuture(null);
   }
 
   /** Has a turn follow; false if the handle is closed. */

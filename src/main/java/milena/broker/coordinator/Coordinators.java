@@ -9,10 +9,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import milena.common.ProducerIdAndEpoch;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.record.ControlRecord;
+import milena.record.RecordBatch;
+import milena.record.RecordCursor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
@@ -24,7 +27,7 @@ import org.apache.kafka.common.utils.Utils;
  * @param <R> responses
  * @param <V> what other threads see of one
  */
-public abstract class Coordinators<Q, R, V> implements CoordinatorKind<Q, R, V> {
+public abstract class Coordinators<Q, R, V> {
   private final Map<Integer, ServedPartition<Q, R, V>> partitions = new ConcurrentHashMap<>();
   private final List<Consumer<V>> listeners = new CopyOnWriteArrayList<>();
   private volatile int partitionCount;
@@ -96,6 +99,52 @@ public abstract class Coordinators<Q, R, V> implements CoordinatorKind<Q, R, V> 
     return served == null
         ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER)
         : served.writeMarker(marker, producer, transactionVersion);
+  }
+
+  // How the kind is stored ------------------------------------------------------------------
+
+  public abstract String topic();
+
+  /**
+   * A group or transactional id of which nothing is stored.
+   *
+   * @param leaderEpoch the epoch in which this node leads the partition
+   */
+  public abstract Coordinated<Q, R, V> create(String id, int leaderEpoch);
+
+  /**
+   * @param leaderEpoch the epoch in which this node leads the partition
+   */
+  public abstract Loading<Q, R, V> load(int leaderEpoch);
+
+  public abstract R refused(Errors error);
+
+  /**
+   * The request that removes what is stored about deleted topics; null if there is nothing to do.
+   *
+   * @param isDeleted by topic name, for what is stored without the topic's id
+   */
+  public Q topicsDeleted(Predicate<String> isDeleted) {
+    return null;
+  }
+
+  /** Whether this answer to {@link #topicsDeleted} means that the request must be repeated. */
+  public boolean isRefused(R response) {
+    return false;
+  }
+
+  /** Builds the state of a partition from its records, which come in log order. */
+  public interface Loading<Q, R, V> {
+    /**
+     * @throws RuntimeException when the record is damaged; loading goes on with the next
+     */
+    void record(RecordBatch batch, RecordCursor record);
+
+    /** The end of a transaction, for topics that producers write to in transactions. */
+    default void marker(RecordBatch batch, ControlRecord marker) {}
+
+    /** All that exist, by id. */
+    Map<String, Coordinated<Q, R, V>> loaded();
   }
 
   // Called by the host ----------------------------------------------------------------------

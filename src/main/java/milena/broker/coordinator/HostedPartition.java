@@ -86,8 +86,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
             leaderEpoch,
             setup.coordinators(),
             new ActorShell(),
-            () -> setup.images().current().topicIds().keySet(),
-            setup.coordinators()::changed);
+            () -> setup.images().current().topicIds().keySet());
     setup.coordinators().serve(id.partition(), served);
     onReplicaStarted();
   }
@@ -247,7 +246,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
     @Override
     public <A, B, C> void load(
         long endOffset,
-        CoordinatorKind.Loading<A, B, C> into,
+        Coordinators.Loading<A, B, C> into,
         Consumer<Map<String, Coordinated<A, B, C>>> loaded) {
       Runnable read =
           () -> {

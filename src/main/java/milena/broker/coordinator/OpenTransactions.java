@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import milena.broker.coordinator.PartitionWriter.Marker;
 import milena.common.ProducerIdAndEpoch;
@@ -86,21 +85,13 @@ final class OpenTransactions {
   /** Tells the coordinators that the transaction has ended, and waits for them. */
   private void tell(
       long producerId, boolean committed, long offset, CompletableFuture<Errors> done) {
-    AtomicInteger left = new AtomicInteger(1);
-    Runnable noted =
-        () -> {
-          if (left.decrementAndGet() == 0) {
-            done.complete(Errors.NONE);
-          }
-        };
-    for (String id : remove(producerId)) {
-      CoordinatorHandle<?, ?, ?> handle = handles.apply(id);
-      if (handle != null) {
-        left.incrementAndGet();
-        handle.transactionEnded(producerId, committed, offset, noted);
-      }
-    }
-    noted.run();
+    CompletableFuture<?>[] noted =
+        remove(producerId).stream()
+            .map(handles)
+            .filter(Objects::nonNull)
+            .map(handle -> handle.transactionEnded(producerId, committed, offset))
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(noted).thenRun(() -> done.complete(Errors.NONE));
   }
 
   /** Refuses all unanswered and later markers. */

@@ -1,6 +1,5 @@
 package milena.broker.coordinator;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import milena.log.LogSlice;
@@ -9,7 +8,6 @@ import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
-import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +21,7 @@ final class PartitionLoader {
    * @param end up to which offset
    * @param readBytes read size
    */
-  static void load(LogView log, long end, int readBytes, CoordinatorKind.Loading<?, ?, ?> into)
+  static void load(LogView log, long end, int readBytes, Coordinators.Loading<?, ?, ?> into)
       throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate(readBytes);
     long from = log.logStartOffset();
@@ -47,16 +45,13 @@ final class PartitionLoader {
   private static ByteBuffer read(LogSlice slice, ByteBuffer reused) throws IOException {
     int size = slice.sizeInBytes();
     ByteBuffer buffer = reused.capacity() < size ? ByteBuffer.allocate(size) : reused.clear();
-    Utils.readFully(slice.channel(), buffer.limit(size), slice.position());
-    if (buffer.hasRemaining()) {
-      throw new EOFException("The segment ends before its last batch");
-    }
+    slice.read(0, buffer.limit(size));
     return buffer.flip();
   }
 
   /** Passes on whole batches, and returns the offset after them; {@code from} if there is none. */
   static long take(
-      ByteBuffer buffer, long from, RecordCursor records, CoordinatorKind.Loading<?, ?, ?> into) {
+      ByteBuffer buffer, long from, RecordCursor records, Coordinators.Loading<?, ?, ?> into) {
     long next = from;
     RecordBatches batches = new RecordBatches().wrap(buffer);
     while (batches.next()) {
@@ -78,7 +73,7 @@ final class PartitionLoader {
   }
 
   private static void take(
-      RecordBatch batch, RecordCursor record, CoordinatorKind.Loading<?, ?, ?> into) {
+      RecordBatch batch, RecordCursor record, Coordinators.Loading<?, ?, ?> into) {
     if (!record.hasKey()) {
       return;
     }

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import milena.common.ProducerIdAndEpoch;
@@ -34,10 +33,9 @@ final class ServedPartition<Q, R, V> {
   private static final long RETRY_MS = 1_000;
 
   private final String name;
-  private final CoordinatorKind<Q, R, V> kind;
+  private final Coordinators<Q, R, V> kind;
   private final Shell shell;
   private final Supplier<Set<String>> topicNames;
-  private final Consumer<V> listener;
   private final Map<String, CoordinatorHandle<Q, R, V>> handles = new ConcurrentHashMap<>();
   private final OpenTransactions transactions;
 
@@ -60,21 +58,18 @@ final class ServedPartition<Q, R, V> {
   /**
    * @param leaderEpoch in which the metadata have made this node the leader
    * @param topicNames all topics that exist now
-   * @param listener hears of each change of a view, on any thread
    */
   ServedPartition(
       int partition,
       int leaderEpoch,
-      CoordinatorKind<Q, R, V> kind,
+      Coordinators<Q, R, V> kind,
       Shell shell,
-      Supplier<Set<String>> topicNames,
-      Consumer<V> listener) {
+      Supplier<Set<String>> topicNames) {
     this.name = kind.topic() + "-" + partition;
     this.firstEpoch = leaderEpoch;
     this.kind = kind;
     this.shell = shell;
     this.topicNames = topicNames;
-    this.listener = listener;
     this.transactions = new OpenTransactions(shell, handles::get);
   }
 
@@ -240,7 +235,7 @@ final class ServedPartition<Q, R, V> {
 
   void changed(V view) {
     try {
-      listener.accept(view);
+      kind.changed(view);
     } catch (RuntimeException e) {
       LOG.error("A listener of {} has failed.", this, e);
     }

@@ -47,7 +47,7 @@ interface Shell {
   /** Reads the partition up to this offset. If that fails, it closes the partition. */
   <Q, R, V> void load(
       long endOffset,
-      CoordinatorKind.Loading<Q, R, V> into,
+      Coordinators.Loading<Q, R, V> into,
       Consumer<Map<String, Coordinated<Q, R, V>>> loaded);
 
   /** The partition is closed. If this node still leads it, it must be loaded anew. */

@@ -1,7 +1,5 @@
 package milena.group.classic;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupRequest.Join;
@@ -79,8 +77,7 @@ record Admission<A>(
   }
 
   private void admit(String id, Join join, A from, GroupTurn<A> turn) {
-    Member<A> member = Member.joining(id, join);
-    member.isNew = true;
+    Member<A> member = new Member<>(id, join);
     rebalance.admit(member, join.protocolType());
     rebalance.park(member, from, turn);
     // New members send no heartbeats, since they learn their id from this answer. Only this
@@ -100,9 +97,7 @@ record Admission<A>(
     if (rebalance.state() == ClassicState.STABLE
         && members.elect().equals(generation.protocolName())) {
       // The new instance takes over the assignment, without a rebalance.
-      Map<String, byte[]> assignments = new LinkedHashMap<>();
-      members.all().forEach(m -> assignments.put(m.id(), m.assignment()));
-      turn.write(new MembershipStored(rebalance.toMetadata(assignments)));
+      turn.write(new MembershipStored(rebalance.current()));
       boolean leads = join.understandsSkipAssignment() && members.isLeader(newId);
       String shownLeader = join.understandsSkipAssignment() ? members.leader() : oldLeader;
       turn.reply(from, generation.joined(member, leads, shownLeader, leads));

@@ -269,7 +269,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
         member.assign(metadata.assignment());
       } else {
         members.remove(metadata.memberId());
-        members.add(Member.stored(metadata, group.protocolName()));
+        members.add(new Member<>(metadata, group.protocolName()));
       }
     }
     members.lead(group.leader());
@@ -297,14 +297,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
 
   /** The members and what they have, also between two generations. */
   public GroupMetadata current() {
-    String protocol = members.isEmpty() ? null : members.elect();
-    return new GroupMetadata(
-        protocolType(),
-        generation.number(),
-        protocol,
-        members.leader(),
-        rebalance.stateSinceMs(),
-        members.all().stream().map(m -> m.toMetadata(protocol, m.assignment())).toList());
+    return rebalance.current();
   }
 
   /** Answers all parked requests, so that the members join the group that takes over. */

@@ -1,9 +1,9 @@
 package milena.group.classic;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Synced;
@@ -84,19 +84,17 @@ final class Generation<A> {
   /**
    * The metadata to store.
    *
-   * @param assignments by member id
+   * @param assignment what each member gets
    * @param sinceMs when the group entered its state
    */
-  GroupMetadata toMetadata(Map<String, byte[]> assignments, long sinceMs) {
+  GroupMetadata toMetadata(String protocol, Function<Member<A>, byte[]> assignment, long sinceMs) {
     return new GroupMetadata(
         protocolType,
         number,
-        protocolName,
+        protocol,
         members.leader(),
         sinceMs,
-        members.all().stream()
-            .map(m -> m.toMetadata(protocolName, assignments.getOrDefault(m.id(), Member.NOTHING)))
-            .toList());
+        members.all().stream().map(m -> m.toMetadata(protocol, assignment.apply(m))).toList());
   }
 
   void apply(GroupMetadata stored) {

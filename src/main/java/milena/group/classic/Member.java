@@ -22,7 +22,7 @@ final class Member<A> {
   /** A deadline that never comes. */
   static final long NEVER = Long.MAX_VALUE;
 
-  private final String id;
+  private String id;
   private final String instanceId;
   private final String clientId;
   private final String clientHost;
@@ -45,47 +45,26 @@ final class Member<A> {
 
   long sessionDeadlineMs = NEVER;
 
-  private Member(
-      String id,
-      String instanceId,
-      String clientId,
-      String clientHost,
-      int rebalanceTimeoutMs,
-      int sessionTimeoutMs,
-      List<Protocol> protocols) {
+  /** A member that joins for the first time. */
+  Member(String id, Join join) {
     this.id = id;
-    this.instanceId = instanceId;
-    this.clientId = clientId;
-    this.clientHost = clientHost;
-    this.rebalanceTimeoutMs = rebalanceTimeoutMs;
-    this.sessionTimeoutMs = sessionTimeoutMs;
-    this.protocols = protocols;
-  }
-
-  static <A> Member<A> joining(String id, Join join) {
-    return new Member<>(
-        id,
-        join.instanceId(),
-        join.clientId(),
-        join.clientHost(),
-        join.rebalanceTimeoutMs(),
-        join.sessionTimeoutMs(),
-        join.protocols());
+    this.instanceId = join.instanceId();
+    this.clientId = join.clientId();
+    this.clientHost = join.clientHost();
+    this.isNew = true;
+    update(join);
   }
 
   /** A member read from the journal, which has only the metadata for the chosen assignor. */
-  static <A> Member<A> stored(MemberMetadata stored, String protocolName) {
-    Member<A> member =
-        new Member<>(
-            stored.memberId(),
-            stored.instanceId(),
-            stored.clientId(),
-            stored.clientHost(),
-            stored.rebalanceTimeoutMs(),
-            stored.sessionTimeoutMs(),
-            List.of(new Protocol(protocolName, stored.subscription())));
-    member.assignment = stored.assignment();
-    return member;
+  Member(MemberMetadata stored, String protocolName) {
+    this.id = stored.memberId();
+    this.instanceId = stored.instanceId();
+    this.clientId = stored.clientId();
+    this.clientHost = stored.clientHost();
+    this.rebalanceTimeoutMs = stored.rebalanceTimeoutMs();
+    this.sessionTimeoutMs = stored.sessionTimeoutMs();
+    this.protocols = List.of(new Protocol(protocolName, stored.subscription()));
+    this.assignment = stored.assignment();
   }
 
   /**
@@ -99,19 +78,12 @@ final class Member<A> {
         && sessionTimeoutMs == stored.sessionTimeoutMs();
   }
 
-  /** The same static member after a restart. */
-  Member<A> restarted(String newId) {
-    Member<A> member =
-        new Member<>(
-            newId,
-            instanceId,
-            clientId,
-            clientHost,
-            rebalanceTimeoutMs,
-            sessionTimeoutMs,
-            protocols);
-    member.assignment = assignment;
-    return member;
+  /** The static member has restarted. The caller has answered its parked requests. */
+  void restart(String newId) {
+    id = newId;
+    joining = null;
+    syncing = null;
+    isNew = false;
   }
 
   void update(Join join) {

@@ -87,7 +87,8 @@ final class Membership<A> {
 
   /** Replaces a restarted static member, which keeps its place. */
   Member<A> replace(String oldId, String newId) {
-    Member<A> restarted = byId.remove(oldId).restarted(newId);
+    Member<A> restarted = byId.remove(oldId);
+    restarted.restart(newId);
     byId.put(newId, restarted);
     idByInstance.put(restarted.instanceId(), newId);
     if (oldId.equals(leader)) {

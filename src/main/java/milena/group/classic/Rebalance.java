@@ -3,6 +3,7 @@ package milena.group.classic;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.group.message.Deadlines;
 import milena.group.message.GroupEvent.MembershipStored;
@@ -194,7 +195,7 @@ final class Rebalance<A> {
     unsynced.clear();
     if (members.isEmpty()) {
       enter(ClassicState.EMPTY, turn);
-      turn.write(new MembershipStored(toMetadata(Map.of())));
+      turn.write(new MembershipStored(current()));
       return;
     }
     enter(ClassicState.COMPLETING_REBALANCE, turn);
@@ -223,11 +224,13 @@ final class Rebalance<A> {
     if (!members.isLeader(member.id())) {
       return;
     }
-    turn.write(new MembershipStored(generation.toMetadata(assignments, turn.wallMs())));
+    Function<Member<A>, byte[]> given = m -> assignments.getOrDefault(m.id(), Member.NOTHING);
+    turn.write(
+        new MembershipStored(
+            generation.toMetadata(generation.protocolName(), given, turn.wallMs())));
     for (Member<A> waiting : members.all()) {
       if (waiting.syncing != null) {
-        byte[] assignment = assignments.getOrDefault(waiting.id(), Member.NOTHING);
-        turn.reply(waiting.syncing, generation.synced(assignment));
+        turn.reply(waiting.syncing, generation.synced(given.apply(waiting)));
         waiting.syncing = null;
         waiting.extendSession(turn.nowMs());
       }
@@ -271,8 +274,10 @@ final class Rebalance<A> {
 
   // What is stored --------------------------------------------------------------------------
 
-  GroupMetadata toMetadata(Map<String, byte[]> assignments) {
-    return generation.toMetadata(assignments, stateSinceMs);
+  /** The members and what they have, with the protocol that they would elect now. */
+  GroupMetadata current() {
+    String protocol = members.isEmpty() ? null : members.elect();
+    return generation.toMetadata(protocol, Member::assignment, stateSinceMs);
   }
 
   void apply(GroupMetadata stored) {

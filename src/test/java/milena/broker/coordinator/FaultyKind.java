@@ -11,8 +11,15 @@ import milena.record.RecordCursor;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A real kind of coordinators whose decisions fail now and then, and have the world's mistake. */
-record FaultyKind<Q, R, V>(RuntimeWorld world, CoordinatorKind<Q, R, V> real)
-    implements CoordinatorKind<Q, R, V> {
+final class FaultyKind<Q, R, V> extends Coordinators<Q, R, V> {
+  private final RuntimeWorld world;
+  private final Coordinators<Q, R, V> real;
+
+  FaultyKind(RuntimeWorld world, Coordinators<Q, R, V> real) {
+    this.world = world;
+    this.real = real;
+  }
+
   /** The group that can never handle its deadlines. */
   static final String FAILING = "failing";
 

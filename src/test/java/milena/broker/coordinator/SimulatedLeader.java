@@ -27,9 +27,8 @@ final class SimulatedLeader<Q, R, V> implements Shell {
   static final int WRITE_TIMEOUT_MS = 2_000;
 
   private final RuntimeWorld world;
-  private final CoordinatorKind<Q, R, V> kind;
+  private final Coordinators<Q, R, V> kind;
   private final BiConsumer<RecordBatch, RecordCursor> onCommitted;
-  private final Consumer<V> onView;
   private final List<ByteBuffer> log = new ArrayList<>();
   private ServedPartition<Q, R, V> served;
   private int committedBatches;
@@ -49,27 +48,20 @@ final class SimulatedLeader<Q, R, V> implements Shell {
    */
   SimulatedLeader(
       RuntimeWorld world,
-      CoordinatorKind<Q, R, V> kind,
+      Coordinators<Q, R, V> kind,
       BiConsumer<RecordBatch, RecordCursor> onCommitted,
       Consumer<V> onView) {
     this.world = world;
     this.kind = new FaultyKind<>(world, kind);
     this.onCommitted = onCommitted;
-    this.onView = onView;
+    this.kind.follow(view -> world.in(0, () -> onView.accept(view)));
     host();
     world.happenings.every(3_000, this::fail);
   }
 
   private void host() {
     actors = 0;
-    served =
-        new ServedPartition<>(
-            0,
-            epoch,
-            kind,
-            this,
-            () -> Set.of("t"),
-            view -> world.in(0, () -> onView.accept(view)));
+    served = new ServedPartition<>(0, epoch, kind, this, () -> Set.of("t"));
     publish();
   }
 
@@ -285,7 +277,7 @@ final class SimulatedLeader<Q, R, V> implements Shell {
   @Override
   public <A, B, C> void load(
       long end,
-      CoordinatorKind.Loading<A, B, C> into,
+      Coordinators.Loading<A, B, C> into,
       Consumer<Map<String, Coordinated<A, B, C>>> loaded) {
     try (RecordCursor records = new RecordCursor()) {
       for (int i = 0; i < log.size() && batch(i).baseOffset() < end; i++) {

@@ -78,7 +78,10 @@ public final class CoordinatorVerifier implements TransactionVerifier {
           CompletableFuture.completedFuture(
               TransactionPartitions.all(all, Errors.COORDINATOR_NOT_AVAILABLE));
     } else if (coordinator != nodeId) {
-      errors = ask(coordinator, new PendingVerification(transactionalId, producer, all, mode));
+      PendingVerification asked =
+          new PendingVerification(transactionalId, producer, all, mode, new CompletableFuture<>());
+      ask(coordinator, asked);
+      errors = asked.answer();
     } else if (mode == Mode.VERIFY) {
       errors = local.verify(transactionalId, new VerifyPartitions(producer, all));
     } else {
@@ -87,17 +90,12 @@ public final class CoordinatorVerifier implements TransactionVerifier {
     return errors.thenApply(each -> TransactionAccess.toClient(each, false));
   }
 
-  private PendingVerification ask(int broker, PendingVerification asked) {
-    PendingVerification outdated = null;
+  private void ask(int broker, PendingVerification asked) {
+    PendingVerification outdated;
     boolean isFree;
     synchronized (this) {
-      Map<String, PendingVerification> queue = waiting.get(broker);
-      isFree = queue == null;
-      if (isFree) {
-        waiting.put(broker, new LinkedHashMap<>());
-      } else {
-        outdated = enqueue(queue, asked);
-      }
+      isFree = waiting.putIfAbsent(broker, new LinkedHashMap<>()) == null;
+      outdated = isFree ? null : enqueue(waiting.get(broker), asked);
     }
     if (isFree) {
       send(broker, Map.of(asked.id(), asked));
@@ -105,7 +103,6 @@ public final class CoordinatorVerifier implements TransactionVerifier {
       boolean isFenced = outdated == asked || outdated.epoch() < asked.epoch();
       outdated.refused(isFenced ? Errors.PRODUCER_FENCED : Errors.NETWORK_EXCEPTION);
     }
-    return asked;
   }
 
   /**
@@ -140,13 +137,12 @@ public final class CoordinatorVerifier implements TransactionVerifier {
     Map<String, PendingVerification> next;
     synchronized (this) {
       next = waiting.remove(broker);
-      if (!next.isEmpty()) {
-        waiting.put(broker, new LinkedHashMap<>());
+      if (next.isEmpty()) {
+        return;
       }
+      waiting.put(broker, new LinkedHashMap<>());
     }
-    if (!next.isEmpty()) {
-      send(broker, next);
-    }
+    send(broker, next);
   }
 
   /**

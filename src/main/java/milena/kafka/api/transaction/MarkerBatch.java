@@ -5,6 +5,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
@@ -27,10 +29,6 @@ final class MarkerBatch {
     return markers.size();
   }
 
-  Map<EndedTransaction, Set<TopicPartition>> markers() {
-    return markers;
-  }
-
   WriteTxnMarkersRequestData toRequest() {
     WriteTxnMarkersRequestData request = new WriteTxnMarkersRequestData();
     markers.forEach(
@@ -39,22 +37,29 @@ final class MarkerBatch {
   }
 
   /**
-   * The partitions of each transaction that have their marker now, or can't have one.
+   * Reports the partitions of each transaction, in two sets.
    *
    * @param response null if the broker didn't answer
+   * @param marked gets those that have their marker now, or can't have one
+   * @param unmarked gets the others
    */
-  Map<EndedTransaction, Set<TopicPartition>> marked(WriteTxnMarkersResponseData response) {
+  void answered(
+      WriteTxnMarkersResponseData response,
+      BiConsumer<EndedTransaction, Set<TopicPartition>> marked,
+      BiConsumer<EndedTransaction, Set<TopicPartition>> unmarked) {
     Map<Long, Map<TopicPartition, Errors>> results =
         response == null ? Map.of() : new WriteTxnMarkersResponse(response).errorsByProducerId();
-    Map<EndedTransaction, Set<TopicPartition>> marked = new LinkedHashMap<>();
     markers.forEach(
         (transaction, partitions) -> {
           Map<TopicPartition, Errors> errors =
               results.getOrDefault(transaction.producerId(), Map.of());
-          Set<TopicPartition> done = new HashSet<>(partitions);
-          done.removeIf(each -> !FINAL.contains(errors.get(each)));
-          marked.put(transaction, done);
+          Map<Boolean, Set<TopicPartition>> isFinal =
+              partitions.stream()
+                  .collect(
+                      Collectors.partitioningBy(
+                          each -> FINAL.contains(errors.get(each)), Collectors.toSet()));
+          marked.accept(transaction, isFinal.get(true));
+          unmarked.accept(transaction, isFinal.get(false));
         });
-    return marked;
   }
 }

@@ -200,9 +200,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
     }
     leaders.forEach(this::sendNext);
     tellCoordinator(transaction, deleted);
-    if (!leaderless.isEmpty()) {
-      markLater(transaction, leaderless);
-    }
+    markLater(transaction, leaderless);
   }
 
   /** Whether the transaction is complete, or another node coordinates it now. */
@@ -215,6 +213,9 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
   }
 
   private void markLater(EndedTransaction transaction, Collection<TopicPartition> partitions) {
+    if (partitions.isEmpty()) {
+      return;
+    }
     if (transaction.isSlow(System.nanoTime())) {
       LOG.warn(
           "The transaction of {} has ended, but {} can't be told yet. Until then, consumers with"
@@ -250,19 +251,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
   private Behavior<Command> onAnswered(Answered answered) {
     busyBrokers.remove(answered.broker());
     sendNext(answered.broker());
-    answered
-        .batch()
-        .marked(answered.response())
-        .forEach(
-            (transaction, marked) -> {
-              tellCoordinator(transaction, marked);
-              Set<TopicPartition> unmarked =
-                  new HashSet<>(answered.batch().markers().get(transaction));
-              unmarked.removeAll(marked);
-              if (!unmarked.isEmpty()) {
-                markLater(transaction, unmarked);
-              }
-            });
+    answered.batch().answered(answered.response(), this::tellCoordinator, this::markLater);
     return this;
   }
 

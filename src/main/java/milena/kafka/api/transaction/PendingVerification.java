@@ -14,27 +14,12 @@ import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
 import org.apache.kafka.common.utils.CollectionUtils;
 
 /** One transaction's part of an AddPartitionsToTxn request to another broker. */
-final class PendingVerification extends CompletableFuture<Map<TopicPartition, Errors>> {
-  private final String id;
-  private final ProducerIdAndEpoch producer;
-  private final Set<TopicPartition> partitions;
-  private final TransactionVerifier.Mode mode;
-
-  PendingVerification(
-      String id,
-      ProducerIdAndEpoch producer,
-      Set<TopicPartition> partitions,
-      TransactionVerifier.Mode mode) {
-    this.id = id;
-    this.producer = producer;
-    this.partitions = partitions;
-    this.mode = mode;
-  }
-
-  String id() {
-    return id;
-  }
-
+record PendingVerification(
+    String id,
+    ProducerIdAndEpoch producer,
+    Set<TopicPartition> partitions,
+    TransactionVerifier.Mode mode,
+    CompletableFuture<Map<TopicPartition, Errors>> answer) {
   short epoch() {
     return producer.producerEpoch();
   }
@@ -56,7 +41,7 @@ final class PendingVerification extends CompletableFuture<Map<TopicPartition, Er
   }
 
   void refused(Errors error) {
-    complete(TransactionPartitions.all(partitions, error));
+    answer.complete(TransactionPartitions.all(partitions, error));
   }
 
   /**
@@ -68,6 +53,6 @@ final class PendingVerification extends CompletableFuture<Map<TopicPartition, Er
     if (result != null) {
       errors.putAll(AddPartitionsToTxnResponse.errorsForTransaction(result.topicResults()));
     }
-    complete(errors);
+    answer.complete(errors);
   }
 }

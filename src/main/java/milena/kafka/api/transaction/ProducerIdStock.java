@@ -5,9 +5,13 @@ import akka.actor.typed.Scheduler;
 import akka.actor.typed.javadsl.AskPattern;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import milena.broker.controller.Controller;
 import milena.broker.controller.Controller.ProducerIdBlock;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,10 +35,7 @@ public final class ProducerIdStock {
   private final int brokerId;
   private final LongSupplier brokerEpoch;
 
-  private long next;
-  private long end;
-  private long spareFirst;
-  private int spareCount;
+  private final ArrayDeque<Long> ids = new ArrayDeque<>();
   private boolean asking;
   private final ArrayDeque<CompletableFuture<Long>> waiting = new ArrayDeque<>();
 
@@ -57,19 +58,14 @@ public final class ProducerIdStock {
     CompletableFuture<Long> answer = new CompletableFuture<>();
     boolean ask;
     synchronized (this) {
-      if (next == end && spareCount > 0) {
-        next = spareFirst;
-        end = spareFirst + spareCount;
-        spareCount = 0;
-      }
-      if (next < end) {
-        answer.complete(next++);
+      if (!ids.isEmpty()) {
+        answer.complete(ids.remove());
       } else if (waiting.size() < WAITING_MAX) {
         waiting.add(answer);
       } else {
         answer.completeExceptionally(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
       }
-      ask = !asking && spareCount == 0 && end - next < LOW;
+      ask = !asking && ids.size() < LOW;
       asking |= ask;
     }
     if (ask) {
@@ -91,34 +87,26 @@ public final class ProducerIdStock {
 
   private void arrived(ProducerIdBlock block, Throwable failure) {
     boolean got = failure == null && block.outcome().ok() && block.count() > 0;
-    ArrayDeque<CompletableFuture<Long>> served = new ArrayDeque<>();
-    ArrayDeque<Long> ids = new ArrayDeque<>();
-    ArrayDeque<CompletableFuture<Long>> refused = new ArrayDeque<>();
+    Map<Long, CompletableFuture<Long>> served = new LinkedHashMap<>();
+    List<CompletableFuture<Long>> refused = List.of();
     boolean askAgain;
     synchronized (this) {
-      asking = false;
       if (got) {
-        spareFirst = block.first();
-        spareCount = block.count();
-        while (!waiting.isEmpty() && spareCount > 0) {
-          served.add(waiting.poll());
-          ids.add(spareFirst++);
-          spareCount--;
+        LongStream.range(block.first(), block.first() + block.count()).forEach(ids::add);
+        while (!waiting.isEmpty() && !ids.isEmpty()) {
+          served.put(ids.remove(), waiting.remove());
         }
       } else {
-        refused.addAll(waiting);
+        refused = List.copyOf(waiting);
         waiting.clear();
       }
       askAgain = !waiting.isEmpty();
       asking = askAgain;
     }
     // Outside the lock, since completing a future runs its callbacks.
-    while (!served.isEmpty()) {
-      served.poll().complete(ids.poll());
-    }
-    for (CompletableFuture<Long> one : refused) {
-      one.completeExceptionally(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
-    }
+    served.forEach((id, one) -> one.complete(id));
+    refused.forEach(
+        one -> one.completeExceptionally(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception()));
     if (askAgain) {
       ask();
     }

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.broker.transaction.TransactionCoordinators;
 import milena.transaction.message.TransactionRequest;
@@ -41,13 +40,8 @@ public record TransactionAccess(
       String id, TransactionRequest request) {
     return producerIds
         .get()
-        .handle(
-            (fresh, failure) ->
-                failure == null
-                    ? coordinators.ask(id, new WithProducerId(request, fresh))
-                    : CompletableFuture.completedFuture(
-                        (TransactionResponse) new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)))
-        .thenCompose(Function.identity());
+        .thenCompose(fresh -> coordinators.ask(id, new WithProducerId(request, fresh)))
+        .exceptionally(failure -> new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
   }
 
   /**

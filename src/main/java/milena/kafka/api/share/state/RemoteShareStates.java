@@ -95,11 +95,10 @@ final class RemoteShareStates {
       }
       if (next.isEmpty()) {
         waiting.remove(line);
+        return;
       }
     }
-    if (!next.isEmpty()) {
-      send(line, next);
-    }
+    send(line, next);
   }
 
   private static void answer(List<Asked> asked, List<ShareStateResponse> answers) {
