@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.RaftSettings;
 import milena.common.FileErrors;
@@ -17,6 +16,7 @@ import milena.common.config.BrokerConfig;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
+import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
@@ -161,10 +161,8 @@ public final class Restore {
   private static void copy(Path from, Path to) throws IOException {
     if (Files.isDirectory(from)) {
       Files.createDirectory(to);
-      try (Stream<Path> files = Files.list(from)) {
-        for (Path file : files.toList()) {
-          DurableFiles.forceFile(Files.copy(file, to.resolve(file.getFileName())));
-        }
+      for (String name : LogFiles.namesIn(from)) {
+        DurableFiles.forceFile(Files.copy(from.resolve(name), to.resolve(name)));
       }
       DurableFiles.forceDirectory(to);
     }

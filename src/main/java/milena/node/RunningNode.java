@@ -324,10 +324,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   /** Closes the log, even if it is still being opened. */
   private void abandonLog() {
     if (metadataLog != null) {
-      MetadataLog opened = metadataLog.handle((value, failure) -> value).join();
-      if (opened != null) {
-        opened.abandon();
-      }
+      StartupThread.opened(metadataLog).ifPresent(MetadataLog::abandon);
     }
   }
 

@@ -320,7 +320,8 @@ public final class Controller {
   }
 
   /** One result for each change, in order; the new state is in the next image. */
-  public record InSyncAltered(List<Outcome> outcomes) implements CborSerializable {
+  public record InSyncAltered(List<Outcome> outcomes)
+      implements PartitionReports.Results, CborSerializable {
     public InSyncAltered {
       outcomes = List.copyOf(outcomes);
     }
@@ -352,7 +353,8 @@ public final class Controller {
   }
 
   /** One result for each replica, in order. */
-  public record ReplicasAssigned(List<Outcome> outcomes) implements CborSerializable {
+  public record ReplicasAssigned(List<Outcome> outcomes)
+      implements PartitionReports.Results, CborSerializable {
     public ReplicasAssigned {
       outcomes = List.copyOf(outcomes);
     }

@@ -74,14 +74,8 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     default void onWaiting(String why) {}
   }
 
-  /** Finds the other voters. */
-  public interface Others {
-    /** The ids of all other voters. */
-    List<Integer> ids();
-
-    /** The {@link VoterAdmission} of a voter. */
-    Optional<ActorRef<Ask>> voter(int id);
-  }
+  /** The ids of all other voters, and the way to the {@link VoterAdmission} of each. */
+  public record Others(List<Integer> ids, IntFunction<Optional<ActorRef<Ask>>> admissionOf) {}
 
   private enum Due {
     CHECK,
@@ -215,7 +209,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
   private void askOthers() {
     Ask ask = new Ask(standing(), getContext().getSelf().narrow());
     for (int id : others.ids()) {
-      others.voter(id).ifPresent(each -> each.tell(ask));
+      others.admissionOf().apply(id).ifPresent(each -> each.tell(ask));
     }
   }
 

@@ -9,14 +9,14 @@ import milena.replication.Brokers;
 import milena.replication.InSyncProposal;
 
 /**
- * Connects a node's replicas to replication: followers to the fetchers, leaders to the {@link
- * LeaderProposals} and the brokers' states. Until {@link #connect}, replicas neither fetch nor
+ * Connects a node's replicas to replication: followers to the fetchers, leaders to the sender of
+ * their proposals and the brokers' states. Until {@link #connect}, replicas neither fetch nor
  * propose.
  */
 public final class ReplicationServices implements Brokers {
   private final long lagMaxMs;
   private volatile ActorRef<FetcherCommand> fetchers;
-  private volatile ActorRef<LeaderProposals.Command> proposals;
+  private volatile ActorRef<LeaderProposal> proposals;
   private volatile Supplier<ClusterImage> images = () -> ClusterImage.EMPTY;
 
   /**
@@ -31,7 +31,7 @@ public final class ReplicationServices implements Brokers {
    */
   public void connect(
       ActorRef<FetcherCommand> fetchersOfNode,
-      ActorRef<LeaderProposals.Command> proposalsOfNode,
+      ActorRef<LeaderProposal> proposalsOfNode,
       Supplier<ClusterImage> newestImage) {
     fetchers = fetchersOfNode;
     proposals = proposalsOfNode;
@@ -63,9 +63,9 @@ public final class ReplicationServices implements Brokers {
 
   void propose(
       TopicIdPartition id, InSyncProposal proposal, ActorRef<PartitionReplica.Command> replica) {
-    ActorRef<LeaderProposals.Command> to = proposals;
+    ActorRef<LeaderProposal> to = proposals;
     if (to != null) {
-      to.tell(new LeaderProposals.Propose(id, proposal, replica));
+      to.tell(new LeaderProposal(id, proposal, replica));
     }
   }
 }

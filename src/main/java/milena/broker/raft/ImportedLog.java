@@ -5,12 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import milena.common.OffsetAndEpoch;
 import milena.log.disk.DurableFiles;
+import milena.log.disk.LogFiles;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * A metadata log that was made from Apache Kafka's on one of several controllers. Each has its own,
@@ -48,13 +47,9 @@ public record ImportedLog(Path directory, OffsetAndEpoch end, int founder) {
   /** Drops the log unless this node is the founder. Call it before the log is opened. */
   public void settle(int chosen, int nodeId) throws IOException {
     if (chosen != nodeId) {
-      try (Stream<Path> all = Files.walk(directory)) {
-        List<Path> dropped =
-            all.filter(path -> !path.equals(directory) && !path.equals(directory.resolve(FILE)))
-                .sorted(Comparator.reverseOrder())
-                .toList();
-        for (Path path : dropped) {
-          Files.delete(path);
+      for (String name : LogFiles.namesIn(directory)) {
+        if (!name.equals(FILE)) {
+          Utils.delete(directory.resolve(name).toFile());
         }
       }
     }

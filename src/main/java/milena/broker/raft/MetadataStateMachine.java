@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import milena.broker.raft.disk.RatisNames;
 import milena.broker.raft.disk.ReceivedSnapshot;
 import milena.broker.raft.disk.SnapshotFile;
+import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
@@ -171,13 +171,10 @@ final class MetadataStateMachine extends BaseStateMachine {
   /** Ratis overlooks all snapshots if a digest is damaged, and then waits for ever for entries. */
   private void requireNoSnapshot() throws IOException {
     Path snapshots = Files.createDirectories(directory.resolve("sm")); // a crash may have taken it
-    try (Stream<Path> files = Files.list(snapshots)) {
-      if (files
-          .map(file -> file.getFileName().toString())
-          .anyMatch(SimpleStateMachineStorage.SNAPSHOT_REGEX.asMatchPredicate())) {
-        throw new IOException(
-            "The metadata log is damaged: an .md5 file in " + snapshots + " can't be read");
-      }
+    if (LogFiles.namesIn(snapshots).stream()
+        .anyMatch(SimpleStateMachineStorage.SNAPSHOT_REGEX.asMatchPredicate())) {
+      throw new IOException(
+          "The metadata log is damaged: an .md5 file in " + snapshots + " can't be read");
     }
   }
 

@@ -7,8 +7,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.stream.Stream;
+import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.format.ImageCodec;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -42,11 +41,9 @@ public final class StoredMetadata {
   }
 
   private void readSnapshot(Path directory) throws IOException {
-    for (Path file : list(directory)) {
-      Matcher name =
-          SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(file.getFileName().toString());
-      if (name.matches()) {
-        ClusterImage found = ImageCodec.decode(Files.readAllBytes(file));
+    for (String name : LogFiles.namesIn(directory)) {
+      if (SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(name).matches()) {
+        ClusterImage found = ImageCodec.decode(Files.readAllBytes(directory.resolve(name)));
         image = found.lastSequence() > image.lastSequence() ? found : image;
       }
     }
@@ -54,7 +51,8 @@ public final class StoredMetadata {
 
   private void readLog(Path directory) throws IOException {
     List<LogSegmentPath> segments =
-        list(directory).stream()
+        LogFiles.namesIn(directory).stream()
+            .map(directory::resolve)
             .map(LogSegmentPath::matchLogSegment)
             .filter(Objects::nonNull)
             .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
@@ -74,12 +72,6 @@ public final class StoredMetadata {
   private void apply(LogEntryProto logged) {
     if (logged.hasStateMachineLogEntry()) {
       LogEntry.after(image, logged).ifPresent(entry -> image = image.applyAll(entry.events()));
-    }
-  }
-
-  private static List<Path> list(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.toList();
     }
   }
 }

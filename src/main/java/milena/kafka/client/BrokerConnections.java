@@ -8,11 +8,11 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import milena.broker.dispatch.IdleThreads;
 import milena.broker.fetcher.FetcherConnection;
 import milena.kafka.authentication.ClientSecurity;
 import milena.kafka.server.EventLoops;
@@ -56,15 +56,10 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
     this.connectTimeoutMs = connectTimeoutMs;
     this.timeoutMs = timeoutMs;
     this.receiveBufferBytes = receiveBufferBytes;
+    // Each connection has one step at a time, which bounds those that wait.
     this.logins =
-        new ThreadPoolExecutor(
-            LOGIN_THREADS,
-            LOGIN_THREADS,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // each connection has one step at a time
-            new DefaultThreadFactory("milena-link-login", true));
-    logins.allowCoreThreadTimeOut(true);
+        IdleThreads.pool(
+            LOGIN_THREADS, Integer.MAX_VALUE, new DefaultThreadFactory("milena-link-login", true));
   }
 
   private synchronized EventLoopGroup group() {

@@ -16,7 +16,7 @@ import milena.broker.fetcher.FetcherConnection;
 import milena.broker.fetcher.ReplicaFetchers;
 import milena.broker.partition.DirectoryGauges;
 import milena.broker.partition.LateAppends;
-import milena.broker.partition.LeaderProposals;
+import milena.broker.partition.LeaderProposal;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.ReplicaDirectory;
@@ -24,7 +24,7 @@ import milena.broker.partition.ReplicaGauges;
 import milena.broker.partition.ReplicaHost;
 import milena.broker.partition.ReplicationServices;
 import milena.broker.partition.UpkeepSettings;
-import milena.broker.reconciler.DirectoryAssignments;
+import milena.broker.reconciler.DirectoryAssignment;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottles;
 import milena.common.config.BrokerConfig;
@@ -136,12 +136,12 @@ public final class BrokerActors {
         // Fetchers share the replicas' dispatcher, which saves thread switches.
         spawn(ReplicaFetchers.create(fetching()), "fetchers", PARTITIONS),
         spawn(
-            LeaderProposals.create(broker.nodeId(), registration::epoch, core.controller()),
+            LeaderProposal.sender(broker.nodeId(), registration::epoch, core.controller()),
             "in-sync-requests"),
         core.images()::current);
-    ActorRef<DirectoryAssignments.Command> assignments =
+    ActorRef<DirectoryAssignment> assignments =
         spawn(
-            DirectoryAssignments.create(broker.nodeId(), registration::epoch, core.controller()),
+            DirectoryAssignment.sender(broker.nodeId(), registration::epoch, core.controller()),
             "directory-assignments");
     spawn(LateAppends.create(), "late-appends");
     // Allocates this node's shard now, before the shard coordinator can fail.
@@ -160,8 +160,7 @@ public final class BrokerActors {
                     core.settings()::topic,
                     broker.upkeep(),
                     throttles,
-                    (id, directory) ->
-                        assignments.tell(new DirectoryAssignments.Assign(id, directory)),
+                    (id, directory) -> assignments.tell(new DirectoryAssignment(id, directory)),
                     () -> self.tell(NodeGuardian.NoDirectoryLeft.INSTANCE))),
             "replicas");
     coordinators.start(this::spawn);

@@ -16,14 +16,13 @@ import milena.log.disk.LogDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.kafka.KafkaCluster;
-import org.apache.kafka.common.internals.Topic;
+import milena.node.storage.KafkaData;
 
 /**
  * The log directories of a node of Apache Kafka that has been stopped, locked until {@link #close}.
  * Reading them changes nothing; {@link Takeover} does.
  */
 public final class KafkaNode implements Closeable {
-  private static final String METADATA_LOG = Topic.CLUSTER_METADATA_TOPIC_NAME + "-0";
   private static final Pattern SNAPSHOT = Pattern.compile("(\\d{20})-(\\d{10})\\.checkpoint");
 
   private final BrokerConfig config;
@@ -86,7 +85,7 @@ public final class KafkaNode implements Closeable {
   }
 
   private void readMetadata() throws IOException {
-    if (!Files.isDirectory(metadataLog()) || SegmentFiles.list(metadataLog(), ".log").isEmpty()) {
+    if (!KafkaData.holdsMetadata(config.directories().metadata())) {
       throw new IOException("There is no metadata log of Apache Kafka in " + metadataLog());
     }
     Path reading = metadataLog();
@@ -118,7 +117,7 @@ public final class KafkaNode implements Closeable {
   }
 
   Path metadataLog() {
-    return config.directories().metadata().resolve(METADATA_LOG);
+    return config.directories().metadata().resolve(KafkaData.METADATA_LOG);
   }
 
   BrokerConfig config() {

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import milena.log.disk.LogDirectory;
-import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.transaction.TransactionRecords;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
@@ -87,19 +87,13 @@ public record Review(List<String> obstacles, List<String> losses) {
   /** The node's replicas of a topic. */
   private static List<Path> logs(KafkaNode node, TopicImage topic) {
     List<Path> logs = new ArrayList<>();
-    int index = 0;
-    for (PartitionImage partition : topic.partitions()) {
-      String name = topic.name() + "-" + index++;
-      if (partition.replicas().contains(node.config().nodeId())) {
-        for (LogDirectory directory : node.logs()) {
-          Path log = directory.path().resolve(name);
-          if (Files.isDirectory(log)) {
-            logs.add(log);
-          }
-        }
+    for (int index = 0; index < topic.partitions().size(); index++) {
+      if (topic.partition(index).replicas().contains(node.config().nodeId())) {
+        TopicPartition name = new TopicPartition(topic.name(), index);
+        node.logs().forEach(directory -> logs.add(directory.partitionPath(name)));
       }
     }
-    return logs;
+    return logs.stream().filter(Files::isDirectory).toList();
   }
 
   private static Set<String> openTransactions(Path log) throws IOException {

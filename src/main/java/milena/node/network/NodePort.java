@@ -177,10 +177,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   /** Closes the port, even if it is still being bound. */
   @Override
   public void close() {
-    KafkaServer bound = server.handle((value, failure) -> value).join();
-    if (bound != null) {
-      bound.close();
-    }
+    StartupThread.opened(server).ifPresent(KafkaServer::close);
     dialling.shutdownNow();
   }
 }

@@ -108,17 +108,9 @@ public final class QuorumPeers {
 
   /** The other voters' {@link VoterAdmission} actors. */
   public VoterAdmission.Others others(ActorSystem<?> system) {
-    return new VoterAdmission.Others() {
-      @Override
-      public List<Integer> ids() {
-        return voters.stream().map(Voter::id).filter(id -> id != nodeId).toList();
-      }
-
-      @Override
-      public Optional<ActorRef<VoterAdmission.Ask>> voter(int id) {
-        return find(system, id, VoterAdmission.NAME);
-      }
-    };
+    return new VoterAdmission.Others(
+        ids().stream().filter(id -> id != nodeId).toList(),
+        id -> find(system, id, VoterAdmission.NAME));
   }
 
   /** The other voters' {@link FounderChoice} actors. */

@@ -1,5 +1,6 @@
 package milena.node.network;
 
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,5 +23,10 @@ public final class StartupThread {
     thread.setDaemon(true);
     thread.start();
     return result;
+  }
+
+  /** Waits for a task, so that what it has opened can be closed. Empty if it has failed. */
+  public static <T> Optional<T> opened(CompletableFuture<T> task) {
+    return task.handle((value, failure) -> Optional.ofNullable(value)).join();
   }
 }

@@ -243,10 +243,7 @@ public final class BrokerNetwork {
   /** Closes the ports, even if they are still being bound. */
   public synchronized void closeServer() {
     acceptsClients = true; // keeps refuseClients from pausing a closed server
-    KafkaServer bound = server.handle((value, failure) -> value).join();
-    if (bound != null) {
-      bound.close();
-    }
+    StartupThread.opened(server).ifPresent(KafkaServer::close);
     quotas.close();
     authorizer.close();
     telemetry.close();

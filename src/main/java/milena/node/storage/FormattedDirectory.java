@@ -18,7 +18,6 @@ import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.kafka.KafkaCluster;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * What {@code kafka-storage format} has left in a controller's metadata directory for a new
@@ -27,7 +26,7 @@ import org.apache.kafka.common.internals.Topic;
 public final class FormattedDirectory {
   private static final String BOOTSTRAP = "bootstrap.checkpoint";
   private static final String FIRST_SNAPSHOT =
-      Topic.CLUSTER_METADATA_TOPIC_NAME + "-0/00000000000000000000-0000000000.checkpoint";
+      KafkaData.METADATA_LOG + "/00000000000000000000-0000000000.checkpoint";
 
   private final KafkaCluster cluster = new KafkaCluster();
 

@@ -1,15 +1,17 @@
 package milena.node.storage;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import milena.common.StartFailure;
+import milena.log.disk.LogFiles;
 import org.apache.kafka.common.internals.Topic;
 
 /** Recognises log directories that Apache Kafka has used, not only formatted. */
-final class KafkaData {
-  private static final String METADATA_LOG = Topic.CLUSTER_METADATA_TOPIC_NAME + "-0";
+public final class KafkaData {
+  /** The folder of Kafka's metadata log. */
+  public static final String METADATA_LOG = Topic.CLUSTER_METADATA_TOPIC_NAME + "-0";
+
   private static final String ZOOKEEPER_VERSION = "version=0";
 
   private KafkaData() {}
@@ -18,7 +20,7 @@ final class KafkaData {
    * @throws StartFailure when the directory holds Apache Kafka's data
    */
   static void refuse(Path directory) throws IOException {
-    if (holdsMetadata(directory.resolve(METADATA_LOG)) || hasZooKeeperFormat(directory)) {
+    if (holdsMetadata(directory) || hasZooKeeperFormat(directory)) {
       throw new StartFailure(
           "The log directory "
               + directory
@@ -27,13 +29,11 @@ final class KafkaData {
     }
   }
 
-  private static boolean holdsMetadata(Path log) throws IOException {
-    if (!Files.isDirectory(log)) {
-      return false;
-    }
-    try (DirectoryStream<Path> segments = Files.newDirectoryStream(log, "*.log")) {
-      return segments.iterator().hasNext();
-    }
+  /** Whether Kafka has written a metadata log in this log directory. */
+  public static boolean holdsMetadata(Path directory) throws IOException {
+    Path log = directory.resolve(METADATA_LOG);
+    return Files.isDirectory(log)
+        && LogFiles.namesIn(log).stream().anyMatch(name -> name.endsWith(LogFiles.LOG));
   }
 
   private static boolean hasZooKeeperFormat(Path directory) throws IOException {

@@ -2,7 +2,6 @@ package milena.broker.membership;
 
 import akka.actor.typed.ActorRef;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,17 +44,9 @@ final class Admissions {
   }
 
   private VoterAdmission.Others others(int id) {
-    return new VoterAdmission.Others() {
-      @Override
-      public List<Integer> ids() {
-        return TestVoters.IDS.stream().filter(each -> each != id).toList();
-      }
-
-      @Override
-      public Optional<ActorRef<VoterAdmission.Ask>> voter(int other) {
-        return Optional.ofNullable(running.get(other));
-      }
-    };
+    return new VoterAdmission.Others(
+        TestVoters.IDS.stream().filter(each -> each != id).toList(),
+        other -> Optional.ofNullable(running.get(other)));
   }
 
   private static ImageSource images(RatisMetadataLog log) {

@@ -7,8 +7,8 @@ import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import milena.log.disk.DurableFiles;
+import milena.log.disk.LogFiles;
 
 /**
  * Forces the names of Ratis's files to disk. Ratis forces only their bytes, so a loss of power
@@ -19,7 +19,7 @@ public final class RatisNames {
   private static final long TICK_MS = 2_000;
 
   /** A directory as it was forced, and when it was last seen so. */
-  private record Forced(FileTime modified, List<Path> names, long seenMs) {}
+  private record Forced(FileTime modified, List<String> names, long seenMs) {}
 
   private final List<Path> directories;
   private final Map<Path, Forced> forced = new HashMap<>();
@@ -42,13 +42,11 @@ public final class RatisNames {
       Forced last = forced.get(directory);
       boolean looksSame = last != null && last.modified().equals(modified);
       if (!looksSame || last.seenMs() < modified.toMillis() + TICK_MS) {
-        try (Stream<Path> listed = Files.list(directory)) {
-          List<Path> names = listed.toList();
-          if (!looksSame || !names.equals(last.names())) {
-            DurableFiles.forceDirectory(directory);
-          }
-          forced.put(directory, new Forced(modified, names, nowMs));
+        List<String> names = LogFiles.namesIn(directory);
+        if (!looksSame || !names.equals(last.names())) {
+          DurableFiles.forceDirectory(directory);
         }
+        forced.put(directory, new Forced(modified, names, nowMs));
       }
     }
   }

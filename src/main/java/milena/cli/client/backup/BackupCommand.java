@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
-import java.util.stream.Stream;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
 import milena.cli.client.CommandFailure;
@@ -16,6 +15,7 @@ import milena.cli.client.Progress;
 import milena.common.FileErrors;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
+import milena.log.disk.LogFiles;
 import milena.log.disk.PrivateDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.format.ImageCodec;
@@ -119,12 +119,8 @@ public final class BackupCommand extends ClientCommand {
         throw new CommandFailure(
             directory + " has a backup of another cluster, " + other.clusterId().orElse("?") + ".");
       }
-    } else if (Files.isDirectory(directory)) {
-      try (Stream<Path> files = Files.list(directory)) {
-        if (files.findAny().isPresent()) {
-          throw new CommandFailure(directory + " has something else in it: name a new directory.");
-        }
-      }
+    } else if (Files.isDirectory(directory) && !LogFiles.namesIn(directory).isEmpty()) {
+      throw new CommandFailure(directory + " has something else in it: name a new directory.");
     }
   }
 }

@@ -29,7 +29,6 @@ import milena.node.StoredUsers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -147,13 +146,9 @@ record BackupMetadata(
 
   /** What is set for the resource itself. */
   private static Optional<ConfigsReplaced> own(ConfigResource resource, Config settings) {
-    ConfigSource source =
-        resource.type() == ConfigResource.Type.TOPIC
-            ? ConfigSource.DYNAMIC_TOPIC_CONFIG
-            : ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
     Map<String, String> own = new HashMap<>();
     for (ConfigEntry entry : settings.entries()) {
-      if (entry.source() == source && entry.value() != null) {
+      if (Configs.isSet(resource, entry) && entry.value() != null) {
         own.put(entry.name(), entry.value());
       }
     }

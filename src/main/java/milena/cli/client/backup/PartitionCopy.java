@@ -45,17 +45,18 @@ final class PartitionCopy implements Closeable {
     this.nowMs = nowMs;
   }
 
-  /** Opens the copy, which may be there from an earlier backup. */
+  /**
+   * Opens the copy, which may be there from an earlier backup.
+   *
+   * @param isSound false if an interrupted backup has left it
+   */
   static PartitionCopy open(
-      Path directory,
-      TopicPartition name,
-      Uuid topicId,
-      LogConfig config,
-      OpenOptions options,
-      Extent extent,
-      long nowMs)
+      Path directory, TopicPartition name, Uuid topicId, boolean isSound, Extent extent, long nowMs)
       throws IOException {
-    PartitionLog log = PartitionLog.open(directory, name, topicId, config, options, nowMs);
+    OpenOptions options =
+        new OpenOptions(0, 0, 0, isSound, OpenOptions.NEW.producerIdExpirationMs());
+    PartitionLog log =
+        PartitionLog.open(directory, name, topicId, LogConfig.DEFAULT, options, nowMs);
     if (log.logEndOffset() < extent.start() || log.logEndOffset() > extent.end()) {
       log.truncateFullyAndStartAt(extent.start());
     }

@@ -10,8 +10,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Progress;
-import milena.common.config.LogConfig;
-import milena.log.PartitionLog.OpenOptions;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
@@ -106,13 +104,7 @@ final class RecordsCopy {
         backup.partitionPath(name),
         name,
         metadata.image().topic(name.topic()).id(),
-        LogConfig.DEFAULT,
-        new OpenOptions(
-            0,
-            0,
-            0,
-            wasComplete || !earlier.contains(name),
-            OpenOptions.NEW.producerIdExpirationMs()),
+        wasComplete || !earlier.contains(name),
         metadata.extents().get(name),
         nowMs);
   }

@@ -24,7 +24,7 @@ import org.junit.After;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-public class LeaderProposalsTest extends JUnitSuite {
+public class LeaderProposalTest extends JUnitSuite {
   private static final int SELF = 1;
   private static final long SELF_EPOCH = 40;
 
@@ -37,8 +37,8 @@ public class LeaderProposalsTest extends JUnitSuite {
   private final ManualTime time = ManualTime.get(kit.system());
   private final TestProbe<Controller.Command> controller = kit.createTestProbe();
   private final TestProbe<PartitionReplica.Command> replica = kit.createTestProbe();
-  private final ActorRef<LeaderProposals.Command> requests =
-      kit.spawn(LeaderProposals.create(SELF, () -> SELF_EPOCH, controller.getRef()));
+  private final ActorRef<LeaderProposal> requests =
+      kit.spawn(LeaderProposal.sender(SELF, () -> SELF_EPOCH, controller.getRef()));
 
   @After
   public void end() {
@@ -96,7 +96,7 @@ public class LeaderProposalsTest extends JUnitSuite {
 
   private void propose(int partition, int partitionEpoch, Map<Integer, Long> inSync) {
     requests.tell(
-        new LeaderProposals.Propose(
+        new LeaderProposal(
             Replicas.id(partition),
             new InSyncProposal(5, partitionEpoch, new TreeMap<>(inSync)),
             replica.getRef()));
