@@ -18,7 +18,7 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** The list of topics, straight from the image. */
-final class TopicList {
+record TopicList(DiskUse disks) {
   /**
    * @param size bytes of one copy; null if unknown
    * @param health of the worst partition
@@ -43,12 +43,6 @@ final class TopicList {
           "replicas", Comparator.comparing(Row::replicas),
           "size", Comparator.comparing(Row::size, Comparator.nullsFirst(Comparator.naturalOrder())),
           "health", Comparator.comparing(Row::health));
-
-  private final DiskUse disks;
-
-  TopicList(DiskUse disks) {
-    this.disks = disks;
-  }
 
   Rows<Row> list(ClusterAccess cluster, Query query) {
     ClusterImage image = cluster.image();

@@ -25,8 +25,10 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Asks brokers how groups are doing. Each coordinator is asked once for all of its groups of a
  * type, and each leader once for all ends, so that the time hardly grows with the number of groups.
+ *
+ * @param brokers reaches the coordinators, with the permissions of whoever will see the answers
  */
-public final class GroupSurvey {
+public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
 
   private static final short LIST_VERSION = 5;
 
@@ -36,17 +38,6 @@ public final class GroupSurvey {
 
   /** Groups that one request can ask about. */
   private record Batch(int coordinator, GroupType type) {}
-
-  private final RequestSender brokers;
-  private final ClusterOffsets offsets;
-
-  /**
-   * @param brokers reaches the coordinators, with the permissions of whoever will see the answers
-   */
-  public GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
-    this.brokers = brokers;
-    this.offsets = offsets;
-  }
 
   /** The groups of one coordinator. Fails if it doesn't answer. */
   public CompletionStage<List<GroupListing>> list(int coordinator) {

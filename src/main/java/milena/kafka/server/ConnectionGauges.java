@@ -12,7 +12,8 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
 /** Shows a server's connections: by listener and event loop, and by the clients' libraries. */
-final class ConnectionGauges implements Metrics.Source {
+record ConnectionGauges(ServerContext server, Iterable<EventExecutor> eventLoops)
+    implements Metrics.Source {
   private static final String GROUP = "kafka.server";
   private static final String TYPE = "socket-server-metrics";
   private static final String PREFIX = "kafka_server_socket_server_metrics_";
@@ -40,14 +41,6 @@ final class ConnectionGauges implements Metrics.Source {
 
   /** Clients choose these names; further ones aren't shown. */
   private static final int SOFTWARE_MAX = 100;
-
-  private final ServerContext server;
-  private final Iterable<EventExecutor> eventLoops;
-
-  ConnectionGauges(ServerContext server, Iterable<EventExecutor> eventLoops) {
-    this.server = server;
-    this.eventLoops = eventLoops;
-  }
 
   /** A metric of connections, by Kafka's name for it. */
   static Family family(Kind kind, String name, String help, String... labels) {

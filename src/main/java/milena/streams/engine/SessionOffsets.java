@@ -13,22 +13,13 @@ import milena.streams.core.Position;
 
 /**
  * Commits offsets through their source's session, by themselves or in transactions. Thread-safe.
+ *
+ * @param closed completed when the session is over
+ * @param timeout time limit of a commit
  */
-final class SessionOffsets implements OffsetKeeper {
-  private final ActorRef<ConsumerSession.Command> session;
-  private final CompletableFuture<Done> closed;
-  private final Duration timeout;
-
-  /**
-   * @param closed completed when the session is over
-   * @param timeout time limit of a commit
-   */
-  SessionOffsets(
-      ActorRef<ConsumerSession.Command> session, CompletableFuture<Done> closed, Duration timeout) {
-    this.session = session;
-    this.closed = closed;
-    this.timeout = timeout;
-  }
+record SessionOffsets(
+    ActorRef<ConsumerSession.Command> session, CompletableFuture<Done> closed, Duration timeout)
+    implements OffsetKeeper {
 
   @Override
   public CompletionStage<Done> commit(Collection<Position> positions) {

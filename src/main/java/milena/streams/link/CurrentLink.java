@@ -14,18 +14,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * Delegates to the present link, which changes when the actor system is restarted. Between two
  * links, calls fail with an error that streams retry. After the last, they fail for good.
+ *
+ * @param hasEnded whether there will never be a link again
  */
-public final class CurrentLink implements BrokerLink {
-  private final Supplier<Optional<BrokerLink>> present;
-  private final BooleanSupplier hasEnded;
-
-  /**
-   * @param hasEnded whether there will never be a link again
-   */
-  public CurrentLink(Supplier<Optional<BrokerLink>> present, BooleanSupplier hasEnded) {
-    this.present = present;
-    this.hasEnded = hasEnded;
-  }
+public record CurrentLink(Supplier<Optional<BrokerLink>> present, BooleanSupplier hasEnded)
+    implements BrokerLink {
 
   private <T> CompletionStage<T> with(Function<BrokerLink, CompletionStage<T>> ask) {
     if (hasEnded.getAsBoolean()) {

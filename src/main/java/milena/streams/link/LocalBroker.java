@@ -33,37 +33,18 @@ import org.apache.kafka.common.utils.Utils;
  * Serves streams on behalf of this node's broker. Reads use the published views, and wait for a
  * change if there are no records. Writes go to the replica's actor; those of transactions are
  * Produce requests, since the broker adds the partition to the transaction first.
+ *
+ * @param maxReadBytes maximum size of a response ({@code fetch.max.bytes}), except that the first
+ *     batch is always whole
+ * @param blocking runs reads from the disk
  */
-public final class LocalBroker {
+public record LocalBroker(
+    int id, PartitionRegistry registry, BrokerApis apis, int maxReadBytes, Executor blocking) {
   /** Additional time for a replica after its deadline, before it counts as failed. */
   private static final int GRACE_MS = 2_000;
 
   /** The first version with topic ids; since version 12, the broker adds the partition. */
   private static final short PRODUCE_VERSION = 13;
-
-  private final int id;
-  private final PartitionRegistry registry;
-  private final BrokerApis apis;
-  private final int maxReadBytes;
-  private final Executor blocking;
-
-  /**
-   * @param maxReadBytes maximum size of a response ({@code fetch.max.bytes}), except that the first
-   *     batch is always whole
-   * @param blocking runs reads from the disk
-   */
-  public LocalBroker(
-      int id, PartitionRegistry registry, BrokerApis apis, int maxReadBytes, Executor blocking) {
-    this.id = id;
-    this.maxReadBytes = maxReadBytes;
-    this.registry = registry;
-    this.apis = apis;
-    this.blocking = blocking;
-  }
-
-  public int id() {
-    return id;
-  }
 
   CompletionStage<ApiMessage> call(String clientId, ApiMessage request, short version) {
     return apis.handle(clientId, version, request).thenApply(answer -> answer);

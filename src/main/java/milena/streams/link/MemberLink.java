@@ -10,31 +10,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * The link of a member of the actor cluster. It calls its own node's broker directly, and all
  * others through their gateways.
+ *
+ * @param answers the pending responses of {@code others}
+ * @param own null if this member is not a broker
+ * @param clientId the client id that brokers see
  */
-public final class MemberLink implements BrokerLink {
+public record MemberLink(
+    ActorRef<StreamLink.Command> others, PendingAnswers answers, LocalBroker own, String clientId)
+    implements BrokerLink {
   /** Additional time for the network, beyond the broker's time limit. */
   private static final Duration NETWORK_TIME = Duration.ofSeconds(5);
-
-  private final ActorRef<StreamLink.Command> others;
-  private final PendingAnswers answers;
-  private final LocalBroker own;
-  private final String clientId;
-
-  /**
-   * @param answers the pending responses of {@code others}
-   * @param own null if this member is not a broker
-   * @param clientId the client id that brokers see
-   */
-  public MemberLink(
-      ActorRef<StreamLink.Command> others,
-      PendingAnswers answers,
-      LocalBroker own,
-      String clientId) {
-    this.others = others;
-    this.answers = answers;
-    this.own = own;
-    this.clientId = clientId;
-  }
 
   private boolean isOwn(int broker) {
     return own != null && (broker == own.id() || broker == ANY);
