@@ -637,6 +637,22 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>3.1.4</version>
+        <executions>
+          <execution>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/artifacts/milena-test.jar</file>
+              <pomFile>target/artifacts/milena-test.pom</pomFile>
+              <sources>target/artifacts/milena-sources.jar</sources>
+              <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>2.46.1</version>

@@ -26,6 +26,7 @@
       </includes>
       <excludes>
         <exclude>deploy/*.xml</exclude>
+        <exclude>deploy/*.pom</exclude>
         <exclude>deploy/debian/**</exclude>
         <exclude>deploy/image/**</exclude>
       </excludes>

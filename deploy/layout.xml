@@ -2,7 +2,7 @@
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
 
-  <target name="layout" depends="node, tools, debian, tests"/>
+  <target name="layout" depends="node, milena-test, tools, debian, tests"/>
 
   <!-- milena.jar runs, with lib/ beside it. The jar that other projects depend on has no Class-Path,
        since compilers and servers would warn of it. -->
@@ -26,6 +26,39 @@
         <attribute name="Class-Path" value="${class.path}"/>
       </manifest>
     </jar>
+  </target>
+
+  <!-- The test kit for nodes in another process: those of our classes that a test touches, and the
+       node with its libraries as a bundle. TestArtifactIT checks that they need nothing else. -->
+  <target name="milena-test">
+    <property name="packed" value="${out}/milena-test/milena/testkit/process/bundle.zip"/>
+    <delete dir="${out}/milena-test"/>
+    <zip destfile="${packed}" compress="false" modificationtime="${project.build.outputTimestamp}">
+      <file file="${out}/milena.jar"/>
+      <mappedresources>
+        <resources refid="libraries"/>
+        <regexpmapper from="([^/]*)$" to="lib/\1" handledirsep="true"/>
+      </mappedresources>
+    </zip>
+    <checksum file="${packed}" algorithm="SHA-256" fileext=".sha"/>
+    <delete file="${out}/artifacts/milena-test.jar"/>
+    <jar destfile="${out}/artifacts/milena-test.jar" compress="false" basedir="${out}/milena-test"
+         modificationtime="${project.build.outputTimestamp}">
+      <zipfileset src="${out}/artifacts/milena.jar" excludes="milena/testkit/inside/**">
+        <include name="milena/testkit/**"/>
+        <include name="milena/node/MilenaNode*"/>
+        <include name="milena/node/NodeHandle.class"/>
+        <include name="milena/node/NodeExecutors.class"/>
+        <include name="milena/node/CannotStart.class"/>
+        <include name="milena/common/StartFailure.class"/>
+        <include name="milena/streams/Brokers.class"/>
+        <include name="META-INF/LICENSE"/>
+        <include name="META-INF/NOTICE"/>
+      </zipfileset>
+    </jar>
+    <copy file="milena-test.pom" todir="${out}/artifacts" overwrite="true">
+      <filterchain><expandproperties/></filterchain>
+    </copy>
   </target>
 
   <!-- Kafka's tools and Connect, for bin/. They share the libraries that Milena has, too. -->

@@ -3,17 +3,13 @@ package milena.node;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import milena.metadata.BrokerImage.Endpoint;
 import milena.node.logging.LogbackLevels;
-import milena.node.network.KafkaListeners;
 import milena.node.network.NodeSystem;
 import milena.node.network.StartupThread;
 import milena.node.settings.Settings;
 import milena.streams.Brokers;
-import milena.streams.link.CurrentLink;
 
 /**
  * A Milena node inside this JVM. Several can run side by side, each with its own actor system and
@@ -26,18 +22,32 @@ import milena.streams.link.CurrentLink;
  * }
  * }</pre>
  *
- * A node stops itself when an essential part fails.
+ * A node stops itself when an essential part fails. The nodes that {@code milena-test} gives to
+ * tests run in another process, and have neither {@link #brokers} nor {@link #executors}.
  */
-public final class MilenaNode implements AutoCloseable {
-  private final NodeRuns runs;
-  private final Brokers brokers;
+public final class MilenaNode implements NodeHandle {
+  private final NodeHandle node;
 
-  private MilenaNode(NodeRuns runs) {
-    this.runs = runs;
-    this.brokers = new Brokers(new CurrentLink(() -> runs.current().streams(), runs::hasEnded));
+  private MilenaNode(NodeHandle node) {
+    this.node = node;
   }
 
+  /** For internal use. */
+  public static MilenaNode of(NodeHandle node) {
+    return node instanceof MilenaNode itself ? itself : new MilenaNode(node);
+  }
+
+  /**
+   * Begins the settings of a node in this JVM.
+   *
+   * @throws UnsupportedOperationException with {@code milena-test} alone, whose nodes only the test
+   *     kit starts
+   */
   public static Builder builder() {
+    if (MilenaNode.class.getResource("NodeRuns.class") == null) {
+      throw new UnsupportedOperationException(
+          "A node in this JVM needs the artifact milena. With milena-test, start a DisposableBroker.");
+    }
     return new Builder();
   }
 
@@ -46,8 +56,9 @@ public final class MilenaNode implements AutoCloseable {
    * the listeners differ in their security, give a client that of {@link
    * #bootstrapServers(String)}.
    */
+  @Override
   public String bootstrapServers() {
-    return KafkaListeners.bootstrapServers(runs.current().advertised());
+    return node.bootstrapServers();
   }
 
   /**
@@ -56,32 +67,30 @@ public final class MilenaNode implements AutoCloseable {
    * @param listener its name in {@code listeners}, in any case
    * @throws IllegalArgumentException when the node has no such listener for clients
    */
+  @Override
   public String bootstrapServers(String listener) {
-    Map<String, Endpoint> all = runs.current().advertised();
-    Endpoint endpoint = all.get(listener.toUpperCase(Locale.ROOT));
-    if (endpoint == null) {
-      throw new IllegalArgumentException(
-          "The node has no listener " + listener + " for clients, only " + all.keySet());
-    }
-    return KafkaListeners.bootstrapServers(Map.of(listener, endpoint));
+    return node.bootstrapServers(listener);
   }
 
   /** The node's HTTP port; empty unless {@code milena.http.listener} is set. */
+  @Override
   public Optional<InetSocketAddress> httpAddress() {
-    return runs.httpAddress();
+    return node.httpAddress();
   }
 
   /** The id of the controller, as far as this node knows; -1 if unknown. */
+  @Override
   public int controllerId() {
-    return runs.current().controllerId();
+    return node.controllerId();
   }
 
   /**
    * The address for a {@code MilenaClient}: {@code host:port} of this node. A port of 0 in the
    * settings is resolved here.
    */
+  @Override
   public String memberAddress() {
-    return runs.current().memberAddress();
+    return node.memberAddress();
   }
 
   /**
@@ -89,13 +98,15 @@ public final class MilenaNode implements AutoCloseable {
    * milena.streams.javadsl}. Streams continue when the node restarts itself, and fail when it has
    * ended.
    */
+  @Override
   public Brokers brokers() {
-    return brokers;
+    return node.brokers();
   }
 
   /** The executors of the present run, for test kits that pause a node. */
+  @Override
   public NodeExecutors executors() {
-    return runs.current().executors();
+    return node.executors();
   }
 
   /**
@@ -104,27 +115,28 @@ public final class MilenaNode implements AutoCloseable {
    *
    * @return whether everything closed without errors and in time
    */
+  @Override
   public boolean stop() {
-    return runs.stop();
+    return node.stop();
   }
 
   /**
    * Ends as a crash would: nothing is flushed, and other nodes are not told. Unwritten data is
    * lost; written data is in the operating system's cache.
    */
+  @Override
   public void kill() {
-    runs.kill();
+    node.kill();
   }
 
-  /** The present run, for tests. */
-  RunningNode run() {
-    return runs.current();
+  NodeHandle handle() {
+    return node;
   }
 
   /** Stops cleanly. */
   @Override
   public void close() {
-    stop();
+    node.close();
   }
 
   /** A node's settings. Can be reused, even for the same directory after the node's end. */

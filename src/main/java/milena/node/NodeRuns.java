@@ -1,10 +1,16 @@
 package milena.node;
 
 import java.net.InetSocketAddress;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import milena.common.StartFailure;
+import milena.metadata.BrokerImage.Endpoint;
+import milena.node.network.KafkaListeners;
 import milena.node.settings.HttpSettings;
 import milena.node.settings.Settings;
+import milena.streams.Brokers;
+import milena.streams.link.CurrentLink;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,12 +18,14 @@ import org.slf4j.LoggerFactory;
  * The successive runs of a node in this process. When the cluster removes a run, it ends, and the
  * next one continues as the same broker.
  */
-final class NodeRuns {
+final class NodeRuns implements NodeHandle {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRuns.class);
 
   private final Settings settings;
   private final Runnable onEnd;
   private final Optional<NodeHttp> http;
+  private final Brokers brokers =
+      new Brokers(new CurrentLink(() -> current().streams(), this::hasEnded));
   private RunningNode current;
 
   /** Readable without the lock, so that a starting run can be stopped. */
@@ -47,14 +55,55 @@ final class NodeRuns {
     return runs;
   }
 
-  /** The bound HTTP port, if there is one. */
-  Optional<InetSocketAddress> httpAddress() {
+  @Override
+  public String bootstrapServers() {
+    return KafkaListeners.bootstrapServers(current().advertised());
+  }
+
+  @Override
+  public String bootstrapServers(String listener) {
+    Map<String, Endpoint> all = current().advertised();
+    Endpoint endpoint = all.get(listener.toUpperCase(Locale.ROOT));
+    if (endpoint == null) {
+      throw new IllegalArgumentException(
+          "The node has no listener " + listener + " for clients, only " + all.keySet());
+    }
+    return KafkaListeners.bootstrapServers(Map.of(listener, endpoint));
+  }
+
+  @Override
+  public int controllerId() {
+    return current().controllerId();
+  }
+
+  @Override
+  public String memberAddress() {
+    return current().memberAddress();
+  }
+
+  @Override
+  public Brokers brokers() {
+    return brokers;
+  }
+
+  @Override
+  public NodeExecutors executors() {
+    return current().executors();
+  }
+
+  @Override
+  public Optional<InetSocketAddress> httpAddress() {
     return http.map(NodeHttp::address);
   }
 
   /** Whether the node was stopped or has ended on its own: no run follows. */
-  boolean hasEnded() {
+  private boolean hasEnded() {
     return ended;
+  }
+
+  /** The present run of a node in this JVM, for tests. */
+  static RunningNode runOf(MilenaNode node) {
+    return ((NodeRuns) node.handle()).current();
   }
 
   synchronized RunningNode current() {
@@ -92,7 +141,8 @@ final class NodeRuns {
   }
 
   /** Stops cleanly; a restarting node ends without coming up. */
-  boolean stop() {
+  @Override
+  public boolean stop() {
     endAll();
     synchronized (this) {
       boolean clean = current.stop();
@@ -101,8 +151,13 @@ final class NodeRuns {
     }
   }
 
-  /** Ends as a crash would. */
-  void kill() {
+  @Override
+  public void close() {
+    stop();
+  }
+
+  @Override
+  public void kill() {
     endAll();
     synchronized (this) {
       current.kill();

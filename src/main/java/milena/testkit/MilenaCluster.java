@@ -1,20 +1,15 @@
 package milena.testkit;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import milena.node.MilenaNode;
-import org.apache.kafka.common.utils.Utils;
 
 /**
- * A cluster in this JVM whose nodes have the ids 1, 2, 3 ... By default, each is broker and
- * controller.
+ * A cluster whose nodes have the ids 1, 2, 3 ... By default, each is broker and controller.
  *
  * <pre>{@code
  * try (MilenaCluster cluster =
@@ -28,17 +23,10 @@ import org.apache.kafka.common.utils.Utils;
  * deletes its files, unless it was given a directory.
  */
 public final class MilenaCluster implements AutoCloseable {
-  private final Builder plan;
-  private final ClusterLayout layout;
-  private final Path directory;
-  private final Map<Integer, MilenaNode> running = new TreeMap<>();
-  private final Map<Integer, Standstill> disturbed = new HashMap<>();
-  private boolean isClosed;
+  private final Nodes nodes;
 
-  private MilenaCluster(Builder plan, Path directory) {
-    this.plan = plan;
-    this.layout = plan.layout();
-    this.directory = directory;
+  private MilenaCluster(Nodes nodes) {
+    this.nodes = nodes;
   }
 
   public static Builder builder() {
@@ -47,17 +35,17 @@ public final class MilenaCluster implements AutoCloseable {
 
   /** The addresses of all brokers, running or not, for Kafka clients. */
   public String bootstrapServers() {
-    return layout.bootstrapServers();
+    return nodes.bootstrapServers();
   }
 
   /** The addresses of all controllers, running or not, for {@code MilenaClient}. */
   public String memberAddresses() {
-    return layout.controllers();
+    return nodes.memberAddresses();
   }
 
   /** The ids of all nodes, running or not. */
   public List<Integer> nodeIds() {
-    return layout.nodeIds();
+    return nodes.nodeIds();
   }
 
   /**
@@ -65,22 +53,13 @@ public final class MilenaCluster implements AutoCloseable {
    *
    * @throws IllegalStateException when it is not running
    */
-  public synchronized MilenaNode node(int id) {
-    MilenaNode node = running.get(id);
-    if (node == null) {
-      throw new IllegalStateException("Node " + id + " is not running");
-    }
-    return node;
+  public MilenaNode node(int id) {
+    return MilenaNode.of(nodes.node(id));
   }
 
   /** The id of the active controller, -1 if there is none. Ignores paused and cut-off nodes. */
-  public synchronized int controllerId() {
-    return running.entrySet().stream()
-        .filter(each -> !disturbed.containsKey(each.getKey()))
-        .mapToInt(each -> each.getValue().controllerId())
-        .filter(running::containsKey)
-        .findFirst()
-        .orElse(-1);
+  public int controllerId() {
+    return nodes.controllerId();
   }
 
   /**
@@ -92,26 +71,17 @@ public final class MilenaCluster implements AutoCloseable {
    * @throws IllegalStateException when the node is running, or the cluster is closed
    */
   public void startNode(int id) {
-    if (!nodeIds().contains(id)) {
-      throw new IllegalArgumentException("There is no node " + id + ", only " + nodeIds());
-    }
-    synchronized (this) {
-      if (isClosed || running.containsKey(id)) {
-        throw new IllegalStateException(
-            isClosed ? "The cluster is closed" : "Node " + id + " is running already");
-      }
-    }
-    startNodes(List.of(id));
+    nodes.startNode(id);
   }
 
   /** Stops a node cleanly. */
   public void stopNode(int id) {
-    take(id).stop();
+    nodes.stopNode(id);
   }
 
   /** Kills a node, like a crash. */
   public void killNode(int id) {
-    take(id).kill();
+    nodes.killNode(id);
   }
 
   /**
@@ -119,8 +89,8 @@ public final class MilenaCluster implements AutoCloseable {
    *
    * @throws IllegalStateException when it is not running, or is paused or cut off already
    */
-  public synchronized void pauseNode(int id) {
-    disturbed.put(id, Standstill.pause(undisturbed(id)));
+  public void pauseNode(int id) {
+    nodes.pauseNode(id);
   }
 
   /**
@@ -129,56 +99,16 @@ public final class MilenaCluster implements AutoCloseable {
    *
    * @throws IllegalStateException when it is not running, or is paused or cut off already
    */
-  public synchronized void cutNode(int id) {
-    disturbed.put(id, Standstill.cut(undisturbed(id)));
+  public void cutNode(int id) {
+    nodes.cutNode(id);
   }
 
   /**
    * Ends the effect of {@link #pauseNode} or {@link #cutNode}, if there is one. Stopping the node
    * does so, too.
    */
-  public synchronized void healNode(int id) {
-    Standstill standstill = disturbed.remove(id);
-    if (standstill != null) {
-      standstill.end();
-    }
-  }
-
-  private MilenaNode undisturbed(int id) {
-    if (disturbed.containsKey(id)) {
-      throw new IllegalStateException("Node " + id + " is paused or cut off already");
-    }
-    return node(id);
-  }
-
-  private synchronized MilenaNode take(int id) {
-    MilenaNode node = node(id);
-    healNode(id);
-    running.remove(id);
-    return node;
-  }
-
-  /** Starts nodes in parallel: they wait for a majority, and in a new cluster for all. */
-  private void startNodes(List<Integer> ids) {
-    NodeStarts.run(
-        ids,
-        id -> {
-          MilenaNode node = builderOf(id).start();
-          synchronized (this) {
-            running.put(id, node);
-          }
-        });
-  }
-
-  private MilenaNode.Builder builderOf(int id) {
-    Map<String, String> settings = new LinkedHashMap<>(layout.settingsOf(id));
-    settings.putAll(Standstill.SETTINGS);
-    settings.putAll(plan.settings);
-    settings.putAll(plan.settingsOfNodes.getOrDefault(id, Map.of()));
-    MilenaNode.Builder builder =
-        MilenaNode.builder().dataDir(directory.resolve(Integer.toString(id)));
-    settings.forEach(builder::config);
-    return builder;
+  public void healNode(int id) {
+    nodes.healNode(id);
   }
 
   /**
@@ -187,32 +117,14 @@ public final class MilenaCluster implements AutoCloseable {
    */
   @Override
   public void close() {
-    List<MilenaNode> rest;
-    synchronized (this) {
-      isClosed = true;
-      List.copyOf(disturbed.keySet()).forEach(this::healNode);
-      rest = List.copyOf(running.values());
-      running.clear();
-    }
-    // The remaining nodes have no majority to hand over to, so they are killed.
-    rest.parallelStream().forEach(MilenaNode::kill);
-    if (plan.directory == null) {
-      delete(directory);
-    }
-  }
-
-  static void delete(Path directory) {
-    try {
-      Utils.delete(directory.toFile());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    nodes.close();
   }
 
   /** Configures a cluster. */
   public static final class Builder {
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final Map<Integer, Map<String, String>> settingsOfNodes = new TreeMap<>();
+    private final List<Nodes.Topic> topics = new ArrayList<>();
     private Integer nodes;
     private int controllers;
     private int brokers;
@@ -238,11 +150,6 @@ public final class MilenaCluster implements AutoCloseable {
       return this;
     }
 
-    private ClusterLayout layout() {
-      int both = nodes != null ? nodes : controllers + brokers > 0 ? 0 : 3;
-      return new ClusterLayout(both, controllers, brokers);
-    }
-
     /** Sets a setting of Kafka or Milena on every node. */
     public Builder config(String name, String value) {
       settings.put(name, value);
@@ -252,6 +159,17 @@ public final class MilenaCluster implements AutoCloseable {
     /** Sets a setting on one node only. */
     public Builder config(int node, String name, String value) {
       settingsOfNodes.computeIfAbsent(node, id -> new LinkedHashMap<>()).put(name, value);
+      return this;
+    }
+
+    /** Creates the topic at the start, with a replica on each broker, but three at most. */
+    public Builder topic(String name, int partitions) {
+      return topic(name, partitions, Map.of());
+    }
+
+    /** Creates the topic with these settings at the start. */
+    public Builder topic(String name, int partitions, Map<String, String> configs) {
+      topics.add(new Nodes.Topic(name, partitions, new LinkedHashMap<>(configs)));
       return this;
     }
 
@@ -268,22 +186,15 @@ public final class MilenaCluster implements AutoCloseable {
      *     deleted
      */
     public MilenaCluster start() {
-      MilenaCluster cluster = new MilenaCluster(this, directoryToUse());
-      try {
-        cluster.startNodes(cluster.nodeIds());
-        return cluster;
-      } catch (RuntimeException e) {
-        cluster.close();
-        throw e;
-      }
-    }
-
-    private Path directoryToUse() {
-      try {
-        return directory == null ? Files.createTempDirectory("milena-cluster") : directory;
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      int both = nodes != null ? nodes : controllers + brokers > 0 ? 0 : 3;
+      return new MilenaCluster(
+          Hosts.start(
+              new Nodes.Plan(
+                  new Nodes.Roles(both, controllers, brokers),
+                  settings,
+                  settingsOfNodes,
+                  topics,
+                  directory == null ? null : directory.toAbsolutePath().toString())));
     }
   }
 }

@@ -55,7 +55,8 @@ public class DamagedMetadataIT extends JUnitSuite {
       delete(log);
       cluster.startNode(damaged);
       ImageWait.until(
-          cluster.node(damaged).run().core().images(), now -> now.topic("without") != null);
+          NodeRuns.runOf(cluster.node(damaged)).core().images(),
+          now -> now.topic("without") != null);
     }
   }
 

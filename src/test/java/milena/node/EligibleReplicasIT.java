@@ -55,7 +55,7 @@ public class EligibleReplicasIT extends JUnitSuite {
 
   private static PartitionImage await(MilenaCluster cluster, Predicate<PartitionImage> condition)
       throws Exception {
-    ImageSource images = cluster.node(1).run().core().images();
+    ImageSource images = NodeRuns.runOf(cluster.node(1)).core().images();
     return ImageWait.until(
             images,
             now ->

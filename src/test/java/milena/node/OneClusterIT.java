@@ -55,7 +55,7 @@ public class OneClusterIT extends JUnitSuite {
   }
 
   private static ClusterImage image(MilenaCluster cluster, int node) {
-    return cluster.node(node).run().core().images().current();
+    return NodeRuns.runOf(cluster.node(node)).core().images().current();
   }
 
   /** Starts nodes in parallel, each on an interruptible thread. */
@@ -117,7 +117,8 @@ public class OneClusterIT extends JUnitSuite {
       for (int node : cluster.nodeIds()) {
         ClusterImage image =
             ImageWait.until(
-                cluster.node(node).run().core().images(), now -> now.topic("kept") != null);
+                NodeRuns.runOf(cluster.node(node)).core().images(),
+                now -> now.topic("kept") != null);
         assertEquals(id, image.clusterId().orElseThrow());
       }
     }
@@ -160,7 +161,8 @@ public class OneClusterIT extends JUnitSuite {
   }
 
   private static Set<String> members(MilenaNode node) {
-    Iterable<Member> members = Cluster.get(node.run().core().system()).state().getMembers();
+    Iterable<Member> members =
+        Cluster.get(NodeRuns.runOf(node).core().system()).state().getMembers();
     return StreamSupport.stream(members.spliterator(), false)
         .map(member -> member.status() + " " + member.uniqueAddress())
         .collect(Collectors.toSet());

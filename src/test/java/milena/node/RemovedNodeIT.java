@@ -29,8 +29,8 @@ public class RemovedNodeIT extends JUnitSuite {
   @Test
   public void itBeginsAnew() throws Exception {
     try (MilenaCluster cluster = MilenaCluster.builder().nodes(3).start()) {
-      NodeCore witness = cluster.node(1).run().core();
-      RunningNode before = cluster.node(2).run();
+      NodeCore witness = NodeRuns.runOf(cluster.node(1)).core();
+      RunningNode before = NodeRuns.runOf(cluster.node(2));
       MemberNode run = ClusterMember.runOf(2, Cluster.get(before.core().system()));
       long epoch = witness.images().current().brokers().get(2).epoch();
       witness
@@ -51,10 +51,11 @@ public class RemovedNodeIT extends JUnitSuite {
   @Test
   public void itBeginsAnewWhenAnotherWillNotListenToItAnyMore() throws Exception {
     try (MilenaCluster cluster = MilenaCluster.builder().nodes(3).start()) {
-      NodeCore witness = cluster.node(1).run().core();
-      MemberNode run = ClusterMember.runOf(2, Cluster.get(cluster.node(2).run().core().system()));
+      NodeCore witness = NodeRuns.runOf(cluster.node(1)).core();
+      MemberNode run =
+          ClusterMember.runOf(2, Cluster.get(NodeRuns.runOf(cluster.node(2)).core().system()));
       long epoch = witness.images().current().brokers().get(2).epoch();
-      quarantine(cluster.node(3).run().core().system(), run);
+      quarantine(NodeRuns.runOf(cluster.node(3)).core().system(), run);
       ClusterImage image =
           ImageWait.until(
               witness.images(),

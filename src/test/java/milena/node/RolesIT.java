@@ -121,8 +121,8 @@ public class RolesIT extends JUnitSuite {
     nodes.remove(4).stop();
     produce(150, 200);
     start(4);
-    ClusterImage image = nodes.get(leader).run().core().images().current();
-    awaitSame(nodes.get(4).run().core().images(), image);
+    ClusterImage image = NodeRuns.runOf(nodes.get(leader)).core().images().current();
+    awaitSame(NodeRuns.runOf(nodes.get(4)).core().images(), image);
     assertEquals(
         IntStream.range(0, 200).boxed().collect(Collectors.toSet()), Set.copyOf(consume(200)));
     assertTrue(!Files.exists(folder.getRoot().toPath().resolve("1/places-0")));

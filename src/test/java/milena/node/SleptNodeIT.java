@@ -24,8 +24,9 @@ public class SleptNodeIT extends JUnitSuite {
             .config("broker.heartbeat.interval.ms", "250")
             .config("broker.session.timeout.ms", "1000")
             .start()) {
-      NodeCore witness = cluster.node(1).run().core();
-      MemberNode run = ClusterMember.runOf(2, Cluster.get(cluster.node(2).run().core().system()));
+      NodeCore witness = NodeRuns.runOf(cluster.node(1)).core();
+      MemberNode run =
+          ClusterMember.runOf(2, Cluster.get(NodeRuns.runOf(cluster.node(2)).core().system()));
       long epoch = witness.images().current().brokers().get(2).epoch();
       cluster.pauseNode(2);
       ImageWait.until(witness.images(), now -> now.membership().isGone(run.uid()));

@@ -37,7 +37,7 @@ public class WipedNodeIT extends JUnitSuite {
       cluster.killNode(wiped);
       delete(directory.resolve("" + wiped));
       cluster.startNode(wiped);
-      RatisMetadataLog log = (RatisMetadataLog) cluster.node(wiped).run().core().log();
+      RatisMetadataLog log = (RatisMetadataLog) NodeRuns.runOf(cluster.node(wiped)).core().log();
       assertTrue(log.mayVote());
       cluster.killNode(third);
       admin

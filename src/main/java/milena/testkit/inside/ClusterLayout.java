@@ -1,4 +1,4 @@
-package milena.testkit;
+package milena.testkit.inside;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.node.FreePorts;
+import milena.testkit.Nodes.Roles;
 
 /** A cluster's nodes with their roles and their ports on 127.0.0.1. */
 final class ClusterLayout {
@@ -34,11 +35,11 @@ final class ClusterLayout {
   }
 
   /** Numbers the nodes from 1: first those with both roles, last the brokers. */
-  ClusterLayout(int both, int controllers, int brokers) {
+  ClusterLayout(Roles counts) {
     List<Role> roles = new ArrayList<>();
-    roles.addAll(Stream.generate(() -> Role.BOTH).limit(both).toList());
-    roles.addAll(Stream.generate(() -> Role.CONTROLLER).limit(controllers).toList());
-    roles.addAll(Stream.generate(() -> Role.BROKER).limit(brokers).toList());
+    roles.addAll(Stream.generate(() -> Role.BOTH).limit(counts.both()).toList());
+    roles.addAll(Stream.generate(() -> Role.CONTROLLER).limit(counts.controllers()).toList());
+    roles.addAll(Stream.generate(() -> Role.BROKER).limit(counts.brokers()).toList());
     List<Integer> free = FreePorts.some(2 * roles.size());
     for (int i = 0; i < roles.size(); i++) {
       places.put(i + 1, new Place(roles.get(i), free.get(2 * i), free.get(2 * i + 1)));
@@ -63,6 +64,12 @@ final class ClusterLayout {
         .collect(Collectors.joining(","));
   }
 
+  /** The replicas of a topic: as many as there are brokers, but three at most. */
+  int replicas() {
+    return (int)
+        Math.min(3, places.values().stream().filter(p -> p.role() != Role.CONTROLLER).count());
+  }
+
   /** The node's settings for its roles and ports. */
   Map<String, String> settingsOf(int id) {
     Map<String, String> settings = new LinkedHashMap<>();
@@ -77,8 +84,7 @@ final class ClusterLayout {
             .filter(each -> each.getValue().role() != Role.BROKER)
             .map(each -> each.getKey() + "@" + HOST + ":" + each.getValue().controller())
             .collect(Collectors.joining(",")));
-    long brokers = places.values().stream().filter(p -> p.role() != Role.CONTROLLER).count();
-    String replicas = Long.toString(Math.min(3, brokers));
+    String replicas = Integer.toString(replicas());
     settings.put("offsets.topic.replication.factor", replicas);
     settings.put("transaction.state.log.replication.factor", replicas);
     settings.put("share.coordinator.state.topic.replication.factor", replicas);

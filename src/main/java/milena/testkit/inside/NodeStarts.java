@@ -1,4 +1,4 @@
-package milena.testkit;
+package milena.testkit.inside;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,0 +1,41 @@
+package milena.node;
+
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import milena.streams.Brokers;
+
+/**
+ * For internal use: the calls of a {@link MilenaNode}, whose node is in this JVM or in the process
+ * of {@code milena-test}. Those with a default can't reach another process.
+ */
+public interface NodeHandle extends AutoCloseable {
+  String bootstrapServers();
+
+  String bootstrapServers(String listener);
+
+  Optional<InetSocketAddress> httpAddress();
+
+  int controllerId();
+
+  String memberAddress();
+
+  default Brokers brokers() {
+    throw outside();
+  }
+
+  default NodeExecutors executors() {
+    throw outside();
+  }
+
+  boolean stop();
+
+  void kill();
+
+  @Override
+  void close();
+
+  private static UnsupportedOperationException outside() {
+    return new UnsupportedOperationException(
+        "The node runs in another process. For one in this JVM, depend on milena instead of milena-test.");
+  }
+}

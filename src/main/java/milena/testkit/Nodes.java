@@ -1,0 +1,64 @@
+package milena.testkit;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import milena.node.NodeHandle;
+
+/**
+ * For internal use: the nodes of a {@link DisposableBroker} or a {@link MilenaCluster}, in this JVM
+ * or in another. The methods are those of {@link MilenaCluster}. Calls may travel to another
+ * process, so only the JDK's types and the kit's stand here.
+ */
+public interface Nodes extends AutoCloseable {
+  /** Where nodes run. */
+  interface Host {
+    /** Starts the nodes and creates the topics; leaves nothing behind if it fails. */
+    Nodes start(Plan plan);
+  }
+
+  /**
+   * What to start.
+   *
+   * @param roles null for a single broker, which takes any free port
+   * @param directory keeps the data; null for a temporary one
+   */
+  record Plan(
+      Roles roles,
+      Map<String, String> settings,
+      Map<Integer, Map<String, String>> settingsOfNodes,
+      List<Topic> topics,
+      String directory)
+      implements Serializable {}
+
+  /** How many nodes are broker and controller, only controller, and only broker. */
+  record Roles(int both, int controllers, int brokers) implements Serializable {}
+
+  /** A topic to create, with as many replicas as there are brokers, but three at most. */
+  record Topic(String name, int partitions, Map<String, String> configs) implements Serializable {}
+
+  String bootstrapServers();
+
+  String memberAddresses();
+
+  List<Integer> nodeIds();
+
+  NodeHandle node(int id);
+
+  int controllerId();
+
+  void startNode(int id);
+
+  void stopNode(int id);
+
+  void killNode(int id);
+
+  void pauseNode(int id);
+
+  void cutNode(int id);
+
+  void healNode(int id);
+
+  @Override
+  void close();
+}

@@ -1,0 +1,54 @@
+package milena.testkit.inside;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import milena.testkit.process.Folders;
+
+/**
+ * The temporary folder of a {@link HostProcess}. The process holds a lock in it. If it is killed
+ * before it can delete the folder, the next one finds the lock free and does so.
+ *
+ * @param lock stays open for as long as the process lives
+ */
+record HostFolder(Path path, FileChannel lock) {
+  private static final String PREFIX = "milena-nodes-";
+  private static final String LOCK = "lock";
+
+  static HostFolder create(Path temporary) throws IOException {
+    Path path = Files.createTempDirectory(temporary, PREFIX);
+    // The file gets its name when it is locked, so that no other process takes the folder for dead.
+    Path unnamed = Files.createTempFile(path, LOCK, null);
+    FileChannel lock = FileChannel.open(unnamed, StandardOpenOption.WRITE);
+    lock.lock();
+    Files.move(unnamed, path.resolve(LOCK));
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(temporary, PREFIX + "*")) {
+      for (Path other : all) {
+        if (!other.equals(path)) {
+          deleteIfAbandoned(other, path);
+        }
+      }
+    }
+    return new HostFolder(path, lock);
+  }
+
+  private static void deleteIfAbandoned(Path other, Path own) {
+    try (FileChannel lock = FileChannel.open(other.resolve(LOCK), StandardOpenOption.WRITE)) {
+      if (Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))
+          && lock.tryLock() != null) {
+        Folders.delete(other);
+      }
+    } catch (IOException | UncheckedIOException e) {
+      // It is another user's, or is just being made or deleted.
+    }
+  }
+
+  void delete() {
+    Folders.delete(path);
+  }
+}

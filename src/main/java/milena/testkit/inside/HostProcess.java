@@ -1,0 +1,55 @@
+package milena.testkit.inside;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import milena.testkit.Nodes;
+import milena.testkit.process.Callee;
+import org.slf4j.LoggerFactory;
+
+/** The process that holds the nodes of {@code milena-test}, for as long as the test's JVM lives. */
+public final class HostProcess {
+  /** The system property with the least level of Milena's log lines. */
+  private static final String LOG_PROPERTY = "milena.test.log";
+
+  /** Libraries unpack their native code where these say. */
+  private static final String[] NATIVE_FOLDERS = {
+    "org.xerial.snappy.tempdir", "ZstdTempFolder", "io.netty.native.workdir"
+  };
+
+  private static final long CLOSED_WITHIN_S = 3;
+
+  private HostProcess() {}
+
+  public static void main(String[] arguments) throws IOException {
+    // Standard output carries the answers.
+    System.setOut(System.err);
+    HostFolder folder = HostFolder.create(Path.of(System.getProperty("java.io.tmpdir")));
+    for (String property : NATIVE_FOLDERS) {
+      System.setProperty(property, folder.path().toString());
+    }
+    Logger log = (Logger) LoggerFactory.getLogger("milena");
+    log.setLevel(Level.toLevel(System.getProperty(LOG_PROPERTY), Level.WARN));
+    LocalHost host = new LocalHost(folder.path());
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> end(host, folder)));
+    try {
+      Callee.serve(Nodes.Host.class, host, System.in, new FileOutputStream(FileDescriptor.out));
+    } finally {
+      System.exit(0);
+    }
+  }
+
+  /** Running nodes would make new files. */
+  private static void end(LocalHost host, HostFolder folder) {
+    CompletableFuture.runAsync(host::closeAll)
+        .orTimeout(CLOSED_WITHIN_S, TimeUnit.SECONDS)
+        .exceptionally(failure -> null)
+        .join();
+    folder.delete();
+  }
+}

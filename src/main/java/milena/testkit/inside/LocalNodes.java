@@ -1,0 +1,178 @@
+package milena.testkit.inside;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import milena.node.MilenaNode;
+import milena.testkit.Nodes;
+import milena.testkit.Standstill;
+
+/** The nodes of one broker or cluster of a test, in this JVM. Thread-safe. */
+final class LocalNodes implements Nodes {
+  private final Plan plan;
+
+  /** Null for a single broker. */
+  private final ClusterLayout layout;
+
+  private final Path directory;
+  private final Consumer<LocalNodes> onClose;
+  private final Map<Integer, MilenaNode> running = new TreeMap<>();
+  private final Map<Integer, Standstill> disturbed = new HashMap<>();
+  private boolean isClosed;
+
+  /**
+   * @param onClose called when all nodes have ended
+   */
+  LocalNodes(Plan plan, Path directory, Consumer<LocalNodes> onClose) {
+    this.plan = plan;
+    this.layout = plan.roles() == null ? null : new ClusterLayout(plan.roles());
+    this.directory = directory;
+    this.onClose = onClose;
+  }
+
+  /** Starts all nodes and creates the topics. */
+  void start() {
+    startNodes(nodeIds());
+    int replicas = layout == null ? 1 : layout.replicas();
+    TopicCreation.create(node(nodeIds().get(nodeIds().size() - 1)), plan.topics(), replicas);
+  }
+
+  @Override
+  public String bootstrapServers() {
+    return layout == null ? node(1).bootstrapServers() : layout.bootstrapServers();
+  }
+
+  @Override
+  public String memberAddresses() {
+    return layout == null ? node(1).memberAddress() : layout.controllers();
+  }
+
+  @Override
+  public List<Integer> nodeIds() {
+    return layout == null ? List.of(1) : layout.nodeIds();
+  }
+
+  @Override
+  public synchronized MilenaNode node(int id) {
+    MilenaNode node = running.get(id);
+    if (node == null) {
+      throw new IllegalStateException("Node " + id + " is not running");
+    }
+    return node;
+  }
+
+  @Override
+  public synchronized int controllerId() {
+    return running.entrySet().stream()
+        .filter(each -> !disturbed.containsKey(each.getKey()))
+        .mapToInt(each -> each.getValue().controllerId())
+        .filter(running::containsKey)
+        .findFirst()
+        .orElse(-1);
+  }
+
+  @Override
+  public void startNode(int id) {
+    if (!nodeIds().contains(id)) {
+      throw new IllegalArgumentException("There is no node " + id + ", only " + nodeIds());
+    }
+    synchronized (this) {
+      if (isClosed || running.containsKey(id)) {
+        throw new IllegalStateException(
+            isClosed ? "The cluster is closed" : "Node " + id + " is running already");
+      }
+    }
+    startNodes(List.of(id));
+  }
+
+  @Override
+  public void stopNode(int id) {
+    take(id).stop();
+  }
+
+  @Override
+  public void killNode(int id) {
+    take(id).kill();
+  }
+
+  @Override
+  public synchronized void pauseNode(int id) {
+    disturbed.put(id, Standstill.pause(undisturbed(id)));
+  }
+
+  @Override
+  public synchronized void cutNode(int id) {
+    disturbed.put(id, Standstill.cut(undisturbed(id)));
+  }
+
+  @Override
+  public synchronized void healNode(int id) {
+    Standstill standstill = disturbed.remove(id);
+    if (standstill != null) {
+      standstill.end();
+    }
+  }
+
+  private MilenaNode undisturbed(int id) {
+    if (disturbed.containsKey(id)) {
+      throw new IllegalStateException("Node " + id + " is paused or cut off already");
+    }
+    return node(id);
+  }
+
+  private synchronized MilenaNode take(int id) {
+    MilenaNode node = node(id);
+    healNode(id);
+    running.remove(id);
+    return node;
+  }
+
+  /** Starts nodes in parallel: they wait for a majority, and in a new cluster for all. */
+  private void startNodes(List<Integer> ids) {
+    NodeStarts.run(
+        ids,
+        id -> {
+          MilenaNode node = builderOf(id).start();
+          synchronized (this) {
+            running.put(id, node);
+          }
+        });
+  }
+
+  private MilenaNode.Builder builderOf(int id) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    if (layout != null) {
+      settings.putAll(layout.settingsOf(id));
+      settings.putAll(Standstill.SETTINGS);
+    }
+    settings.putAll(plan.settings());
+    settings.putAll(plan.settingsOfNodes().getOrDefault(id, Map.of()));
+    MilenaNode.Builder builder =
+        MilenaNode.builder()
+            .dataDir(layout == null ? directory : directory.resolve(Integer.toString(id)));
+    settings.forEach(builder::config);
+    return builder;
+  }
+
+  /**
+   * Stops all nodes, and deletes their data unless the cluster was given a directory. A second call
+   * does nothing.
+   */
+  @Override
+  public void close() {
+    List<MilenaNode> rest;
+    synchronized (this) {
+      isClosed = true;
+      List.copyOf(disturbed.keySet()).forEach(this::healNode);
+      rest = List.copyOf(running.values());
+      running.clear();
+    }
+    // The remaining nodes have no majority to hand over to, so they are killed.
+    rest.parallelStream().forEach(MilenaNode::kill);
+    onClose.accept(this);
+  }
+}

@@ -1,0 +1,82 @@
+package milena.testkit.inside;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import milena.node.MilenaNode;
+import milena.streams.link.BrokerLink;
+import milena.testkit.Nodes.Topic;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Creates a test's topics. It asks a node inside the JVM, so that no login and no access rule is
+ * needed.
+ */
+final class TopicCreation {
+  private static final short CREATE_VERSION = 7;
+  private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(60);
+  private static final long RETRY_NANOS = 1_000_000;
+
+  private TopicCreation() {}
+
+  /**
+   * @throws IllegalArgumentException when the node refuses one
+   */
+  static void create(MilenaNode node, List<Topic> topics, int replicas) {
+    if (topics.isEmpty()) {
+      return;
+    }
+    CreateTopicsRequestData request =
+        new CreateTopicsRequestData().setTimeoutMs((int) CREATE_TIMEOUT.toMillis());
+    topics.forEach(topic -> request.topics().add(creatable(topic, replicas)));
+    for (CreatableTopicResult made : create(node, request).topics()) {
+      Errors error = Errors.forCode(made.errorCode());
+      if (error != Errors.NONE) {
+        ApiException why = error.exception(made.errorMessage());
+        throw new IllegalArgumentException(
+            "Can't create the topic " + made.name() + ": " + why.getMessage(), why);
+      }
+    }
+  }
+
+  private static CreatableTopic creatable(Topic asked, int replicas) {
+    CreatableTopic topic =
+        new CreatableTopic()
+            .setName(asked.name())
+            .setNumPartitions(asked.partitions())
+            .setReplicationFactor((short) replicas);
+    asked
+        .configs()
+        .forEach(
+            (name, value) ->
+                topic.configs().add(new CreatableTopicConfig().setName(name).setValue(value)));
+    return topic;
+  }
+
+  /** A node opens this way a moment after its port, and until then takes no request. */
+  private static CreateTopicsResponseData create(MilenaNode node, CreateTopicsRequestData request) {
+    BrokerLink link = node.brokers().link();
+    long deadlineNanos = System.nanoTime() + CREATE_TIMEOUT.toNanos();
+    while (true) {
+      try {
+        return (CreateTopicsResponseData)
+            link.call(BrokerLink.ANY, request, CREATE_VERSION, CREATE_TIMEOUT)
+                .toCompletableFuture()
+                .join();
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof DisconnectException) || System.nanoTime() > deadlineNanos) {
+          throw new IllegalStateException("Can't create the topics", e.getCause());
+        }
+        LockSupport.parkNanos(RETRY_NANOS);
+      }
+    }
+  }
+}

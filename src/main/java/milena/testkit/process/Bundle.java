@@ -1,0 +1,75 @@
+package milena.testkit.process;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/**
+ * {@code milena.jar} with {@code lib/} beside it, as files. {@code milena-test} brings them, and
+ * the first test of a machine unpacks them into the {@link Cache}.
+ *
+ * @param folder holds both
+ * @param cached this bundle's folder in the cache
+ */
+public record Bundle(Path folder, Path cached) {
+  /** The system property that names a folder to take instead, such as an unpacked archive. */
+  public static final String FOLDER_PROPERTY = "milena.test.bundle";
+
+  private static final String JAR = "milena.jar";
+  private static final String PACKED = "bundle.zip";
+  private static final String CHECKSUM = PACKED + ".sha";
+
+  /** Whether the class path has one, or the property names one. */
+  public static boolean exists() {
+    return System.getProperty(FOLDER_PROPERTY) != null
+        || Bundle.class.getResource(CHECKSUM) != null;
+  }
+
+  /**
+   * Finds the bundle, or unpacks it. Several JVMs may do so at once.
+   *
+   * @throws UncheckedIOException when it is missing, or the cache can't be written
+   */
+  public static Bundle open() {
+    String named = System.getProperty(FOLDER_PROPERTY);
+    try {
+      return named == null ? brought() : found(Path.of(named).toAbsolutePath());
+    } catch (IOException e) {
+      throw new UncheckedIOException("Milena's bundle can't be opened: " + e, e);
+    }
+  }
+
+  private static Bundle found(Path folder) throws IOException {
+    String version = folder + " " + Files.getLastModifiedTime(folder.resolve(JAR));
+    return new Bundle(folder, Cache.folder(Integer.toHexString(version.hashCode()), empty -> {}));
+  }
+
+  private static Bundle brought() throws IOException {
+    try (InputStream in = Bundle.class.getResourceAsStream(CHECKSUM)) {
+      String checksum = new String(in.readNBytes(16), StandardCharsets.US_ASCII);
+      Path folder = Cache.folder(checksum, Bundle::unpack);
+      return new Bundle(folder, folder);
+    }
+  }
+
+  private static void unpack(Path folder) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(Bundle.class.getResourceAsStream(PACKED))) {
+      for (ZipEntry entry; (entry = zip.getNextEntry()) != null; ) {
+        Path file = folder.resolve(entry.getName());
+        if (!entry.isDirectory()) {
+          Files.createDirectories(file.getParent());
+          Files.copy(zip, file);
+        }
+      }
+    }
+  }
+
+  Path jar() {
+    return folder.resolve(JAR);
+  }
+}
