@@ -47,6 +47,21 @@ public final class DisposableBroker implements AutoCloseable {
     return node;
   }
 
+  /** Makes the broker fail on purpose. */
+  public Faults faults() {
+    return nodes.faults();
+  }
+
+  /** The broker's records, groups and transactions, for assertions. */
+  public Contents contents() {
+    return nodes.contents();
+  }
+
+  /** Removes what a test has left: records, groups, positions and faults. */
+  public void reset() {
+    nodes.reset();
+  }
+
   /** Stops the node and deletes its data. A second call does nothing. */
   @Override
   public void close() {

@@ -111,6 +111,21 @@ public final class MilenaCluster implements AutoCloseable {
     nodes.healNode(id);
   }
 
+  /** Makes the cluster fail on purpose. */
+  public Faults faults() {
+    return nodes.faults();
+  }
+
+  /** The cluster's records, groups and transactions, for assertions. */
+  public Contents contents() {
+    return nodes.contents();
+  }
+
+  /** Removes what a test has left: records, groups, positions and faults. */
+  public void reset() {
+    nodes.reset();
+  }
+
   /**
    * Stops all nodes, and deletes their data unless the cluster was given a directory. A second call
    * does nothing.

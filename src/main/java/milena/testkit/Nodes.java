@@ -59,6 +59,12 @@ public interface Nodes extends AutoCloseable {
 
   void healNode(int id);
 
+  Faults faults();
+
+  Contents contents();
+
+  void reset();
+
   @Override
   void close();
 }

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import milena.node.MilenaNode;
+import milena.testkit.Contents;
+import milena.testkit.Faults;
 import milena.testkit.Nodes;
 import milena.testkit.Standstill;
 
@@ -115,6 +117,21 @@ final class LocalNodes implements Nodes {
     if (standstill != null) {
       standstill.end();
     }
+  }
+
+  @Override
+  public Faults faults() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Contents contents() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void reset() {
+    throw new UnsupportedOperationException();
   }
 
   private MilenaNode undisturbed(int id) {

@@ -1,0 +1,64 @@
+package milena.testkit;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * What a test's brokers hold, for assertions. It needs no client and no login, and no fault meets
+ * it. A wait that runs out throws an {@link AssertionError} that says what it saw last.
+ * Thread-safe.
+ */
+public interface Contents {
+  /** How long a call waits unless it is told. */
+  Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** How a transaction has ended. */
+  enum Outcome {
+    COMMITTED,
+    ABORTED
+  }
+
+  /**
+   * The records of a topic so far, by partition and offset, without those of aborted and of open
+   * transactions.
+   *
+   * @throws IllegalArgumentException when there is no such topic
+   * @throws IllegalStateException when they take more than 64 MiB
+   */
+  List<TopicRecord> records(String topic);
+
+  /** The same with the records of aborted and of open transactions. */
+  List<TopicRecord> uncommittedRecords(String topic);
+
+  /** Waits until the topic has at least so many {@link #records}, and returns all of them. */
+  List<TopicRecord> awaitRecords(String topic, int count, Duration timeout);
+
+  /** The same within {@link #TIMEOUT}. */
+  default List<TopicRecord> awaitRecords(String topic, int count) {
+    return awaitRecords(topic, count, TIMEOUT);
+  }
+
+  /**
+   * Waits until a group has committed its offsets past the {@link #records} that the topic has now.
+   * A share group must have acknowledged them.
+   *
+   * @throws IllegalArgumentException when there is no such topic
+   */
+  void awaitConsumed(String group, String topic, Duration timeout);
+
+  /** The same within {@link #TIMEOUT}. */
+  default void awaitConsumed(String group, String topic) {
+    awaitConsumed(group, topic, TIMEOUT);
+  }
+
+  /**
+   * Waits until a producer's latest transaction has ended, and consumers can see its outcome. If
+   * one has ended and the next hasn't reached the brokers yet, that one is the latest.
+   */
+  Outcome awaitTransaction(String transactionalId, Duration timeout);
+
+  /** The same within {@link #TIMEOUT}. */
+  default Outcome awaitTransaction(String transactionalId) {
+    return awaitTransaction(transactionalId, TIMEOUT);
+  }
+}

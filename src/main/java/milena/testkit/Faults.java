@@ -1,0 +1,60 @@
+package milena.testkit;
+
+import java.time.Duration;
+
+/**
+ * Makes a test's brokers fail on purpose. A fault is in force when its call returns, on all nodes,
+ * also on those that start later. It meets the requests of Kafka's clients; replication, streams
+ * inside the JVM and {@link Contents} go on. Thread-safe.
+ *
+ * <p>An API is named as Kafka names it, in any case: {@code "Produce"}, {@code "OffsetCommit"} or
+ * {@code "OFFSET_COMMIT"}. A mistake, such as an unknown error, API, topic, group or id, is an
+ * {@link IllegalArgumentException}.
+ */
+public interface Faults {
+  /**
+   * Refuses the topic's next writes, and stores none of their records. A write is a request with
+   * records for the topic, so each retry of a producer counts. Other topics in the request are
+   * served. Several calls for a topic take effect one after the other.
+   *
+   * @param error a name from Kafka's table of error codes, such as {@code "NOT_ENOUGH_REPLICAS"}
+   */
+  void refuseWrites(String topic, int count, String error);
+
+  /** The same with a constant of {@code Errors}, of any release of kafka-clients. */
+  default void refuseWrites(String topic, int count, Enum<?> error) {
+    refuseWrites(topic, count, error.name());
+  }
+
+  /** Serves the API's requests at once, and holds each answer back. Zero ends the fault. */
+  void delayAnswers(String api, Duration delay);
+
+  /**
+   * Serves the API's next requests, and closes their connections instead of answering. So a client
+   * can't tell whether its request took effect.
+   */
+  void dropAnswers(String api, int count);
+
+  /**
+   * Holds back each answer to a write to the partition, and each answer with its records. Zero ends
+   * the fault.
+   */
+  void slowPartition(String topic, int partition, Duration delay);
+
+  /**
+   * Makes each member of a group join again with its next heartbeat.
+   *
+   * @throws IllegalStateException when the group has no members
+   */
+  void rebalance(String group);
+
+  /**
+   * Aborts a producer's open transaction as its time-out would, and waits until it is aborted.
+   *
+   * @throws IllegalStateException when the producer has no open transaction
+   */
+  void expireTransaction(String transactionalId);
+
+  /** Ends all faults, and sends the answers that are held back. */
+  void clear();
+}

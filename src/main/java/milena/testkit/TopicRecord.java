@@ -1,0 +1,98 @@
+package milena.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.Serializable;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A record of a topic. Two are equal if all their parts have the same content.
+ *
+ * @param keyBytes null for none
+ * @param valueBytes null for a tombstone
+ */
+public record TopicRecord(
+    int partition,
+    long offset,
+    Instant timestamp,
+    byte[] keyBytes,
+    byte[] valueBytes,
+    List<Header> headers)
+    implements Serializable {
+
+  /**
+   * A header of a record.
+   *
+   * @param valueBytes null for none
+   */
+  public record Header(String name, byte[] valueBytes) implements Serializable {
+    /** The value as UTF-8; null for none. */
+    public String value() {
+      return text(valueBytes);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Header that
+          && name.equals(that.name)
+          && Arrays.equals(valueBytes, that.valueBytes);
+    }
+
+    @Override
+    public int hashCode() {
+      return name.hashCode();
+    }
+
+    @Override
+    public String toString() {
+      return name + "=" + value();
+    }
+  }
+
+  /** The key as UTF-8; null for none. */
+  public String key() {
+    return text(keyBytes);
+  }
+
+  /** The value as UTF-8; null for a tombstone. */
+  public String value() {
+    return text(valueBytes);
+  }
+
+  /** The value of the last header of this name as UTF-8; null for none. */
+  public String header(String name) {
+    return headers.stream()
+        .filter(header -> header.name().equals(name))
+        .reduce((earlier, later) -> later)
+        .map(Header::value)
+        .orElse(null);
+  }
+
+  private static String text(byte[] bytes) {
+    return bytes == null ? null : new String(bytes, UTF_8);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof TopicRecord that
+        && partition == that.partition
+        && offset == that.offset
+        && timestamp.equals(that.timestamp)
+        && Arrays.equals(keyBytes, that.keyBytes)
+        && Arrays.equals(valueBytes, that.valueBytes)
+        && headers.equals(that.headers);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(partition, offset, timestamp);
+  }
+
+  @Override
+  public String toString() {
+    return "%d@%d %s=%s %s".formatted(partition, offset, key(), value(), headers);
+  }
+}
