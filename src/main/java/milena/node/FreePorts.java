@@ -25,6 +25,9 @@ import java.util.stream.IntStream;
  * and gets none that another JVM of this user was given, so that tests can run in several.
  */
 public final class FreePorts {
+  /** The system property with another file for the claims, for who must leave no temporary one. */
+  private static final String CLAIMS_PROPERTY = "milena.ports";
+
   private static final int FROM = 15_000;
   private static final int UNTIL = 30_000;
   private static final int TRIES = 10_000;
@@ -72,10 +75,9 @@ public final class FreePorts {
   }
 
   private static Optional<FileChannel> openClaims() {
-    Path file =
-        Path.of(
-            System.getProperty("java.io.tmpdir"),
-            "milena-ports-" + System.getProperty("user.name"));
+    String usual =
+        System.getProperty("java.io.tmpdir") + "/milena-ports-" + System.getProperty("user.name");
+    Path file = Path.of(System.getProperty(CLAIMS_PROPERTY, usual));
     try {
       return Optional.of(
           FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));

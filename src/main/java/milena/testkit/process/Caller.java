@@ -73,7 +73,7 @@ final class Caller {
         return answer.get().body();
       }
     } catch (IOException | ExecutionException ended) {
-      // Said below.
+      hasEnded = true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("Interrupted while waiting for the nodes' process", e);

@@ -55,6 +55,7 @@ public final class ChildJvm {
     List<String> arguments = new ArrayList<>();
     arguments.add(classData.option());
     arguments.add("-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"));
+    arguments.add("-Dmilena.ports=" + bundle.cached().resolve("ports"));
     arguments.addAll(options);
     arguments.addAll(List.of("-cp", bundle.jar().toString(), mainClass));
     ProcessBuilder command = java(arguments);

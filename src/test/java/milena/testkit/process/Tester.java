@@ -1,0 +1,64 @@
+package milena.testkit.process;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import milena.node.MilenaNode;
+import milena.testkit.DisposableBroker;
+import milena.testkit.MilenaCluster;
+
+/**
+ * A program with nothing but {@code milena-test}. It answers each line with one, and closes
+ * nothing.
+ */
+final class Tester {
+  private static DisposableBroker broker;
+
+  private Tester() {}
+
+  public static void main(String[] arguments) throws IOException {
+    BufferedReader lines =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line; (line = lines.readLine()) != null; ) {
+      try {
+        System.out.println(answer(line));
+      } catch (RuntimeException e) {
+        System.out.println(e);
+      }
+    }
+  }
+
+  private static Object answer(String line) {
+    switch (line) {
+      case "broker":
+        broker = DisposableBroker.with().topic("orders", 3).start();
+        return broker.bootstrapServers();
+      case "paused cluster":
+        MilenaCluster cluster = MilenaCluster.builder().nodes(3).start();
+        cluster.pauseNode(2);
+        return cluster.bootstrapServers();
+      case "address":
+        return broker.bootstrapServers();
+      case "close twice":
+        broker.close();
+        broker.close();
+        broker.node().close();
+        return "closed";
+      case "wrong setting":
+        return DisposableBroker.with().config("num.partitions", "many").start();
+      case "wrong topic":
+        return DisposableBroker.with().topic("no spaces", 1).start();
+      case "streams":
+        return broker.node().brokers();
+      case "embed":
+        return MilenaNode.builder();
+      case "reflect":
+        return MilenaNode.class.getDeclaredMethods().length
+                + MilenaNode.class.getDeclaredFields().length
+            > 0;
+      default:
+        throw new IllegalArgumentException(line);
+    }
+  }
+}
