@@ -2,7 +2,7 @@
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
 
-  <target name="layout" depends="node, milena-test, tools, debian, tests"/>
+  <target name="layout" depends="node, milena-test, sources, tools, debian, tests"/>
 
   <!-- milena.jar runs, with lib/ beside it. The jar that other projects depend on has no Class-Path,
        since compilers and servers would warn of it. -->
@@ -59,6 +59,15 @@
     <copy file="milena-test.pom" todir="${out}/artifacts" overwrite="true">
       <filterchain><expandproperties/></filterchain>
     </copy>
+  </target>
+
+  <!-- For IDEs, beside both artifacts. -->
+  <target name="sources">
+    <jar destfile="${out}/artifacts/milena-sources.jar" modificationtime="${project.build.outputTimestamp}">
+      <fileset dir="../src/main/java"/>
+      <fileset dir="../src/main/resources"/>
+    </jar>
+    <attachartifact file="${out}/artifacts/milena-sources.jar" type="jar" classifier="sources"/>
   </target>
 
   <!-- Kafka's tools and Connect, for bin/. They share the libraries that Milena has, too. -->

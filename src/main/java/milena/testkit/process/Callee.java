@@ -61,8 +61,8 @@ public final class Callee {
   private Object call(Pipe.Call call) throws ReflectiveOperationException {
     Held held = objects.get(call.objectId());
     if (held == null) {
-      if (call.method().contains(" void ")) {
-        return null; // like a second kill or close
+      if (call.method().endsWith(".close()") || call.method().endsWith(".kill()")) {
+        return null; // these may be called twice
       }
       throw new IllegalStateException("The broker is closed");
     }
