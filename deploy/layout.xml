@@ -52,6 +52,7 @@
         <include name="milena/node/CannotStart.class"/>
         <include name="milena/common/StartFailure.class"/>
         <include name="milena/streams/Brokers.class"/>
+        <include name="META-INF/spring.factories"/>
         <include name="META-INF/LICENSE"/>
         <include name="META-INF/NOTICE"/>
       </zipfileset>

@@ -43,7 +43,8 @@ final class Libraries {
         || netty != null && netty.startsWith("4.1.")) {
       throw new CannotStart(
           ("Milena needs kafka-clients %s and Netty %s, but this program's build has chosen %s and"
-                  + " %s: set their versions there. With Spring Boot these are the properties"
+                  + " %s. For tests, depend on milena-test instead of milena: it works with any."
+                  + " Otherwise set their versions; with Spring Boot these are the properties"
                   + " kafka.version and netty.version.")
               .formatted(KAFKA, NETTY, kafka, netty));
     }

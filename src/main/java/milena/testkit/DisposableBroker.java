@@ -19,10 +19,12 @@ import milena.node.MilenaNode;
 public final class DisposableBroker implements AutoCloseable {
   private final Nodes nodes;
   private final MilenaNode node;
+  private final String bootstrapServers;
 
   private DisposableBroker(Nodes nodes) {
     this.nodes = nodes;
     this.node = MilenaNode.of(nodes.node(1));
+    this.bootstrapServers = nodes.bootstrapServers();
   }
 
   /** Starts a plan, from which any number of brokers can be started. */
@@ -32,7 +34,7 @@ public final class DisposableBroker implements AutoCloseable {
 
   /** Where Kafka clients connect. */
   public String bootstrapServers() {
-    return node.bootstrapServers();
+    return bootstrapServers;
   }
 
   /**
@@ -42,9 +44,14 @@ public final class DisposableBroker implements AutoCloseable {
     return node.bootstrapServers(listener);
   }
 
-  /** The node, for streams inside the JVM ({@link MilenaNode#brokers}). */
+  /** The first node, until it ends; for streams inside the JVM ({@link MilenaNode#brokers}). */
   public MilenaNode node() {
     return node;
+  }
+
+  /** The same nodes as a cluster, to kill, restart, pause or cut them off. */
+  public MilenaCluster cluster() {
+    return new MilenaCluster(nodes);
   }
 
   /** Makes the broker fail on purpose. */
@@ -72,9 +79,23 @@ public final class DisposableBroker implements AutoCloseable {
   public static final class Plan {
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final List<Nodes.Topic> topics = new ArrayList<>();
+    private Nodes.Roles roles;
 
     private Plan() {
       settings.put("offsets.topic.num.partitions", "1");
+    }
+
+    /**
+     * Starts so many nodes instead of one. Topics then have a replica on each, but three at most.
+     *
+     * @throws IllegalArgumentException when the count is less than 1
+     */
+    public Plan nodes(int count) {
+      if (count < 1) {
+        throw new IllegalArgumentException("A test needs at least one node, not " + count);
+      }
+      roles = count == 1 ? null : new Nodes.Roles(count, 0, 0);
+      return this;
     }
 
     /** Sets a broker setting, by Kafka's name. */
@@ -97,7 +118,7 @@ public final class DisposableBroker implements AutoCloseable {
     /** Starts a broker and creates its topics. */
     public DisposableBroker start() {
       return new DisposableBroker(
-          Hosts.start(new Nodes.Plan(null, settings, Map.of(), topics, null)));
+          Hosts.start(new Nodes.Plan(roles, settings, Map.of(), topics, null)));
     }
   }
 }

@@ -25,7 +25,7 @@ import milena.node.MilenaNode;
 public final class MilenaCluster implements AutoCloseable {
   private final Nodes nodes;
 
-  private MilenaCluster(Nodes nodes) {
+  MilenaCluster(Nodes nodes) {
     this.nodes = nodes;
   }
 

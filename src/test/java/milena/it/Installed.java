@@ -41,7 +41,7 @@ final class Installed {
     assumeTrue(message, present);
   }
 
-  private static boolean isPresent(String program, String... probe) {
+  static boolean isPresent(String program, String... probe) {
     List<String> command = new ArrayList<>(List.of(program));
     command.addAll(List.of(probe));
     try {

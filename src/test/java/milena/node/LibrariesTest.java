@@ -30,6 +30,7 @@ public class LibrariesTest extends JUnitSuite {
           Assert.assertThrows(CannotStart.class, () -> Libraries.require(others[0], others[1]));
       assertTrue(refused.getMessage(), refused.getMessage().contains("chosen " + others[0]));
       assertTrue(refused.getMessage(), refused.getMessage().contains("netty.version"));
+      assertTrue(refused.getMessage(), refused.getMessage().contains("milena-test"));
     }
     Libraries.require("4.3.2", "4.2.7.Final");
     Libraries.require(null, null);

@@ -2,7 +2,10 @@ package milena.testkit.junit4;
 
 import java.util.Map;
 import milena.node.MilenaNode;
+import milena.testkit.Contents;
 import milena.testkit.DisposableBroker;
+import milena.testkit.Faults;
+import milena.testkit.MilenaCluster;
 import org.junit.rules.ExternalResource;
 
 /**
@@ -25,6 +28,12 @@ public final class MilenaRule extends ExternalResource {
   private final DisposableBroker.Plan plan = DisposableBroker.with();
   private DisposableBroker broker;
 
+  /** Starts so many nodes instead of one; see {@link DisposableBroker.Plan#nodes}. */
+  public MilenaRule nodes(int count) {
+    plan.nodes(count);
+    return this;
+  }
+
   /** Sets a broker setting, by Kafka's name. */
   public MilenaRule config(String name, String value) {
     plan.config(name, value);
@@ -45,16 +54,40 @@ public final class MilenaRule extends ExternalResource {
 
   /** The address for Kafka clients, while a test runs. */
   public String bootstrapServers() {
-    return node().bootstrapServers();
+    return running().bootstrapServers();
   }
 
-  /** The node, while a test runs. */
+  /** The first node, while a test runs. */
   public MilenaNode node() {
+    return running().node();
+  }
+
+  /** All nodes, to kill, restart, pause or cut them off. */
+  public MilenaCluster cluster() {
+    return running().cluster();
+  }
+
+  /** Makes the broker fail on purpose. */
+  public Faults faults() {
+    return running().faults();
+  }
+
+  /** The broker's records, groups and transactions, for assertions. */
+  public Contents contents() {
+    return running().contents();
+  }
+
+  /** Removes what a test has left; see {@link DisposableBroker#reset}. */
+  public void reset() {
+    running().reset();
+  }
+
+  private DisposableBroker running() {
     if (broker == null) {
       throw new IllegalStateException(
           "The broker runs only during tests. Does the rule have the annotation @Rule or @ClassRule?");
     }
-    return broker.node();
+    return broker;
   }
 
   @Override

@@ -1,10 +1,18 @@
 package milena.testkit.junit5;
 
+import static org.junit.platform.commons.support.AnnotationSupport.findAnnotatedFieldValues;
+
 import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import milena.node.MilenaNode;
+import milena.testkit.Contents;
 import milena.testkit.DisposableBroker;
+import milena.testkit.Faults;
+import milena.testkit.MilenaCluster;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -17,17 +25,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The extension behind {@link MilenaTest}. Use it directly if a framework needs the address early,
- * like Spring's {@code @DynamicPropertySource}:
+ * The extension behind {@link MilenaTest}. Use it directly if a setting is computed, or if a
+ * framework needs the address early:
  *
  * <pre>{@code
  * @RegisterExtension
  * static final MilenaExtension BROKER = new MilenaExtension().topic("orders", 3);
- *
- * @DynamicPropertySource
- * static void kafka(DynamicPropertyRegistry properties) {
- *   properties.add("spring.kafka.bootstrap-servers", BROKER::bootstrapServers);
- * }
  * }</pre>
  *
  * In a static field, the class shares one broker; in an instance field, each method has its own.
@@ -45,6 +48,12 @@ public final class MilenaExtension
   private final DisposableBroker.Plan plan = DisposableBroker.with();
   private volatile DisposableBroker latest;
 
+  /** Starts so many nodes instead of one; see {@link DisposableBroker.Plan#nodes}. */
+  public MilenaExtension nodes(int count) {
+    plan.nodes(count);
+    return this;
+  }
+
   /** Sets a broker setting, by Kafka's name. */
   public MilenaExtension config(String name, String value) {
     plan.config(name, value);
@@ -57,110 +66,166 @@ public final class MilenaExtension
     return this;
   }
 
+  /** Creates the topic with these settings before the test. */
+  public MilenaExtension topic(String name, int partitions, Map<String, String> configs) {
+    plan.topic(name, partitions, configs);
+    return this;
+  }
+
   /** The address for Kafka clients, once the broker has started. */
   public String bootstrapServers() {
+    return running().bootstrapServers();
+  }
+
+  /** The first node, while a test runs. */
+  public MilenaNode node() {
+    return running().node();
+  }
+
+  /** All nodes, to kill, restart, pause or cut them off. */
+  public MilenaCluster cluster() {
+    return running().cluster();
+  }
+
+  /** Makes the broker fail on purpose. */
+  public Faults faults() {
+    return running().faults();
+  }
+
+  /** The broker's records, groups and transactions, for assertions. */
+  public Contents contents() {
+    return running().contents();
+  }
+
+  /** Removes what a test has left; see {@link DisposableBroker#reset}. */
+  public void reset() {
+    running().reset();
+  }
+
+  private DisposableBroker running() {
     if (latest == null) {
       throw new IllegalStateException("The broker runs only during tests.");
     }
-    return latest.bootstrapServers();
+    return latest;
   }
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    broker(context);
+    // Spring may yet replace the context that it has, so this is no time to ask for one.
+    if (!hasSpring(context) || annotated(context).isEmpty()) {
+      latest = broker(context).orElse(null);
+    }
   }
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    broker(context);
+    latest = broker(context).orElseThrow();
   }
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == MilenaNode.class;
+    if (!AskedBroker.PARTS.containsKey(parameter.getParameter().getType())) {
+      return false;
+    }
+    // JUnit lets only one extension offer a parameter.
+    return isField(context)
+        ? nearestAnnotated(context).isEmpty()
+        : annotated(context).isEmpty()
+            || !hasSpring(context)
+            || !SpringBrokers.isAutowired(parameter, context);
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return broker(context)
-        .orElseThrow(
-            () ->
-                new ExtensionConfigurationException(
-                    "Each method has its own broker, and no method is running. Make the broker a"
-                        + " parameter of the test method or of a @BeforeEach method."))
-        .node();
+    latest =
+        broker(context)
+            .orElseThrow(
+                () ->
+                    new ExtensionConfigurationException(
+                        "Each method has its own broker, and no method is running. Make the broker"
+                            + " a parameter of the test method or of a @BeforeEach method."));
+    return AskedBroker.PARTS.get(parameter.getParameter().getType()).apply(latest);
   }
 
-  /**
-   * The broker of this class or method, started by the first call. The nearest annotation counts.
-   */
+  /** The broker of this class or method, started by the first call. */
   private Optional<DisposableBroker> broker(ExtensionContext context) {
-    for (ExtensionContext at = context; at != null; at = at.getParent().orElse(null)) {
-      MilenaTest asked =
-          AnnotationSupport.findAnnotation(at.getElement(), MilenaTest.class).orElse(null);
-      if (asked == null) {
-        continue;
-      }
-      boolean isPerMethod = asked.per() == MilenaTest.Per.METHOD;
-      if (isPerMethod && context.getTestMethod().isEmpty()) {
-        return Optional.empty();
-      }
-      ExtensionContext owner = isPerMethod ? context : at;
-      return Optional.of(kept(owner, owner.getUniqueId(), () -> planOf(asked).start()));
+    ExtensionContext at = annotated(context).orElse(null);
+    if (at == null) {
+      // A store sees what its parents keep, so methods and nested classes find their class's
+      // broker.
+      boolean outlivesClass = context.getTestMethod().isEmpty() && isInheritedWithContext(context);
+      return Optional.of(kept(outlivesClass ? context.getRoot() : context, "field", plan::start));
     }
-    // A store sees what its parents keep, so methods and nested classes find their class's broker.
-    boolean outlivesClass =
-        context.getTestMethod().isEmpty() && isInheritedWithContext(context.getRequiredTestClass());
-    return Optional.of(kept(outlivesClass ? context.getRoot() : context, "field", plan::start));
+    return hasSpring(context)
+        ? SpringBrokers.of(context).or(() -> asked(at, context))
+        : asked(at, context);
+  }
+
+  private Optional<DisposableBroker> asked(ExtensionContext at, ExtensionContext context) {
+    MilenaTest asked =
+        AnnotationSupport.findAnnotation(at.getElement(), MilenaTest.class).orElseThrow();
+    boolean isPerMethod = asked.per() == MilenaTest.Per.METHOD;
+    if (isPerMethod && context.getTestMethod().isEmpty()) {
+      return Optional.empty();
+    }
+    ExtensionContext owner = isPerMethod ? context : at;
+    return Optional.of(kept(owner, owner.getUniqueId(), () -> AskedBroker.start(asked)));
   }
 
   /** JUnit closes the broker when its owner ends. */
   private DisposableBroker kept(
       ExtensionContext owner, String key, Supplier<DisposableBroker> start) {
-    ExtensionContext.Store store = owner.getStore(namespace);
-    Running running =
-        store.getOrComputeIfAbsent(key, none -> new Running(start.get()), Running.class);
-    latest = running.broker();
-    return running.broker();
+    return owner
+        .getStore(namespace)
+        .getOrComputeIfAbsent(key, none -> new Running(start.get()), Running.class)
+        .broker();
   }
 
-  /**
-   * Whether other classes may get this field and Spring's context, too. Spring may be missing, so
-   * names are compared.
-   */
-  private boolean isInheritedWithContext(Class<?> tests) {
-    boolean isSpring =
-        AnnotationSupport.findRepeatableAnnotations(tests, ExtendWith.class).stream()
-            .flatMap(with -> Arrays.stream(with.value()))
-            .anyMatch(extension -> extension.getName().equals(SPRING));
-    return isSpring
-        && AnnotationSupport.findAnnotatedFieldValues(
-                tests.getSuperclass(), RegisterExtension.class)
-            .contains(this)
+  /** The class whose annotation this extension follows. One in a field follows its own plan. */
+  private Optional<ExtensionContext> annotated(ExtensionContext context) {
+    return nearestAnnotated(context).filter(any -> !isField(context));
+  }
+
+  private static Optional<ExtensionContext> nearestAnnotated(ExtensionContext context) {
+    return outwards(context)
+        .filter(at -> AnnotationSupport.isAnnotated(at.getElement(), MilenaTest.class))
+        .findFirst();
+  }
+
+  private boolean isField(ExtensionContext context) {
+    Stream<Object> ofClasses =
+        outwards(context)
+            .flatMap(at -> at.getTestClass().stream())
+            .flatMap(type -> findAnnotatedFieldValues(type, RegisterExtension.class).stream());
+    Stream<Object> ofInstances =
+        context.getTestInstances().stream()
+            .flatMap(instances -> instances.getAllInstances().stream())
+            .flatMap(test -> findAnnotatedFieldValues(test, RegisterExtension.class).stream());
+    return Stream.concat(ofClasses, ofInstances).anyMatch(field -> field == this);
+  }
+
+  /** Spring may be missing, so names are compared. */
+  private static boolean hasSpring(ExtensionContext context) {
+    return outwards(context)
+        .flatMap(
+            at ->
+                AnnotationSupport.findRepeatableAnnotations(at.getElement(), ExtendWith.class)
+                    .stream())
+        .flatMap(with -> Arrays.stream(with.value()))
+        .anyMatch(extension -> extension.getName().equals(SPRING));
+  }
+
+  /** Whether other classes may get this field and Spring's context, too. */
+  private boolean isInheritedWithContext(ExtensionContext context) {
+    Class<?> tests = context.getRequiredTestClass();
+    return hasSpring(context)
+        && findAnnotatedFieldValues(tests.getSuperclass(), RegisterExtension.class).contains(this)
         && Arrays.stream(tests.getAnnotations())
             .noneMatch(each -> each.annotationType().getName().equals(DIRTIES_CONTEXT));
   }
 
-  private static DisposableBroker.Plan planOf(MilenaTest asked) {
-    DisposableBroker.Plan plan = DisposableBroker.with();
-    for (String setting : asked.config()) {
-      int equals = setting.indexOf('=');
-      if (equals < 1) {
-        throw new ExtensionConfigurationException("'" + setting + "' is not NAME=VALUE.");
-      }
-      plan.config(setting.substring(0, equals), setting.substring(equals + 1));
-    }
-    for (String topic : asked.topics()) {
-      int colon = topic.indexOf(':');
-      try {
-        plan.topic(
-            colon < 0 ? topic : topic.substring(0, colon),
-            colon < 0 ? 1 : Integer.parseInt(topic.substring(colon + 1)));
-      } catch (NumberFormatException e) {
-        throw new ExtensionConfigurationException("'" + topic + "' is not NAME:PARTITIONS.", e);
-      }
-    }
-    return plan;
+  private static Stream<ExtensionContext> outwards(ExtensionContext context) {
+    return Stream.iterate(context, Objects::nonNull, at -> at.getParent().orElse(null));
   }
 
   @SuppressWarnings("deprecation") // the successor needs JUnit 5.13

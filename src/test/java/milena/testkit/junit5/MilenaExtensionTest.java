@@ -17,6 +17,7 @@ import org.junit.Test;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -60,6 +61,22 @@ public class MilenaExtensionTest extends JUnitSuite {
   @Test
   public void theOnlyInstanceGetsTheBrokerInItsConstructor() {
     JupiterRun.passes(1, OneInstance.class);
+  }
+
+  @Test
+  public void aFieldBesideTheAnnotationHasABrokerOfItsOwn() {
+    JupiterRun.passes(1, TwoBrokers.class);
+  }
+
+  @MilenaTest(topics = "orders")
+  static class TwoBrokers {
+    @RegisterExtension static final MilenaExtension OTHER = new MilenaExtension().topic("bills", 1);
+
+    @org.junit.jupiter.api.Test
+    void eachHasItsTopic(MilenaNode broker) throws Exception {
+      assertEquals(Set.of("orders"), topics(broker));
+      assertEquals(Set.of("bills"), topics(OTHER.node()));
+    }
   }
 
   @MilenaTest(topics = "orders:3", config = "auto.create.topics.enable=false")

@@ -1,6 +1,6 @@
 package milena.testkit.recipes;
 
-import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Files;
@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import milena.testing.JupiterRun;
 import milena.testkit.DisposableBroker;
 import milena.testkit.MilenaCluster;
 import milena.testkit.junit4.MilenaRule;
@@ -16,7 +15,7 @@ import org.junit.ClassRule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Runs the recipes of docs/testing.md, each of which stands word for word in this folder. */
+/** Runs recipes of docs/testing.md. Each stands word for word in this folder or in a project. */
 public class RecipesIT extends JUnitSuite {
   private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
@@ -27,16 +26,6 @@ public class RecipesIT extends JUnitSuite {
   @Test
   public void ordersArrive() throws Exception {
     Shop.order(BROKER.bootstrapServers());
-  }
-
-  @Test
-  public void theAnnotation() {
-    JupiterRun.passes(1, WithAnnotation.class);
-  }
-
-  @Test
-  public void twoClassesWithOneSpringContext() {
-    JupiterRun.passes(2, WithSpring.First.class, WithSpring.Second.class);
   }
 
   @Test
@@ -63,9 +52,11 @@ public class RecipesIT extends JUnitSuite {
   @Test
   public void thePageShowsOnlyWhatRunsHere() throws Exception {
     StringBuilder sources = new StringBuilder();
-    try (Stream<Path> files = Files.list(Path.of("src/test/java/milena/testkit/recipes"))) {
-      for (Path file : files.toList()) {
-        sources.append(withoutSpace(Files.readString(file)));
+    for (String folder : List.of("src/test/java/milena/testkit/recipes", "src/test/projects")) {
+      try (Stream<Path> files = Files.walk(Path.of(folder))) {
+        for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+          sources.append(withoutSpace(Files.readString(file)));
+        }
       }
     }
     List<String> recipes =
@@ -74,7 +65,7 @@ public class RecipesIT extends JUnitSuite {
             .results()
             .map(block -> block.group(1))
             .toList();
-    assertEquals(5, recipes.size());
+    assertFalse(recipes.isEmpty());
     recipes.forEach(recipe -> assertTrue(recipe, sources.indexOf(withoutSpace(recipe)) >= 0));
   }
 

@@ -1,0 +1,21 @@
+package milena.testkit.junit5;
+
+import java.util.Optional;
+import milena.testkit.DisposableBroker;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.springframework.test.context.junit.jupiter.SpringExtension;
+
+/** What {@link MilenaExtension} asks Spring. The class is loaded only for tests that use Spring. */
+final class SpringBrokers {
+  private SpringBrokers() {}
+
+  /** The broker of the test's context; empty if a nested class has declined to inherit it. */
+  static Optional<DisposableBroker> of(ExtensionContext context) {
+    return SpringCustomizer.brokerOf(SpringExtension.getApplicationContext(context));
+  }
+
+  static boolean isAutowired(ParameterContext parameter, ExtensionContext context) {
+    return new SpringExtension().supportsParameter(parameter, context);
+  }
+}
