@@ -191,11 +191,15 @@ public final class MilenaNode implements NodeHandle {
      * @throws CannotStart when it can't start or was interrupted; everything is closed then
      */
     public MilenaNode start() {
+      return startWith(ClientFilter.NONE);
+    }
+
+    MilenaNode startWith(ClientFilter filter) {
       Libraries.require();
       LogbackLevels.quietRatis();
       // Read in parallel with this node's settings.
       StartupThread.run("defaults", NodeSystem::libraryDefaults);
-      return CannotStart.around(() -> new MilenaNode(NodeRuns.start(settings(), onEnd)));
+      return CannotStart.around(() -> new MilenaNode(NodeRuns.start(settings(), filter, onEnd)));
     }
 
     /**

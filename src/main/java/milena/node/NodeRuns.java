@@ -22,6 +22,7 @@ final class NodeRuns implements NodeHandle {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRuns.class);
 
   private final Settings settings;
+  private final ClientFilter filter;
   private final Runnable onEnd;
   private final Optional<NodeHttp> http;
   private final Brokers brokers =
@@ -33,8 +34,9 @@ final class NodeRuns implements NodeHandle {
 
   private volatile boolean ended;
 
-  private NodeRuns(Settings settings, Runnable onEnd) {
+  private NodeRuns(Settings settings, ClientFilter filter, Runnable onEnd) {
     this.settings = settings;
+    this.filter = filter;
     this.onEnd = onEnd;
     this.http = HttpSettings.of(settings.config()).map(NodeHttp::open);
   }
@@ -42,8 +44,8 @@ final class NodeRuns implements NodeHandle {
   /**
    * @param onEnd called when the node has ended on its own
    */
-  static NodeRuns start(Settings settings, Runnable onEnd) {
-    NodeRuns runs = new NodeRuns(settings, onEnd);
+  static NodeRuns start(Settings settings, ClientFilter filter, Runnable onEnd) {
+    NodeRuns runs = new NodeRuns(settings, filter, onEnd);
     synchronized (runs) {
       try {
         runs.current = runs.startNext();
@@ -119,7 +121,7 @@ final class NodeRuns implements NodeHandle {
   private RunningNode startNext() {
     try {
       while (true) {
-        RunningNode next = RunningNode.of(settings, this::ended, this::restart);
+        RunningNode next = RunningNode.of(settings, filter, this::ended, this::restart);
         starting = next;
         http.ifPresent(port -> port.starting(next));
         if (ended) {

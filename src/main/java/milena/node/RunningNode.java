@@ -63,6 +63,7 @@ final class RunningNode implements NodeGuardian.EndListener {
           "0 not running, 1 starting, 3 running, 6 handing over its partitions.");
 
   private final NodeConfig config;
+  private final ClientFilter filter;
   private final Runnable onEnd;
   private final Runnable onRemoved;
   private final NodeShutdown shutdown;
@@ -80,10 +81,11 @@ final class RunningNode implements NodeGuardian.EndListener {
   private NodeCore core;
   private Optional<BrokerParts> broker = Optional.empty();
 
-  private RunningNode(NodeConfig config, Runnable onEnd, Runnable onRemoved) {
+  private RunningNode(NodeConfig config, ClientFilter filter, Runnable onEnd, Runnable onRemoved) {
     this.config = config;
     this.readiness = new Readiness(config.broker().nodeId(), System.nanoTime());
     this.shutdown = new NodeShutdown(config.stopTimeout());
+    this.filter = filter;
     this.onEnd = onEnd;
     this.onRemoved = onRemoved;
   }
@@ -94,8 +96,9 @@ final class RunningNode implements NodeGuardian.EndListener {
    * @param onEnd called when the node has ended on its own
    * @param onRemoved called once when the cluster removes this run, which must then end
    */
-  static RunningNode of(Settings settings, Runnable onEnd, Runnable onRemoved) {
-    return new RunningNode(NodeConfig.of(settings), onEnd, onRemoved);
+  static RunningNode of(
+      Settings settings, ClientFilter filter, Runnable onEnd, Runnable onRemoved) {
+    return new RunningNode(NodeConfig.of(settings), filter, onEnd, onRemoved);
   }
 
   /**
@@ -158,7 +161,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     core = parts.core();
     broker = parts.broker();
     if (network.isPresent()) {
-      LocalBroker own = network.get().open(broker.orElseThrow());
+      LocalBroker own = network.get().open(broker.orElseThrow(), filter::around);
       system.tell(new NodeGuardian.ServeStreams(own, streams));
       streams.thenAccept(link -> network.get().showLag(broker.orElseThrow(), link));
     }

@@ -15,7 +15,8 @@ public interface Faults {
   /**
    * Refuses the topic's next writes, and stores none of their records. A write is a request with
    * records for the topic, so each retry of a producer counts. Other topics in the request are
-   * served. Several calls for a topic take effect one after the other.
+   * served. A write with acks=0 has its connection closed. Several calls for a topic take effect
+   * one after the other.
    *
    * @param error a name from Kafka's table of error codes, such as {@code "NOT_ENOUGH_REPLICAS"}
    */
@@ -42,7 +43,9 @@ public interface Faults {
   void slowPartition(String topic, int partition, Duration delay);
 
   /**
-   * Makes each member of a group join again with its next heartbeat.
+   * Makes each member of a group give up its partitions and join again, with its next heartbeat.
+   * Doesn't wait for that. A classic group rebalances as when a member comes. The members of a
+   * consumer, share or streams group are fenced, so their listeners hear of lost partitions.
    *
    * @throws IllegalStateException when the group has no members
    */

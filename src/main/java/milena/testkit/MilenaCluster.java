@@ -121,7 +121,12 @@ public final class MilenaCluster implements AutoCloseable {
     return nodes.contents();
   }
 
-  /** Removes what a test has left: records, groups, positions and faults. */
+  /**
+   * Removes what a test has left: ends all faults, aborts open transactions, empties all topics,
+   * and deletes the groups without members. Clients may stay connected. Topics keep their settings,
+   * and offsets go on from where they were. Paused and cut-off nodes are healed; stopped ones stay
+   * stopped.
+   */
   public void reset() {
     nodes.reset();
   }

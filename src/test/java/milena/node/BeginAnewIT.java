@@ -64,7 +64,9 @@ public class BeginAnewIT extends JUnitSuite {
     Watched watched = new Watched(given.broker());
     NodeRuns runs =
         NodeRuns.start(
-            new Settings(watched, given.config(), Map.of(), List.of()), () -> ended.set(true));
+            new Settings(watched, given.config(), Map.of(), List.of()),
+            ClientFilter.NONE,
+            () -> ended.set(true));
     RunningNode first = runs.current();
     CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     CountDownLatch told = new CountDownLatch(1);
@@ -97,7 +99,11 @@ public class BeginAnewIT extends JUnitSuite {
   public void whoIsStruckOffJustAsItIsUpDoesNotStay() throws Exception {
     AtomicBoolean restarted = new AtomicBoolean();
     RunningNode run =
-        RunningNode.of(Settings.of(alone()), () -> ended.set(true), () -> restarted.set(true));
+        RunningNode.of(
+            Settings.of(alone()),
+            ClientFilter.NONE,
+            () -> ended.set(true),
+            () -> restarted.set(true));
     CompletableFuture<Void> started = new CompletableFuture<>();
     Thread starting =
         new Thread(

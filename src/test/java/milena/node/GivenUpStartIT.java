@@ -86,6 +86,7 @@ public class GivenUpStartIT extends JUnitSuite {
                         .formatted(port, port + 1, port + 2),
                     "log.dirs",
                     folder.getRoot().getPath())),
+            ClientFilter.NONE,
             () -> {},
             () -> {});
     CompletableFuture<Void> started = CompletableFuture.runAsync(node::start);
@@ -112,6 +113,7 @@ public class GivenUpStartIT extends JUnitSuite {
                 // The broker would wait this long.
                 "initial.broker.registration.timeout.ms", "" + 20_000 * PATIENCE_SECONDS,
                 "log.dirs", folder.getRoot().getPath())),
+        ClientFilter.NONE,
         () -> {},
         () -> {});
   }

@@ -78,6 +78,7 @@ public class ListenersIT extends JUnitSuite {
                     "1@" + HOST + ":" + ports.get(1),
                     "log.dirs",
                     folder.getRoot().getPath())),
+            ClientFilter.NONE,
             () -> {},
             () -> {});
     CompletableFuture<Void> started = CompletableFuture.runAsync(node::start);

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -41,6 +42,14 @@ public final class ApiRegistry {
   public ApiRegistry withApiVersions(Supplier<ServedFeatures> features) {
     ApiRegistry all = new ApiRegistry(handlers);
     all.handlers.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(handlers.keySet(), features));
+    return all;
+  }
+
+  /** Puts a handler in front of each, except that of ApiVersions. */
+  public ApiRegistry behind(UnaryOperator<ApiHandler<ApiMessage>> inFront) {
+    ApiRegistry all = new ApiRegistry(handlers);
+    all.handlers.replaceAll(
+        (api, handler) -> api == ApiKeys.API_VERSIONS ? handler : inFront.apply(find(api)));
     return all;
   }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import milena.access.Requester;
 import milena.common.Problems;
@@ -145,9 +146,12 @@ public final class BrokerNetwork {
   /**
    * Serves an unfenced broker's clients when the replicas that it leads are open.
    *
+   * @param filter puts what a test needs in front of the handlers
    * @return this broker for streams in this JVM, which need no permission
    */
-  public LocalBroker open(BrokerParts parts) throws ExecutionException, InterruptedException {
+  public LocalBroker open(
+      BrokerParts parts, BiFunction<ApiRegistry, BrokerParts, ApiRegistry> filter)
+      throws ExecutionException, InterruptedException {
     NodeCore core = parts.core();
     acceptClients();
     images.complete(core.images());
@@ -157,7 +161,7 @@ public final class BrokerNetwork {
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
     apis = wiring.table(telemetry, new ServerCertificates(server()));
     wiring.startActors();
-    ApiRegistry forClients = apis.forClients();
+    ApiRegistry forClients = filter.apply(apis.forClients(), parts);
     quotas.start(server(), core.images());
     server().show(core.metrics());
     server().serve(forClients);

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import milena.metadata.ClusterImage;
+import milena.node.ClientFilter;
 import milena.node.MilenaNode;
 import milena.testkit.Contents;
 import milena.testkit.Faults;
@@ -24,7 +26,15 @@ final class LocalNodes implements Nodes {
   private final Consumer<LocalNodes> onClose;
   private final Map<Integer, MilenaNode> running = new TreeMap<>();
   private final Map<Integer, Standstill> disturbed = new HashMap<>();
+  private final LiveBrokers brokers = new LiveBrokers(this::reachable);
+  private final Transactions transactions = new Transactions(brokers);
+  private final FaultFilter filter = new FaultFilter();
+  private final Faults faults = new LocalFaults(brokers, transactions, filter);
+  private final Contents contents = new LocalContents(brokers, transactions, filter.starts());
   private boolean isClosed;
+
+  /** Where clients find a single broker, once it has started. */
+  private volatile String singleAddress;
 
   /**
    * @param onClose called when all nodes have ended
@@ -39,13 +49,18 @@ final class LocalNodes implements Nodes {
   /** Starts all nodes and creates the topics. */
   void start() {
     startNodes(nodeIds());
-    int replicas = layout == null ? 1 : layout.replicas();
-    TopicCreation.create(node(nodeIds().get(nodeIds().size() - 1)), plan.topics(), replicas);
+    createTopics(plan.topics());
+  }
+
+  private void createTopics(List<Topic> topics) {
+    if (!topics.isEmpty()) {
+      TopicCreation.create(node(brokers.anyId()), topics, layout == null ? 1 : layout.replicas());
+    }
   }
 
   @Override
   public String bootstrapServers() {
-    return layout == null ? node(1).bootstrapServers() : layout.bootstrapServers();
+    return layout == null ? singleAddress : layout.bootstrapServers();
   }
 
   @Override
@@ -121,17 +136,32 @@ final class LocalNodes implements Nodes {
 
   @Override
   public Faults faults() {
-    throw new UnsupportedOperationException();
+    return faults;
   }
 
   @Override
   public Contents contents() {
-    throw new UnsupportedOperationException();
+    return contents;
   }
 
   @Override
   public void reset() {
-    throw new UnsupportedOperationException();
+    faults.clear();
+    nodeIds().forEach(this::healNode);
+    Reset.run(brokers, transactions, filter.starts());
+    ClusterImage image = brokers.image();
+    createTopics(
+        plan.topics().stream().filter(topic -> image.topic(topic.name()) == null).toList());
+  }
+
+  /** The nodes that run and are neither paused nor cut off. */
+  private synchronized Map<Integer, MilenaNode> reachable() {
+    if (isClosed) {
+      throw new IllegalStateException("The broker is closed");
+    }
+    Map<Integer, MilenaNode> nodes = new TreeMap<>(running);
+    nodes.keySet().removeAll(disturbed.keySet());
+    return nodes;
   }
 
   private MilenaNode undisturbed(int id) {
@@ -150,10 +180,19 @@ final class LocalNodes implements Nodes {
 
   /** Starts nodes in parallel: they wait for a majority, and in a new cluster for all. */
   private void startNodes(List<Integer> ids) {
+    ClientFilter joining =
+        (handlers, broker) -> {
+          brokers.add(broker);
+          transactions.follow(broker);
+          return filter.around(handlers, broker);
+        };
     NodeStarts.run(
         ids,
         id -> {
-          MilenaNode node = builderOf(id).start();
+          MilenaNode node = joining.start(builderOf(id));
+          if (layout == null) {
+            singleAddress = node.bootstrapServers();
+          }
           synchronized (this) {
             running.put(id, node);
           }
@@ -172,6 +211,9 @@ final class LocalNodes implements Nodes {
         MilenaNode.builder()
             .dataDir(layout == null ? directory : directory.resolve(Integer.toString(id)));
     settings.forEach(builder::config);
+    if (singleAddress != null) {
+      builder.port(Integer.parseInt(singleAddress.substring(singleAddress.lastIndexOf(':') + 1)));
+    }
     return builder;
   }
 

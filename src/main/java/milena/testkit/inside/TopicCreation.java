@@ -31,9 +31,6 @@ final class TopicCreation {
    * @throws IllegalArgumentException when the node refuses one
    */
   static void create(MilenaNode node, List<Topic> topics, int replicas) {
-    if (topics.isEmpty()) {
-      return;
-    }
     CreateTopicsRequestData request =
         new CreateTopicsRequestData().setTimeoutMs((int) CREATE_TIMEOUT.toMillis());
     topics.forEach(topic -> request.topics().add(creatable(topic, replicas)));

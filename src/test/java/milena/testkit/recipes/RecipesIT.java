@@ -1,5 +1,6 @@
 package milena.testkit.recipes;
 
+import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import milena.testkit.DisposableBroker;
 import milena.testkit.MilenaCluster;
+import milena.testkit.TopicRecord;
 import milena.testkit.junit4.MilenaRule;
 import org.junit.ClassRule;
 import org.junit.Test;
@@ -32,6 +34,22 @@ public class RecipesIT extends JUnitSuite {
   public void withoutAFramework() throws Exception {
     try (DisposableBroker broker = DisposableBroker.with().topic("orders", 3).start()) {
       Shop.order(broker.bootstrapServers());
+    }
+  }
+
+  @Test
+  public void failuresAndAssertions() throws Exception {
+    try (DisposableBroker broker = DisposableBroker.with().topic("orders", 3).start()) {
+      broker.faults().refuseWrites("orders", 3, "NOT_ENOUGH_REPLICAS");
+      broker.faults().dropAnswers("Produce", 1);
+      Shop.order(broker.bootstrapServers());
+      assertEquals(1, broker.contents().records("orders").size());
+
+      broker.reset();
+
+      Shop.order(broker.bootstrapServers());
+      List<TopicRecord> orders = broker.contents().awaitRecords("orders", 1);
+      assertEquals("one tea", orders.get(0).value());
     }
   }
 

@@ -5,6 +5,9 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 
 /**
  * The current leader, for responses that redirect a client (KIP-951).
@@ -33,5 +36,20 @@ public record LeaderHint(
         state.leaderEpoch(),
         Optional.ofNullable(leader.listeners().get(listenerName)),
         leader.rack());
+  }
+
+  /** Names this leader in the answer to a write. */
+  public void addTo(ProduceResponseData response, PartitionProduceResponse part) {
+    part.currentLeader().setLeaderId(leaderId).setLeaderEpoch(leaderEpoch);
+    if (endpoint.isPresent() && response.nodeEndpoints().find(leaderId) == null) {
+      response
+          .nodeEndpoints()
+          .add(
+              new NodeEndpoint()
+                  .setNodeId(leaderId)
+                  .setHost(endpoint.get().host())
+                  .setPort(endpoint.get().port())
+                  .setRack(rack.orElse(null)));
+    }
   }
 }

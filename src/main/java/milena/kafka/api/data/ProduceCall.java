@@ -13,7 +13,6 @@ import milena.record.BatchValidator.InvalidRecord;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
-import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
@@ -103,23 +102,9 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
       for (var part : topicResponse.partitionResponses()) {
         if (part.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) {
           TopicImage topic = image.topic(topicResponse.name(), topicResponse.topicId());
-          addHint(part, LeaderHint.of(image, topic, part.index(), context.listenerName()));
+          LeaderHint.of(image, topic, part.index(), context.listenerName()).addTo(response, part);
         }
       }
-    }
-  }
-
-  private void addHint(PartitionProduceResponse part, LeaderHint hint) {
-    part.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
-    if (hint.endpoint().isPresent() && response.nodeEndpoints().find(hint.leaderId()) == null) {
-      response
-          .nodeEndpoints()
-          .add(
-              new NodeEndpoint()
-                  .setNodeId(hint.leaderId())
-                  .setHost(hint.endpoint().get().host())
-                  .setPort(hint.endpoint().get().port())
-                  .setRack(hint.rack().orElse(null)));
     }
   }
 

@@ -1,0 +1,20 @@
+package milena.node;
+
+import milena.kafka.api.ApiRegistry;
+import milena.node.actors.BrokerParts;
+
+/**
+ * For internal use: stands in front of the handlers of a broker's listeners. The test kit starts
+ * its nodes with one. No setting and no request can give a node a filter.
+ */
+public interface ClientFilter {
+  ClientFilter NONE = (handlers, broker) -> handlers;
+
+  /** What the listeners serve. Called once in each run of a broker, before it serves clients. */
+  ApiRegistry around(ApiRegistry handlers, BrokerParts broker);
+
+  /** Starts a node with this filter; see {@link MilenaNode.Builder#start}. */
+  default MilenaNode start(MilenaNode.Builder node) {
+    return node.startWith(this);
+  }
+}

@@ -1,0 +1,60 @@
+package milena.testkit.inside;
+
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.HandlerInFront;
+import milena.kafka.api.RequestContext;
+import milena.metadata.ClusterImage;
+import milena.node.actors.BrokerParts;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * The filter in front of the handlers of a test's brokers. They all share it, so a fault is counted
+ * across the cluster and outlives a node. It runs on their event loops. Thread-safe.
+ */
+record FaultFilter(
+    RefusedWrites writes, Rejoins rejoins, ResetStarts starts, AnswerFaults answers) {
+  /** The client id with which brokers ask each other. */
+  private static final Pattern BROKER = Pattern.compile("broker-\\d+");
+
+  FaultFilter() {
+    this(new RefusedWrites(), new Rejoins(), new ResetStarts(), new AnswerFaults());
+  }
+
+  ApiRegistry around(ApiRegistry handlers, BrokerParts broker) {
+    return handlers.behind(handler -> new Filtered(this, broker, handler));
+  }
+
+  /** Ends all faults. */
+  void clear() {
+    writes.clear();
+    rejoins.clear();
+    answers.clear();
+  }
+
+  private record Filtered(FaultFilter filter, BrokerParts broker, ApiHandler<ApiMessage> handler)
+      implements HandlerInFront<ApiMessage> {
+
+    @Override
+    public CompletionStage<? extends ApiMessage> handle(
+        RequestContext context, ApiMessage request) {
+      if (context.clientId() != null && BROKER.matcher(context.clientId()).matches()) {
+        return handler.handle(context, request);
+      }
+      ClusterImage image = broker.core().images().current();
+      CompletionStage<? extends ApiMessage> served;
+      if (request instanceof ProduceRequestData produce) {
+        served = filter.writes.serve(context, produce, broker, handler);
+      } else if (request instanceof FetchRequestData fetch) {
+        served = filter.starts.serve(context, fetch, image, handler);
+      } else {
+        served = filter.rejoins.serve(context, request, handler);
+      }
+      return filter.answers.pass(context, image, served.toCompletableFuture());
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package milena.testkit.inside;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import milena.broker.coordinator.Coordinators;
+import milena.broker.partition.PartitionHandle;
+import milena.common.TopicIdPartition;
+import milena.kafka.lag.ClusterOffsets;
+import milena.kafka.lag.GroupDescription;
+import milena.kafka.lag.GroupLag;
+import milena.kafka.lag.GroupSurvey;
+import milena.metadata.ClusterImage;
+import milena.metadata.TopicImage;
+import milena.node.MilenaNode;
+import milena.node.actors.BrokerParts;
+import milena.node.actors.CoordinatorActors;
+import milena.testkit.inside.Wait.NotYet;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Reaches a test's brokers from inside their JVM, past logins, access rules and faults. A call
+ * throws {@link NotYet} while the broker that it needs is down. Thread-safe.
+ */
+final class LiveBrokers {
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+
+  private final Supplier<Map<Integer, MilenaNode>> reachable;
+  private final Map<Integer, BrokerParts> latestRuns = new ConcurrentHashMap<>();
+  private final GroupSurvey survey =
+      new GroupSurvey(this::send, new ClusterOffsets(this::send, this::image));
+
+  LiveBrokers(Supplier<Map<Integer, MilenaNode>> reachable) {
+    this.reachable = reachable;
+  }
+
+  void add(BrokerParts run) {
+    latestRuns.put(run.core().config().nodeId(), run);
+  }
+
+  /**
+   * The id of a broker that can be reached.
+   *
+   * @throws IllegalStateException when there is none
+   */
+  int anyId() {
+    return reachable.get().keySet().stream()
+        .filter(latestRuns::containsKey)
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("No broker is running"));
+  }
+
+  /** The newest metadata that a broker has, or had when it ended. */
+  ClusterImage image() {
+    reachable.get(); // ends all calls and waits once the brokers are closed
+    return latestRuns.values().stream()
+        .map(run -> run.core().images().current())
+        .max(Comparator.comparingLong(ClusterImage::lastSequence))
+        .orElse(ClusterImage.EMPTY);
+  }
+
+  /**
+   * @throws IllegalArgumentException when there is no such topic
+   */
+  TopicImage topic(String name) {
+    ClusterImage image = image();
+    TopicImage topic = image.topic(Objects.requireNonNull(name, "topic"));
+    if (topic == null) {
+      throw new IllegalArgumentException(
+          "There is no topic " + name + ", only " + new TreeSet<>(image.topicIds().keySet()));
+    }
+    return topic;
+  }
+
+  /** The broker that leads a partition. */
+  BrokerParts leader(TopicImage topic, int partition) {
+    int id = topic.partition(partition).leader();
+    if (!reachable.get().containsKey(id)) {
+      throw new NotYet(topic.name() + "-" + partition + " has no leader that runs");
+    }
+    return latestRuns.get(id);
+  }
+
+  /** The replica that leads a partition. */
+  PartitionHandle replica(TopicImage topic, int partition) {
+    PartitionHandle replica =
+        leader(topic, partition).registry().find(new TopicIdPartition(topic.id(), partition));
+    if (replica == null || !replica.view().leading()) {
+      throw new NotYet("the leader of " + topic.name() + "-" + partition + " doesn't serve it");
+    }
+    return replica;
+  }
+
+  /** All groups, or all transactional ids: what the coordinators of an internal topic have. */
+  <V> List<V> coordinated(String internal, Function<CoordinatorActors, Coordinators<?, ?, V>> of) {
+    TopicImage topic = image().topic(internal);
+    List<V> all = new ArrayList<>();
+    for (int partition = 0; topic != null && partition < topic.partitions().size(); partition++) {
+      Collection<V> served = of.apply(leader(topic, partition).coordinators()).list(partition);
+      if (served == null) {
+        throw new NotYet("the coordinator of " + internal + "-" + partition + " is loading");
+      }
+      all.addAll(served);
+    }
+    return all;
+  }
+
+  /** The id of the broker that coordinates a group or a transactional id. */
+  int coordinator(String internal, String id) {
+    return Coordinators.brokerFor(id, image().topic(internal));
+  }
+
+  /** The names of all groups, in order. */
+  TreeSet<String> groups() {
+    TreeSet<String> names = new TreeSet<>();
+    coordinated(Topic.GROUP_METADATA_TOPIC_NAME, CoordinatorActors::groups)
+        .forEach(group -> names.add(group.groupId()));
+    return names;
+  }
+
+  /** Describes a group of any kind. */
+  GroupDescription group(String name) {
+    return join(survey.find(coordinator(Topic.GROUP_METADATA_TOPIC_NAME, name), name))
+        .filter(group -> group.error().isSuccess())
+        .orElseThrow(() -> new NotYet("the group's coordinator doesn't answer"));
+  }
+
+  GroupLag lag(GroupDescription group) {
+    return join(survey.lag(group));
+  }
+
+  /** Sends a request to a broker, and waits for its response. */
+  <R extends ApiMessage> R call(int broker, ApiMessage request, int version, Class<R> response) {
+    return response.cast(join(send(broker, request, (short) version)));
+  }
+
+  private CompletionStage<ApiMessage> send(int broker, ApiMessage request, short version) {
+    MilenaNode node = reachable.get().get(broker);
+    return node == null
+        ? CompletableFuture.failedFuture(Errors.BROKER_NOT_AVAILABLE.exception())
+        : node.brokers().link().call(broker, request, version, CALL_TIMEOUT);
+  }
+
+  static <T> T join(CompletionStage<T> answer) {
+    try {
+      return answer
+          .toCompletableFuture()
+          .copy()
+          .orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    } catch (CompletionException e) {
+      throw new NotYet("a broker doesn't answer: " + e.getCause());
+    }
+  }
+}

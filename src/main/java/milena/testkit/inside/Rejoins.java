@@ -1,0 +1,111 @@
+package milena.testkit.inside;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import milena.group.modern.MemberHeartbeat;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.RequestContext;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Makes members of groups join again. A classic member is told that its group rebalances, and the
+ * leader's join begins a new generation. The newer protocols have no such answer, so their member
+ * is fenced and lets go of all it has. It is removed only when it comes back: Kafka's consumer
+ * fails for good if it asks for offsets as an unknown member. Thread-safe.
+ */
+final class Rejoins {
+  private static final short FENCED = Errors.FENCED_MEMBER_EPOCH.code();
+
+  private final Set<Member> demanded = ConcurrentHashMap.newKeySet();
+  private final Set<Member> fenced = ConcurrentHashMap.newKeySet();
+
+  private record Member(String group, String id) {}
+
+  /** A heartbeat of a consumer, share or streams group, with two messages of its API. */
+  private record Beat(Member member, int epoch, ApiMessage leave, ApiMessage fence) {}
+
+  void demand(String group, String memberId) {
+    demanded.add(new Member(group, memberId));
+  }
+
+  void clear() {
+    demanded.clear();
+    fenced.clear();
+  }
+
+  /** Hands on any request but the next heartbeat of a member that must join again. */
+  CompletionStage<? extends ApiMessage> serve(
+      RequestContext context, ApiMessage request, ApiHandler<ApiMessage> handler) {
+    if (request instanceof HeartbeatRequestData classic
+        && demanded.remove(new Member(classic.groupId(), classic.memberId()))) {
+      return handler
+          .handle(context, request)
+          .thenApply(response -> rebalancing((HeartbeatResponseData) response));
+    }
+    Beat beat = beatOf(request);
+    if (beat == null) {
+      return handler.handle(context, request);
+    }
+    if (demanded.remove(beat.member()) && beat.epoch() > MemberHeartbeat.JOINS) {
+      fenced.add(beat.member());
+      return CompletableFuture.completedFuture(beat.fence());
+    }
+    if (fenced.remove(beat.member()) && beat.epoch() == MemberHeartbeat.JOINS) {
+      return handler
+          .handle(context, beat.leave())
+          .thenComposeAsync(
+              left -> handler.handle(context, request), context.connection().eventLoop());
+    }
+    return handler.handle(context, request);
+  }
+
+  private static HeartbeatResponseData rebalancing(HeartbeatResponseData response) {
+    return response.errorCode() == Errors.NONE.code()
+        ? response.setErrorCode(Errors.REBALANCE_IN_PROGRESS.code())
+        : response;
+  }
+
+  /** Null for other requests. */
+  private static Beat beatOf(ApiMessage request) {
+    if (request instanceof ConsumerGroupHeartbeatRequestData beat) {
+      return new Beat(
+          new Member(beat.groupId(), beat.memberId()),
+          beat.memberEpoch(),
+          new ConsumerGroupHeartbeatRequestData()
+              .setGroupId(beat.groupId())
+              .setMemberId(beat.memberId())
+              .setMemberEpoch(MemberHeartbeat.LEAVES),
+          new ConsumerGroupHeartbeatResponseData().setErrorCode(FENCED));
+    } else if (request instanceof ShareGroupHeartbeatRequestData beat) {
+      return new Beat(
+          new Member(beat.groupId(), beat.memberId()),
+          beat.memberEpoch(),
+          new ShareGroupHeartbeatRequestData()
+              .setGroupId(beat.groupId())
+              .setMemberId(beat.memberId())
+              .setMemberEpoch(MemberHeartbeat.LEAVES),
+          new ShareGroupHeartbeatResponseData().setErrorCode(FENCED));
+    } else if (request instanceof StreamsGroupHeartbeatRequestData beat) {
+      return new Beat(
+          new Member(beat.groupId(), beat.memberId()),
+          beat.memberEpoch(),
+          new StreamsGroupHeartbeatRequestData()
+              .setGroupId(beat.groupId())
+              .setMemberId(beat.memberId())
+              .setMemberEpoch(MemberHeartbeat.LEAVES),
+          new StreamsGroupHeartbeatResponseData().setErrorCode(FENCED));
+    }
+    return null;
+  }
+}

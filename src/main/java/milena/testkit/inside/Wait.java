@@ -1,0 +1,72 @@
+package milena.testkit.inside;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import milena.testkit.Contents;
+
+/** Repeats the steps of one call until they succeed. All of them share one time limit. */
+final class Wait {
+  private static final long PAUSE_MAX_MS = 20;
+
+  private final String what;
+  private final long limitMs;
+  private final long beganNanos = System.nanoTime();
+
+  /** A step can't succeed yet. Its message follows "but" in the error of a wait that runs out. */
+  static final class NotYet extends RuntimeException {
+    NotYet(String seen) {
+      super(seen, null, false, false);
+    }
+  }
+
+  /**
+   * @param what follows "Waited 30 s for"
+   */
+  Wait(String what, Duration limit) {
+    this.what = what;
+    this.limitMs = TimeUnit.MILLISECONDS.convert(limit);
+  }
+
+  Wait(String what) {
+    this(what, Contents.TIMEOUT);
+  }
+
+  /**
+   * Returns the result of the first attempt that doesn't throw {@link NotYet}.
+   *
+   * @throws AssertionError when the time is up
+   */
+  <T> T get(Supplier<T> attempt) {
+    while (true) {
+      try {
+        return attempt.get();
+      } catch (NotYet seen) {
+        long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+        if (waitedMs >= limitMs) {
+          throw new AssertionError(
+              "Waited " + limitMs + " ms for " + what + ", but " + seen.getMessage());
+        }
+        pause(Math.min(1 + waitedMs / 10, PAUSE_MAX_MS));
+      }
+    }
+  }
+
+  /** The same for a step without a result. */
+  void until(Runnable attempt) {
+    get(
+        () -> {
+          attempt.run();
+          return null;
+        });
+  }
+
+  private void pause(long ms) {
+    try {
+      Thread.sleep(ms);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("Interrupted while waiting for " + what, e);
+    }
+  }
+}
