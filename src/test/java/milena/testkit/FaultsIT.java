@@ -81,11 +81,7 @@ public class FaultsIT extends OnEachSetup {
   @Test
   public void aProducerWithRequestsInFlightKeepsItsOrder() throws Exception {
     String[] values = IntStream.range(0, 20).mapToObj(Integer::toString).toArray(String[]::new);
-    try (var producer = producer()) {
-      producer.send(record("other", 0, "earlier")).get();
-    }
-    reset.run();
-    faults.refuseWrites("other", 1, "NOT_ENOUGH_REPLICAS");
+    faults.refuseWrites("other", 3, "NOT_ENOUGH_REPLICAS");
     faults.delayAnswers("Produce", POLL);
     try (var producer = producer("batch.size", 0, "linger.ms", 0)) {
       List.of(values).forEach(value -> producer.send(record("other", 0, value)));
