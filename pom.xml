@@ -496,28 +496,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.11.3</version>
-        <executions>
-          <execution>
-            <phase>verify</phase>
-            <goals><goal>jar</goal></goals>
-            <configuration>
-              <jarOutputDirectory>${project.build.directory}/artifacts</jarOutputDirectory>
-              <!-- The public API. -->
-              <sourceFileIncludes>
-                <include>milena/node/MilenaNode.java</include>
-                <include>milena/node/CannotStart.java</include>
-                <include>milena/streams/*.java</include>
-                <include>milena/testkit/**/*.java</include>
-              </sourceFileIncludes>
-              <doclint>none</doclint>
-              <quiet>true</quiet>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
         <!-- Kafka's tools, Connect and broker stand here because they must never meet our libraries:
@@ -565,6 +543,14 @@
             <goals><goal>run</goal></goals>
             <configuration>
               <target><ant dir="deploy" antfile="layout.xml" inheritRefs="true"/></target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>for-ides</id>
+            <phase>verify</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target><ant dir="deploy" antfile="layout.xml" target="for-ides" inheritRefs="true"/></target>
             </configuration>
           </execution>
         </executions>

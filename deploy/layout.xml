@@ -2,7 +2,7 @@
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
 
-  <target name="layout" depends="node, milena-test, sources, tools, debian, tests"/>
+  <target name="layout" depends="node, milena-test, tools, debian, tests"/>
 
   <!-- milena.jar runs, with lib/ beside it. The jar that other projects depend on has no Class-Path,
        since compilers and servers would warn of it. -->
@@ -62,13 +62,22 @@
     </copy>
   </target>
 
-  <!-- For IDEs, beside both artifacts. -->
-  <target name="sources">
+  <!-- The sources, and the pages of the public API. Both artifacts are installed with them. -->
+  <target name="for-ides">
     <jar destfile="${out}/artifacts/milena-sources.jar" modificationtime="${project.build.outputTimestamp}">
       <fileset dir="../src/main/java"/>
       <fileset dir="../src/main/resources"/>
     </jar>
     <attachartifact file="${out}/artifacts/milena-sources.jar" type="jar" classifier="sources"/>
+    <delete dir="${out}/apidocs"/>
+    <javadoc destdir="${out}/apidocs" classpathref="maven.compile.classpath" encoding="UTF-8"
+             additionalparam="-quiet -notimestamp -Xdoclint:none" failonerror="true">
+      <fileset dir="../src/main/java/milena" includes="node/MilenaNode.java node/CannotStart.java
+               streams/*.java streams/javadsl/*.java testkit/*.java testkit/junit?/*.java"/>
+    </javadoc>
+    <jar destfile="${out}/artifacts/milena-javadoc.jar" basedir="${out}/apidocs"
+         modificationtime="${project.build.outputTimestamp}"/>
+    <attachartifact file="${out}/artifacts/milena-javadoc.jar" type="jar" classifier="javadoc"/>
   </target>
 
   <!-- Kafka's tools and Connect, for bin/. They share the libraries that Milena has, too. -->

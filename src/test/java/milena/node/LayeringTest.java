@@ -195,6 +195,9 @@ public class LayeringTest extends JUnitSuite {
     noClasses()
         .that()
         .resideInAPackage("milena..")
+        .and()
+        // Both ends of the test kit's pipe are one release, and nobody else can write to it.
+        .resideOutsideOfPackage("milena.testkit.process")
         .should()
         .dependOnClassesThat(
             resideInAnyPackage("java.rmi..")
