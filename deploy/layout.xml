@@ -29,7 +29,7 @@
   </target>
 
   <!-- The test kit for nodes in another process: those of our classes that a test touches, and the
-       node with its libraries as a bundle. TestArtifactIT checks that they need nothing else. -->
+       node with its libraries as a bundle. KitArtifactIT checks that they need nothing else. -->
   <target name="milena-test">
     <property name="packed" value="${out}/milena-test/milena/testkit/process/bundle.zip"/>
     <delete dir="${out}/milena-test"/>

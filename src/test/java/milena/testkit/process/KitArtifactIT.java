@@ -26,7 +26,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The jar of {@code milena-test}, alone on a program's class path. */
-public class TestArtifactIT extends JUnitSuite {
+public class KitArtifactIT extends JUnitSuite {
   private static final String JAR = "target/artifacts/milena-test.jar";
 
   @ClassRule public static final TemporaryFolder HOME = new TemporaryFolder();
@@ -76,7 +76,7 @@ public class TestArtifactIT extends JUnitSuite {
     for (Process program : programs) {
       List<ProcessHandle> children = program.children().toList();
       program.destroyForcibly();
-      children.forEach(TestArtifactIT::awaitEnd);
+      children.forEach(KitArtifactIT::awaitEnd);
     }
   }
 
