@@ -97,7 +97,8 @@ public class FaultsIT extends OnEachSetup {
     try (WireClient client = new WireClient(new InetSocketAddress(leader.host(), leader.port()))) {
       for (short version : ApiKeys.PRODUCE.allVersions()) {
         ProduceRequestData request = write(topics.values(), version);
-        faults.refuseWrites("orders", 1, Errors.NOT_LEADER_OR_FOLLOWER);
+        faults.refuseWrites(
+            "orders", 1, version < 8 ? "NOT_LEADER_FOR_PARTITION" : "NOT_LEADER_OR_FOLLOWER");
         faults.refuseWrites("orders", 1, Errors.TRANSACTION_ABORTABLE);
         ProduceResponseData response = client.call(ProduceResponseData.class, request, version);
         PartitionProduceResponse refused = answerOf(response, topics.get("orders"), version);

@@ -4,22 +4,30 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import milena.it.Await;
 import milena.node.CannotStart;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.Assert;
+import org.junit.Rule;
 import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The test kit in hands that use it otherwise than its examples do. */
 public class MistakesIT extends JUnitSuite {
   private static final String LOGIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"ann\" password=\"open\"";
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   @Test
   public void aBrokerThatAsksForLoginsHasItsTopicsAndAnAddressForEachListener() throws Exception {
@@ -54,6 +62,10 @@ public class MistakesIT extends JUnitSuite {
           Set.of(broker.bootstrapServers().split(",")));
       Assert.assertThrows(
           IllegalArgumentException.class, () -> broker.bootstrapServers("CONTROLLER"));
+
+      broker.cluster().killNode(1);
+      broker.cluster().startNode(1);
+      assertEquals(broker.bootstrapServers(), broker.cluster().node(1).bootstrapServers());
     }
   }
 
@@ -64,6 +76,30 @@ public class MistakesIT extends JUnitSuite {
                 IllegalArgumentException.class, DisposableBroker.with().topic("a b", 1)::start)
             .getMessage();
     assertTrue(told, told.startsWith("Can't create the topic a b: "));
+  }
+
+  @Test
+  public void aTopicMayBeNamedTwiceOrBeThereAlready() {
+    MilenaCluster.Builder plan = MilenaCluster.builder().nodes(1).topic("a", 1).topic("a", 1);
+    plan.directory(folder.getRoot().toPath()).start().close();
+    try (MilenaCluster again = plan.start()) {
+      assertEquals(List.of(), again.contents().records("a"));
+    }
+  }
+
+  @Test
+  public void aClosedBrokerThatIsKeptDoesNotKeepItsNode() {
+    MilenaCluster kept = MilenaCluster.builder().nodes(1).start();
+    WeakReference<Executor> dispatcher =
+        new WeakReference<>(kept.node(1).executors().inner().get(1));
+    kept.close();
+    Await.until(
+        "the node is collected",
+        () -> {
+          System.gc();
+          return dispatcher.get() == null;
+        });
+    Reference.reachabilityFence(kept);
   }
 
   @Test

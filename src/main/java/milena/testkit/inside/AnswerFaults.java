@@ -135,7 +135,8 @@ final class AnswerFaults {
     return records != null && records.sizeInBytes() > 0;
   }
 
-  private static void send(ApiMessage response, CompletableFuture<ApiMessage> answer) {
+  /** Discards the response if its request was cancelled. */
+  static void send(ApiMessage response, CompletableFuture<ApiMessage> answer) {
     if (!answer.complete(response)) {
       discard(response);
     }

@@ -38,13 +38,18 @@ record HostFolder(Path path, FileChannel lock) {
   }
 
   private static void deleteIfAbandoned(Path other, Path own) {
-    try (FileChannel lock = FileChannel.open(other.resolve(LOCK), StandardOpenOption.WRITE)) {
-      if (Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))
-          && lock.tryLock() != null) {
-        Folders.delete(other);
+    try {
+      // Another user's file could be one that blocks whoever opens it.
+      if (!Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))) {
+        return;
+      }
+      try (FileChannel lock = FileChannel.open(other.resolve(LOCK), StandardOpenOption.WRITE)) {
+        if (lock.tryLock() != null) {
+          Folders.delete(other);
+        }
       }
     } catch (IOException | UncheckedIOException e) {
-      // It is another user's, or is just being made or deleted.
+      // It is just being made or deleted.
     }
   }
 

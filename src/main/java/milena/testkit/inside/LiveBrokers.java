@@ -52,6 +52,11 @@ final class LiveBrokers {
     latestRuns.put(run.core().config().nodeId(), run);
   }
 
+  /** Lets go of the ended brokers, since a test may keep its closed cluster. */
+  void clear() {
+    latestRuns.clear();
+  }
+
   /**
    * The id of a broker that can be reached.
    *

@@ -69,6 +69,9 @@ record LocalFaults(LiveBrokers brokers, Transactions transactions, FaultFilter f
   }
 
   private static Errors error(String name) {
+    if ("NOT_LEADER_FOR_PARTITION".equalsIgnoreCase(name)) {
+      return Errors.NOT_LEADER_OR_FOLLOWER; // its name before kafka-clients 2.6
+    }
     return Arrays.stream(Errors.values())
         .filter(error -> error != Errors.NONE && error.name().equalsIgnoreCase(name))
         .findAny()

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import milena.metadata.ClusterImage;
 import milena.node.ClientFilter;
 import milena.node.MilenaNode;
 import milena.testkit.Contents;
@@ -33,8 +32,8 @@ final class LocalNodes implements Nodes {
   private final Contents contents = new LocalContents(brokers, transactions, filter.starts());
   private boolean isClosed;
 
-  /** Where clients find a single broker, once it has started. */
-  private volatile String singleAddress;
+  /** Null for a cluster, and until a single broker has started. */
+  private volatile TakenPorts single;
 
   /**
    * @param onClose called when all nodes have ended
@@ -49,18 +48,23 @@ final class LocalNodes implements Nodes {
   /** Starts all nodes and creates the topics. */
   void start() {
     startNodes(nodeIds());
-    createTopics(plan.topics());
+    createMissingTopics();
   }
 
-  private void createTopics(List<Topic> topics) {
-    if (!topics.isEmpty()) {
-      TopicCreation.create(node(brokers.anyId()), topics, layout == null ? 1 : layout.replicas());
+  /** Of two topics with one name, the first counts. */
+  private void createMissingTopics() {
+    Map<String, Topic> missing = new LinkedHashMap<>();
+    plan.topics().forEach(topic -> missing.putIfAbsent(topic.name(), topic));
+    missing.keySet().removeIf(name -> brokers.image().topic(name) != null);
+    if (!missing.isEmpty()) {
+      int replicas = layout == null ? 1 : layout.replicas();
+      TopicCreation.create(node(brokers.anyId()), List.copyOf(missing.values()), replicas);
     }
   }
 
   @Override
   public String bootstrapServers() {
-    return layout == null ? singleAddress : layout.bootstrapServers();
+    return layout == null ? single.bootstrapServers() : layout.bootstrapServers();
   }
 
   @Override
@@ -149,9 +153,7 @@ final class LocalNodes implements Nodes {
     faults.clear();
     nodeIds().forEach(this::healNode);
     Reset.run(brokers, transactions, filter.starts());
-    ClusterImage image = brokers.image();
-    createTopics(
-        plan.topics().stream().filter(topic -> image.topic(topic.name()) == null).toList());
+    createMissingTopics();
   }
 
   /** The nodes that run and are neither paused nor cut off. */
@@ -190,8 +192,8 @@ final class LocalNodes implements Nodes {
         ids,
         id -> {
           MilenaNode node = joining.start(builderOf(id));
-          if (layout == null) {
-            singleAddress = node.bootstrapServers();
+          if (layout == null && single == null) {
+            single = TakenPorts.of(node, plan.settings().get("listeners"));
           }
           synchronized (this) {
             running.put(id, node);
@@ -211,8 +213,8 @@ final class LocalNodes implements Nodes {
         MilenaNode.builder()
             .dataDir(layout == null ? directory : directory.resolve(Integer.toString(id)));
     settings.forEach(builder::config);
-    if (singleAddress != null) {
-      builder.port(Integer.parseInt(singleAddress.substring(singleAddress.lastIndexOf(':') + 1)));
+    if (single != null) {
+      single.giveTo(builder);
     }
     return builder;
   }
@@ -232,6 +234,7 @@ final class LocalNodes implements Nodes {
     }
     // The remaining nodes have no majority to hand over to, so they are killed.
     rest.parallelStream().forEach(MilenaNode::kill);
+    brokers.clear();
     onClose.accept(this);
   }
 }

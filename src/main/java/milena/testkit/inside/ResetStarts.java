@@ -61,8 +61,8 @@ final class ResetStarts {
           } else if (mayBeOld && isOutOfRange((FetchResponseData) response)) {
             AnswerFaults.discard(response);
             answer.complete(askAgain());
-          } else if (!answer.complete(response)) {
-            AnswerFaults.discard(response);
+          } else {
+            AnswerFaults.send(response, answer);
           }
         });
     return answer;

@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * What the kit keeps between runs of tests, a folder for each bundle: in {@code milena/test} of the
@@ -18,6 +20,12 @@ import java.util.Objects;
 final class Cache {
   /** A new folder replaces the one that wasn't used for longest. */
   private static final int FOLDERS_MAX = 4;
+
+  /** Begins the name of what is being written or deleted. */
+  private static final String UNFINISHED = "unfinished-";
+
+  /** After this time, what is unfinished belongs to a JVM that was killed. */
+  private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
   private Cache() {}
 
@@ -34,7 +42,7 @@ final class Cache {
     Path root = root();
     Path folder = root.resolve(name);
     if (!Files.isDirectory(folder)) {
-      Path fresh = Files.createTempDirectory(root, name + "-");
+      Path fresh = Files.createDirectory(unfinishedBeside(folder));
       try {
         filling.fill(fresh);
         // Fails if another JVM was quicker.
@@ -44,20 +52,41 @@ final class Cache {
       } finally {
         Folders.delete(fresh);
       }
-      dropOldest(root, name);
     }
     folder.toFile().setLastModified(System.currentTimeMillis());
+    try {
+      dropOldest(root);
+      dropAbandoned(root);
+    } catch (UncheckedIOException anotherJvmDoes) {
+      // The next run tries again.
+    }
     return folder;
   }
 
-  private static void dropOldest(Path root, String spared) {
-    try {
-      Arrays.stream(root.toFile().listFiles((any, name) -> !name.startsWith(spared)))
-          .sorted(Comparator.comparingLong(File::lastModified).reversed())
-          .skip(FOLDERS_MAX - 1)
-          .forEach(old -> Folders.delete(old.toPath()));
-    } catch (UncheckedIOException anotherJvmDoes) {
-      // The next new folder tries again.
+  /** A new name for work on a folder of the cache. A later run deletes what is left there. */
+  static Path unfinishedBeside(Path folder) {
+    return folder.resolveSibling(
+        UNFINISHED + Long.toHexString(ThreadLocalRandom.current().nextLong()));
+  }
+
+  private static void dropOldest(Path root) {
+    File[] folders = root.toFile().listFiles((any, name) -> !name.startsWith(UNFINISHED));
+    Arrays.sort(folders, Comparator.comparingLong(File::lastModified).reversed());
+    for (int i = FOLDERS_MAX; i < folders.length; i++) {
+      // A folder that is half deleted must not keep its name.
+      Path dropped = unfinishedBeside(folders[i].toPath());
+      if (folders[i].renameTo(dropped.toFile())) {
+        Folders.delete(dropped);
+      }
+    }
+  }
+
+  private static void dropAbandoned(Path root) {
+    long beforeMs = System.currentTimeMillis() - ABANDONED_AFTER.toMillis();
+    for (File each : root.toFile().listFiles((any, name) -> name.startsWith(UNFINISHED))) {
+      if (each.lastModified() < beforeMs) {
+        Folders.delete(each.toPath());
+      }
     }
   }
 

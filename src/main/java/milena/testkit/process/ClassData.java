@@ -29,7 +29,7 @@ final class ClassData {
     String jvm = System.getProperty("java.home") + " " + System.getProperty("java.vm.version");
     this.bundle = bundle;
     this.archive = bundle.cached().resolve(Integer.toHexString(jvm.hashCode()) + ".jsa");
-    this.classes = Path.of(archive + "." + ProcessHandle.current().pid());
+    this.classes = Cache.unfinishedBeside(bundle.cached());
     this.isMissing = Files.notExists(archive);
   }
 
@@ -62,7 +62,7 @@ final class ClassData {
   }
 
   private void makeBy(CountDownLatch exit) {
-    Path made = Path.of(classes + ".new");
+    Path made = Cache.unfinishedBeside(bundle.cached());
     try {
       exit.await(LISTED_WITHIN_S, TimeUnit.SECONDS);
       if (Files.notExists(archive) && dump(made)) {

@@ -21,6 +21,9 @@ import java.util.Optional;
  * <p>Java's serialization is safe here: both ends are the same release, and no third can write.
  */
 final class Pipe {
+  /** Begins each message. No text has this byte. */
+  private static final int MARK = 0;
+
   private final DataInputStream in;
   private final DataOutputStream out;
 
@@ -66,6 +69,7 @@ final class Pipe {
   void send(long callId, Object body) throws IOException {
     byte[] bytes = serialize(body);
     synchronized (out) {
+      out.write(MARK);
       out.writeLong(callId);
       out.writeInt(bytes.length);
       out.write(bytes);
@@ -79,6 +83,10 @@ final class Pipe {
    * @throws IOException when the other end is gone
    */
   Message receive() throws IOException {
+    // The JVM and its agents print to standard output, too, as when it crashes.
+    for (int next; (next = in.readUnsignedByte()) != MARK; ) {
+      System.err.write(next);
+    }
     long callId = in.readLong();
     byte[] bytes = new byte[in.readInt()];
     in.readFully(bytes);

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import milena.it.Await;
@@ -46,11 +47,15 @@ public class KitArtifactIT extends JUnitSuite {
     Await.until(
         "there is an archive",
         () -> {
-          File[] bundles = new File(HOME.getRoot(), "milena/test").listFiles();
+          File[] bundles = cache().listFiles(File::isDirectory);
           return bundles[0].list((folder, name) -> name.endsWith(".jsa")).length == 1;
         });
     first.getOutputStream().close();
     assertEquals(0, first.waitFor());
+  }
+
+  private static File cache() {
+    return new File(HOME.getRoot(), "milena/test");
   }
 
   private static Process start(File temporary) throws IOException {
@@ -165,6 +170,27 @@ public class KitArtifactIT extends JUnitSuite {
     assertAddress(ask(start(), "broker"));
 
     assertEquals(2, temporaryFiles().size());
+  }
+
+  @Test
+  public void theCacheLosesItsOldestBundleAndWhatKilledRunsHaveLeft() throws Exception {
+    List<String> old = List.of("oldest", "old-1", "old-2", "old-3", "unfinished-abandoned");
+    for (String name : old) {
+      File folder = new File(cache(), name);
+      assertTrue(folder.mkdir() && folder.setLastModified(1000L * (1 + old.indexOf(name))));
+    }
+    assertTrue(new File(cache(), "unfinished-now").mkdir());
+
+    assertAddress(ask(start(), "broker"));
+
+    assertEquals(
+        Set.of("old-1", "old-2", "old-3", "unfinished-now"),
+        Set.of(cache().list((any, name) -> !name.matches("\\p{XDigit}+"))));
+  }
+
+  @Test
+  public void theNodesJvmMayPrintToItsStandardOutput() throws Exception {
+    assertAddress(ask(start(), "broker with a GC log"));
   }
 
   @Test

@@ -34,6 +34,9 @@ final class Tester {
       case "broker":
         broker = DisposableBroker.with().topic("orders", 3).start();
         return broker.bootstrapServers();
+      case "broker with a GC log":
+        System.setProperty("milena.test.options", "-Xlog:gc");
+        return answer("broker");
       case "paused cluster":
         MilenaCluster cluster = MilenaCluster.builder().nodes(3).start();
         cluster.pauseNode(2);
