@@ -42,7 +42,7 @@ final class Tester {
         cluster.pauseNode(2);
         return cluster.bootstrapServers();
       case "address":
-        return broker.bootstrapServers();
+        return broker.node().bootstrapServers();
       case "close twice":
         broker.close();
         broker.close();
