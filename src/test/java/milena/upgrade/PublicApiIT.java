@@ -13,6 +13,8 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javassist.CtClass;
+import javassist.bytecode.AnnotationDefaultAttribute;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -41,7 +43,24 @@ public class PublicApiIT extends JUnitSuite {
     assertFalse("no class was compared", compared.isEmpty());
     List<JApiClass> broken = new ArrayList<>(compared);
     broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+    broken.removeIf(PublicApiIT::onlyGainedElementsWithDefaults);
     assertTrue(
         new StdoutOutputGenerator(options, new ArrayList<>(broken)).generate(), broken.isEmpty());
+  }
+
+  /** The library takes a new element of an annotation for a new abstract method. */
+  private static boolean onlyGainedElementsWithDefaults(JApiClass type) {
+    return type.isBinaryCompatible()
+        && type.getNewClass().filter(CtClass::isAnnotation).isPresent()
+        && type.getMethods().stream()
+            .filter(method -> !method.isSourceCompatible())
+            .allMatch(
+                method ->
+                    method.getOldMethod().isEmpty()
+                        && method
+                                .getNewMethod()
+                                .orElseThrow()
+                                .getAttribute(AnnotationDefaultAttribute.tag)
+                            != null);
   }
 }
