@@ -36,7 +36,8 @@
     <!-- `mvn install -DskipTests` makes only what other projects need: see the execution install-only. -->
     <maven.test.skip>${installOnly}</maven.test.skip>
     <spotless.skip>${installOnly}</spotless.skip>
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
+    <connect.version>4.3.1</connect.version>
     <jupiter.version>5.13.4</jupiter.version>
     <log4j.version>2.25.4</log4j.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -137,6 +138,12 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
+      <version>${kafka.version}</version>
+    </dependency>
+    <!-- What assignors of one's own implement. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-group-coordinator-api</artifactId>
       <version>${kafka.version}</version>
     </dependency>
     <!-- kafka-clients brings this version for run time only; its errors are caught by name. -->
@@ -514,17 +521,17 @@
           <dependency>
             <groupId>org.apache.kafka</groupId>
             <artifactId>connect-mirror</artifactId>
-            <version>${kafka.version}</version>
+            <version>${connect.version}</version>
           </dependency>
           <dependency>
             <groupId>org.apache.kafka</groupId>
             <artifactId>connect-basic-auth-extension</artifactId>
-            <version>${kafka.version}</version>
+            <version>${connect.version}</version>
           </dependency>
           <dependency>
             <groupId>org.apache.kafka</groupId>
             <artifactId>connect-file</artifactId>
-            <version>${kafka.version}</version>
+            <version>${connect.version}</version>
           </dependency>
           <dependency>
             <groupId>org.slf4j</groupId>

@@ -1,2 +1,2 @@
 #!/usr/bin/env bash
-exec "$(dirname "$(readlink -f "$0")")/milena" kafka-tool kafka.admin.ConfigCommand "$@"
+exec "$(dirname "$(readlink -f "$0")")/milena" kafka-tool org.apache.kafka.tools.ConfigCommand "$@"

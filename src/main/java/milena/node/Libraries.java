@@ -11,7 +11,7 @@ import java.util.Properties;
  */
 final class Libraries {
   /** Milena uses internal classes, which change with each minor version. */
-  static final String KAFKA = "4.3.1";
+  static final String KAFKA = "4.4.0";
 
   static final String NETTY = "4.2.22.Final";
 

@@ -3,7 +3,7 @@ package milena.quota;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.utils.Sanitizer;
+import org.apache.kafka.common.utils.internals.Sanitizer;
 
 /**
  * What the clients that share a limit have used lately.

@@ -3,8 +3,8 @@ package milena.quota;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import org.apache.kafka.common.utils.Sanitizer;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.Sanitizer;
 
 /**
  * A limit that applies to a client.

@@ -24,7 +24,7 @@ import milena.streams.link.ClientTls;
 import milena.streams.link.CurrentLink;
 import milena.streams.link.WrongPort;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.utils.KafkaThread;
+import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

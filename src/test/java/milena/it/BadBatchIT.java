@@ -24,7 +24,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.Checksums;
+import org.apache.kafka.common.utils.internals.Checksums;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.ClassRule;

@@ -143,14 +143,14 @@ public class ControllerPortIT extends JUnitSuite {
         .succeeded();
     tool(TOOLS + "FeatureCommand", at, "describe").printed("transaction.version");
     tool(
-            "kafka.admin.ConfigCommand",
+            "org.apache.kafka.tools.ConfigCommand",
             at,
             "--alter",
             "--broker-defaults",
             "--add-config",
             "log.retention.ms=77000")
         .succeeded();
-    tool("kafka.admin.ConfigCommand", at, "--describe", "--broker-defaults")
+    tool("org.apache.kafka.tools.ConfigCommand", at, "--describe", "--broker-defaults")
         .printed("log.retention.ms=77000");
     List<String> listing = new ArrayList<>(List.of("list-endpoints"));
     listing.addAll(at);
@@ -181,7 +181,7 @@ public class ControllerPortIT extends JUnitSuite {
     nodes.start(3);
     createThrough(3);
     tool(
-            "kafka.admin.ConfigCommand",
+            "org.apache.kafka.tools.ConfigCommand",
             at,
             "--alter",
             "--broker",

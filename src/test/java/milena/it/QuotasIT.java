@@ -28,7 +28,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Quotas that Kafka's tool sets, and Kafka's clients under them. */
 public class QuotasIT extends JUnitSuite {
-  private static final String CONFIGS = "kafka.admin.ConfigCommand";
+  private static final String CONFIGS = "org.apache.kafka.tools.ConfigCommand";
   private static final int BYTES_PER_SECOND = 100_000;
   private static final int RECORD_BYTES = 10_000;
   private static final int RECORDS = 50;

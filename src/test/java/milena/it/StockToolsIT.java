@@ -23,7 +23,7 @@ public class StockToolsIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 
   private static final String TOPICS = "org.apache.kafka.tools.TopicCommand";
-  private static final String CONFIGS = "kafka.admin.ConfigCommand";
+  private static final String CONFIGS = "org.apache.kafka.tools.ConfigCommand";
   private static final String GROUPS = "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand";
   private static final String CONSOLE_PRODUCER = "org.apache.kafka.tools.ConsoleProducer";
   private static final String CONSOLE_CONSUMER = "org.apache.kafka.tools.consumer.ConsoleConsumer";

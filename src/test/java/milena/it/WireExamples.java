@@ -217,10 +217,12 @@ final class WireExamples {
           var request =
               new DescribeProducersRequestData()
                   .setTopics(
-                      List.of(
-                          new DescribeProducersRequestData.TopicRequest()
-                              .setName(topic)
-                              .setPartitionIndexes(List.of(0))));
+                      new DescribeProducersRequestData.TopicRequestCollection(
+                          List.of(
+                                  new DescribeProducersRequestData.TopicRequest()
+                                      .setName(topic)
+                                      .setPartitionIndexes(List.of(0)))
+                              .iterator()));
           var response = client.call(DescribeProducersResponseData.class, request, version);
           var producers = response.topics().get(0).partitions().get(0).activeProducers();
           assertEquals(1, producers.size());

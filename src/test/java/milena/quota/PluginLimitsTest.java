@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import milena.common.config.ThrottleConfig.Windows;
-import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.apache.kafka.server.quota.ClientQuotaEntity;
@@ -97,11 +96,6 @@ public class PluginLimitsTest extends JUnitSuite {
 
     @Override
     public boolean quotaResetRequired(ClientQuotaType type) {
-      return false;
-    }
-
-    @Override
-    public boolean updateClusterMetadata(Cluster cluster) {
       return false;
     }
 

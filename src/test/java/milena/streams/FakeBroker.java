@@ -340,7 +340,7 @@ final class FakeBroker implements BrokerLink {
 
   private TxnOffsetCommitResponseData add(TxnOffsetCommitRequestData request) {
     Errors error =
-        request.generationId() != generation
+        request.generationIdOrMemberEpoch() != generation
             ? Errors.ILLEGAL_GENERATION
             : addPartition(
                 request.producerId(),

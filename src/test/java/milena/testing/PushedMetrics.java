@@ -1,14 +1,17 @@
 package milena.testing;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.MetricsReporter;
-import org.apache.kafka.common.telemetry.internals.ClientTelemetryUtils;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 
 /** A plug-in for Apache Kafka that takes the metrics of clients, for {@code metric.reporters}. */
 public final class PushedMetrics implements MetricsReporter, ClientTelemetryExporterProvider {
@@ -18,9 +21,15 @@ public final class PushedMetrics implements MetricsReporter, ClientTelemetryExpo
   @Override
   public ClientTelemetryExporter clientTelemetryExporter() {
     return (context, payload) ->
-        RECEIVED.add(
-            context.authorizableRequestContext().clientId()
-                + ClientTelemetryUtils.deserializeMetricsData(payload.data()));
+        RECEIVED.add(context.authorizableRequestContext().clientId() + parsed(payload.data()));
+  }
+
+  private static MetricsData parsed(ByteBuffer data) {
+    try {
+      return MetricsData.parseFrom(data);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

@@ -33,8 +33,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
-import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
  * Sends requests to brokers of the caller's choice, once each. Kafka's admin client picks brokers
@@ -55,6 +55,7 @@ public final class BrokerQuestions implements AutoCloseable {
     client =
         ClientUtils.createNetworkClient(
             config,
+            servers(),
             config.getString(AdminClientConfig.CLIENT_ID_CONFIG),
             metrics,
             "milena-cli",
@@ -70,6 +71,10 @@ public final class BrokerQuestions implements AutoCloseable {
             null);
   }
 
+  private List<String> servers() {
+    return config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
+  }
+
   /** The longest wait for an answer that the settings allow. */
   public int timeoutMs() {
     return config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
@@ -82,7 +87,9 @@ public final class BrokerQuestions implements AutoCloseable {
    */
   public Node first() {
     List<Node> nodes = new ArrayList<>();
-    for (InetSocketAddress address : ClientUtils.parseAndValidateAddresses(config)) {
+    for (InetSocketAddress address :
+        ClientUtils.parseAndValidateAddresses(
+            servers(), config.getString(AdminClientConfig.CLIENT_DNS_LOOKUP_CONFIG))) {
       nodes.add(new Node(-1 - nodes.size(), address.getHostString(), address.getPort()));
     }
     long endMs = System.currentTimeMillis() + timeoutMs();

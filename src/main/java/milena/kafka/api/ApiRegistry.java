@@ -66,7 +66,11 @@ public final class ApiRegistry {
 
   /** The highest version of an API that is served. */
   public static short maxVersion(ApiKeys api) {
-    return api.latestVersion(false);
+    return switch (api) {
+      case TXN_OFFSET_COMMIT -> 5;
+      case STREAMS_GROUP_HEARTBEAT -> 0;
+      default -> api.latestVersion(false);
+    };
   }
 
   /** Whether this version of a served API is served. */

@@ -16,7 +16,7 @@ import milena.metrics.Family.Bean;
 import milena.metrics.Metrics;
 import milena.metrics.Recent;
 import milena.metrics.Samples;
-import org.apache.kafka.common.utils.Sanitizer;
+import org.apache.kafka.common.utils.internals.Sanitizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,7 +6,7 @@ import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
-import org.apache.kafka.common.utils.AppInfoParser;
+import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 /** Shows what any node tells of itself: its version of Kafka, its start, and its metadata. */
 record NodeGauges(MetadataLog log, long startMs) implements Metrics.Source {

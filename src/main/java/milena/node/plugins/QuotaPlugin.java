@@ -57,6 +57,7 @@ public final class QuotaPlugin implements AutoCloseable {
   }
 
   /** Runs in the actor that publishes the metadata, which a plug-in's failure must not stop. */
+  @SuppressWarnings("removal") // Plug-ins of today need it, and Kafka 4.4 still calls it.
   private static void tell(ClientQuotaCallback plugin, Cluster cluster) {
     try {
       plugin.updateClusterMetadata(cluster);

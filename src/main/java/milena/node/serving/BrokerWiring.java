@@ -98,6 +98,8 @@ public final class BrokerWiring {
   public static Set<ApiKeys> announced(boolean takesMetrics) {
     Set<ApiKeys> keys = EnumSet.copyOf(ApiKeys.brokerApis());
     keys.remove(ApiKeys.API_VERSIONS);
+    keys.remove(ApiKeys.UNREGISTER_CONTROLLER);
+    keys.remove(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE);
     if (!takesMetrics) {
       keys.removeAll(TelemetryWiring.OPTIONAL);
     }

@@ -237,7 +237,7 @@ final class GroupOffsets {
         .setProducerEpoch(to.producer().producerEpoch())
         .setGroupId(settings.groupId().orElseThrow())
         .setMemberId(member == null ? "" : member.memberId())
-        .setGenerationId(member == null ? -1 : member.generation())
+        .setGenerationIdOrMemberEpoch(member == null ? -1 : member.generation())
         .setGroupInstanceId(settings.groupInstanceId().orElse(null))
         .setTopics(new ArrayList<>(topics.values()));
   }

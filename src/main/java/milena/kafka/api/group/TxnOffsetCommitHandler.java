@@ -122,7 +122,7 @@ record TxnOffsetCommitHandler(
         new CommitOffsets(
             request.memberId(),
             request.groupInstanceId(),
-            request.generationId(),
+            request.generationIdOrMemberEpoch(),
             -1,
             accepted.offsets(),
             false);

@@ -1,5 +1,6 @@
 package milena.kafka.api.telemetry;
 
+import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,8 +12,8 @@ import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.telemetry.internals.ClientTelemetryUtils;
 import org.apache.kafka.server.telemetry.ClientTelemetryContext;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryPayload;
@@ -108,10 +109,17 @@ public final class ClientMetrics implements ClientTelemetryExporter, Metrics.Sou
     }
   }
 
+  private static MetricsData parsed(ClientTelemetryPayload payload) {
+    try {
+      return MetricsData.parseFrom(payload.data());
+    } catch (IOException e) {
+      throw new KafkaException("The metrics can't be parsed.", e);
+    }
+  }
+
   @Override
   public void exportMetrics(ClientTelemetryContext context, ClientTelemetryPayload payload) {
-    Map<String, Double> values =
-        values(ClientTelemetryUtils.deserializeMetricsData(payload.data()));
+    Map<String, Double> values = values(parsed(payload));
     synchronized (this) {
       if (payload.isTerminating()) {
         clients.remove(payload.clientInstanceId());

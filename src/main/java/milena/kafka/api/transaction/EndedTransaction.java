@@ -1,5 +1,9 @@
 package milena.kafka.api.transaction;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -10,7 +14,6 @@ import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
-import org.apache.kafka.common.utils.CollectionUtils;
 
 /** A transaction whose outcome is fixed, and the partitions that the coordinator still lists. */
 final class EndedTransaction {
@@ -80,7 +83,8 @@ final class EndedTransaction {
             .setTransactionResult(metadata.state() == TransactionState.PREPARE_COMMIT)
             .setCoordinatorEpoch(coordinatorEpoch())
             .setTransactionVersion((byte) metadata.transactionVersion());
-    CollectionUtils.groupPartitionsByTopic(partitions)
+    partitions.stream()
+        .collect(groupingBy(TopicPartition::topic, mapping(TopicPartition::partition, toList())))
         .forEach(
             (topic, its) ->
                 marker

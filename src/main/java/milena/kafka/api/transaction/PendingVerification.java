@@ -1,5 +1,9 @@
 package milena.kafka.api.transaction;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +15,6 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitio
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
-import org.apache.kafka.common.utils.CollectionUtils;
 
 /** One transaction's part of an AddPartitionsToTxn request to another broker. */
 record PendingVerification(
@@ -31,7 +34,8 @@ record PendingVerification(
             .setProducerId(producer.producerId())
             .setProducerEpoch(producer.producerEpoch())
             .setVerifyOnly(mode == TransactionVerifier.Mode.VERIFY);
-    CollectionUtils.groupPartitionsByTopic(partitions)
+    partitions.stream()
+        .collect(groupingBy(TopicPartition::topic, mapping(TopicPartition::partition, toList())))
         .forEach(
             (topic, its) ->
                 request
