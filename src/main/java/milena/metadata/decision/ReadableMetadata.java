@@ -38,6 +38,9 @@ public final class ReadableMetadata {
   /** Releases that read this version also serve the newer group protocols. */
   public static final int WITH_GROUP_PROTOCOLS = 5;
 
+  /** Releases that read this version also know dead letters, and address ranges in access rules. */
+  public static final int WITH_KAFKA_4_4 = 6;
+
   /** The latest version that this release reads. */
   public static final int LATEST = EventCodec.LATEST_VERSION;
 

@@ -36,7 +36,7 @@ public final class EventCodec {
   public static final byte SECURITY_VERSION = 3;
 
   /** The latest version that this release reads. */
-  public static final byte LATEST_VERSION = 5;
+  public static final byte LATEST_VERSION = 6;
 
   private static final Map<Class<?>, Kind> BY_TYPE =
       EventKinds.ALL.stream().collect(Collectors.toMap(Kind::type, kind -> kind));
