@@ -23,8 +23,8 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * </pre>
  *
  * Attributes: bits 0-2 compression, 3 timestamp type, 4 transactional, 5 control, 6 the base
- * timestamp is the delete horizon. Because base offset and leader epoch lie outside of the
- * checksum, a leader assigns both without reading the records.
+ * timestamp is the delete horizon, 15 encrypted ({@link EncryptedBatch}). Because base offset and
+ * leader epoch lie outside of the checksum, a leader assigns both without reading the records.
  *
  * <p>Used by one thread at a time. The window keeps no reference to more than the last buffer.
  */
@@ -63,6 +63,7 @@ public final class RecordBatch {
   static final int TRANSACTIONAL_FLAG = 0x10;
   static final int CONTROL_FLAG = 0x20;
   static final int DELETE_HORIZON_FLAG = 0x40;
+  static final int ENCRYPTED_FLAG = 0x8000;
 
   private final CRC32C checksum = new CRC32C();
   private ByteBuffer source;
@@ -173,6 +174,16 @@ public final class RecordBatch {
   /** Whether this is a control batch, whose records consumers never see. */
   public boolean isControl() {
     return (attributes() & CONTROL_FLAG) != 0;
+  }
+
+  /** Whether the records are encrypted; only the header can be read then. */
+  public boolean isEncrypted() {
+    return (attributes() & ENCRYPTED_FLAG) != 0;
+  }
+
+  /** Whether the batch has records for consumers. Only such batches are ever encrypted. */
+  public boolean hasData() {
+    return !isControl() && recordCount() > 0;
   }
 
   /**

@@ -7,8 +7,10 @@
  * checksum. {@link milena.record.RecordBatches} steps through the whole batches of a buffer. {@link
  * milena.record.BatchValidator} is what a leader checks before it appends. Where records themselves
  * are wanted (coordinators, compaction, look-ups by time), {@link milena.record.RecordCursor} steps
- * through them, and {@link milena.record.BatchBuilder} makes new batches.
+ * through them, and {@link milena.record.BatchBuilder} makes new batches. {@link
+ * milena.record.EncryptedBatch} is the format of topics that name one of the node's {@link
+ * milena.record.Keys}.
  *
- * <p>All classes here belong to one thread at a time.
+ * <p>A class belongs to one thread at a time, unless it says otherwise.
  */
 package milena.record;

@@ -11,6 +11,7 @@ import milena.log.compaction.Compaction;
 import milena.log.compaction.CompactionLimits;
 import milena.metrics.ReplicaCounters;
 import milena.record.BatchValidator;
+import milena.record.KeySource;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * @param pace limits the speed of compactions
  * @param retention counts deleted segments for the log line
  * @param replication connects replicas to the fetchers and the controller
+ * @param keys for encrypted topics
  * @param counters what the replicas count
  * @param validators one per thread, since each keeps its codecs' buffers
  */
@@ -43,6 +45,7 @@ public record ReplicaHost(
     CompactionPace pace,
     RetentionTally retention,
     ReplicationServices replication,
+    KeySource keys,
     ReplicaCounters counters,
     ThreadLocal<BatchValidator> validators) {
 
@@ -65,7 +68,8 @@ public record ReplicaHost(
       Executor blocking,
       UpkeepSettings upkeep,
       Consumer<ReplicaDirectory> directoryFailed,
-      ReplicationServices replication) {
+      ReplicationServices replication,
+      KeySource keys) {
     this(
         brokerId,
         registry,
@@ -77,6 +81,7 @@ public record ReplicaHost(
         new CompactionPace(upkeep),
         new RetentionTally(),
         replication,
+        keys,
         new ReplicaCounters(),
         ThreadLocal.withInitial(BatchValidator::new));
   }

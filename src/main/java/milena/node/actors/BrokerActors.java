@@ -34,6 +34,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DiskWatch;
+import milena.record.KeySource;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -94,7 +95,8 @@ public final class BrokerActors {
             blocking,
             upkeep,
             this::onDirectoryFailed,
-            replication);
+            replication,
+            KeySource.NONE);
     this.replicas =
         PinnedShards.init(
             context.getSystem(),

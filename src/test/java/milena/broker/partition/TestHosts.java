@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.common.config.ConfigLayers;
+import milena.record.KeySource;
 
 /** Hosts for replicas without a node. */
 public final class TestHosts {
@@ -28,6 +29,7 @@ public final class TestHosts {
         blocking,
         defaults,
         directoryFailed,
-        new ReplicationServices(LAG_MAX_MS));
+        new ReplicationServices(LAG_MAX_MS),
+        KeySource.NONE);
   }
 }

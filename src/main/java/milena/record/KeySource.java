@@ -1,0 +1,19 @@
+package milena.record;
+
+/**
+ * Gives logs the node's keys, and hears of those that they miss. Any thread calls it, event loops
+ * too, and for every refused request: no method may block or log each call.
+ */
+public interface KeySource {
+  /** Of a node without keys, which tells nobody of missing ones. */
+  KeySource NONE = () -> Keys.NONE;
+
+  /** The keys as they are now. */
+  Keys keys();
+
+  /** A write or a compaction was refused: the key that the topic names is missing or erased. */
+  default void onMissing(String topic, String name) {}
+
+  /** A read or a compaction was refused: the key of a stored batch is missing. */
+  default void onMissing(String topic, KeyId id) {}
+}
