@@ -17,7 +17,7 @@ import milena.metadata.decision.ReadableMetadata;
 public final class ClusterCommands {
   private ClusterCommands() {}
 
-  /** Changes the levels of {@link FeatureLevels#GROUP_PROTOCOLS}. */
+  /** Changes all {@link FeatureLevels} but that of transactions. */
   public record ChangeGroupProtocols(
       Map<String, Short> levels, ActorRef<GroupProtocolsChanged> replyTo)
       implements DecidingCommand<GroupProtocolsChanged> {
@@ -37,7 +37,9 @@ public final class ClusterCommands {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_GROUP_PROTOCOLS;
+      return levels.entrySet().stream()
+          .mapToInt(each -> FeatureLevels.knownSince(each.getKey(), each.getValue()))
+          .reduce(ReadableMetadata.WITH_GROUP_PROTOCOLS, Math::max);
     }
   }
 

@@ -1,8 +1,5 @@
 package milena.common.config;
 
-import static milena.common.config.Setting.flag;
-import static milena.common.config.Setting.text;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,20 +9,32 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import milena.common.Outcome;
 import milena.common.config.Setting.Support;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The settings that a group can have for itself (a resource of type GROUP), with the defaults and
  * bounds that the broker sets. The broker's setting has the same name after {@code group.}.
  *
- * @param values the broker's value of each number that is in use, by the group's name for it
+ * @param values the broker's value of each setting that is in use, by the group's name for it
  * @param least the smallest value that a group may have
  * @param most the largest value that a group may have
  */
 public record GroupDefaults(
-    Map<String, Integer> values, Map<String, Integer> least, Map<String, Integer> most) {
+    Map<String, Object> values, Map<String, Integer> least, Map<String, Integer> most) {
+  /** Text: the topic for a share group's dead letters; empty for none. */
+  public static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+
+  /** A truth value: whether dead letters have the key and value of their records. */
+  public static final String DEAD_LETTER_COPIES = "errors.deadletterqueue.copy.record.enable";
+
+  /** Text: the name of a streams group's assignor; null for the broker's first. */
+  public static final String STREAMS_ASSIGNOR = "streams.assignor.name";
+
+  /** A list: the client tags that each member of a streams group should have. */
+  public static final String STREAMS_TAGS = "streams.rack.aware.assignment.tags";
+
   private static final String BROKER = "group.";
-  private static final String STANDBYS = "streams.num.standby.replicas";
   private static final List<String> KINDS = List.of("consumer", "share", "streams");
   private static final Map<String, Setting> TABLE = table();
 
@@ -42,26 +51,44 @@ public record GroupDefaults(
                 "share.record.lock.duration.ms",
                 "share.delivery.count.limit",
                 "share.partition.max.record.locks",
-                STANDBYS,
+                "streams.num.standby.replicas",
+                "streams.num.warmup.replicas",
+                "streams.acceptable.recovery.lag",
+                "streams.task.offset.interval.ms",
+                STREAMS_TAGS,
                 "streams.initial.rebalance.delay.ms"));
     for (String kind : KINDS) {
       inherited.add(kind + ".session.timeout.ms");
       inherited.add(kind + ".heartbeat.interval.ms");
       inherited.add(kind + ".assignment.interval.ms");
+      inherited.add(kind + ".assignor.offload.enable");
     }
     Stream<Setting> own =
         Stream.of(
-            text("share.auto.offset.reset", "latest")
+            Setting.text(DEAD_LETTER_TOPIC, "")
+                .valid(GroupDefaults::requireNotInternal)
+                .doc("The topic for records that a share group gives up on; empty for none."),
+            Setting.flag(DEAD_LETTER_COPIES, false)
+                .doc("Whether dead letters have the key and value of their records."),
+            Setting.text(STREAMS_ASSIGNOR, null)
+                .doc("The task assignor; default the first of group.streams.assignors."),
+            Setting.text("share.auto.offset.reset", "latest")
                 .valid(FirstOffset.VALID)
                 .doc("Where a share group begins: latest, earliest or by_duration:PnDTnHnMnS."),
-            text("share.isolation.level", "read_uncommitted")
+            Setting.text("share.isolation.level", "read_uncommitted")
                 .oneOf("read_committed", "read_uncommitted")
                 .doc("Whether a share group gets records of aborted transactions."),
-            flag("share.renew.acknowledge.enable", true)
+            Setting.flag("share.renew.acknowledge.enable", true)
                 .doc("Whether consumers of a share group may extend a record's lock."));
     return Setting.table(
         Stream.concat(
             own, inherited.stream().map(name -> BrokerSettings.find(BROKER + name).named(name))));
+  }
+
+  private static void requireNotInternal(String name, Object topic) {
+    if (((String) topic).startsWith("__")) {
+      throw new ConfigException(name, topic, "A dead-letter topic's name must not begin with __");
+    }
   }
 
   /** All settings of groups, sorted by name. */
@@ -84,13 +111,13 @@ public record GroupDefaults(
   }
 
   private static GroupDefaults of(ConfigLayers layers, Predicate<Setting> isWanted) {
-    Map<String, Integer> values = new HashMap<>();
+    Map<String, Object> values = new HashMap<>();
     Map<String, Integer> least = new HashMap<>();
     Map<String, Integer> most = new HashMap<>();
     for (Setting setting : all()) {
       String name = setting.name();
       if (brokerName(name) != null && isWanted.test(setting)) {
-        values.put(name, layers.integer(brokerName(name)));
+        values.put(name, layers.value(brokerName(name)));
         putBound(name, "min", layers, least);
         putBound(name, "max", layers, most);
       }
@@ -100,8 +127,7 @@ public record GroupDefaults(
 
   private static void putBound(
       String name, String bound, ConfigLayers layers, Map<String, Integer> bounds) {
-    String rest =
-        name.equals(STANDBYS) ? "standby.replicas" : name.substring(name.indexOf('.') + 1);
+    String rest = name.substring(name.indexOf('.') + 1).replace("num.", "");
     String ofBroker = BROKER + name.substring(0, name.indexOf('.')) + "." + bound + "." + rest;
     if (BrokerSettings.find(ofBroker) != null) {
       bounds.put(name, layers.integer(ofBroker));
@@ -115,26 +141,51 @@ public record GroupDefaults(
    * @param ofGroup the group's own settings
    */
   public int inForce(String name, Map<String, String> ofGroup) {
-    String own = ofGroup.get(name);
-    if (own == null || !ConfigLayers.parses(find(name), own)) {
-      return values.get(name);
-    }
-    int value = ((Number) find(name).parse(own)).intValue();
+    int value = (Integer) value(name, ofGroup);
     int bounded = Math.min(value, most.getOrDefault(name, value));
     return Math.max(bounded, least.getOrDefault(name, bounded));
+  }
+
+  /** The text in force for a group with these settings of its own; null if there is none. */
+  public String text(String name, Map<String, String> ofGroup) {
+    return (String) value(name, ofGroup);
+  }
+
+  /** The truth value in force for a group with these settings of its own. */
+  public boolean flag(String name, Map<String, String> ofGroup) {
+    return (Boolean) value(name, ofGroup);
+  }
+
+  /** The list in force for a group with these settings of its own. */
+  public List<String> list(String name, Map<String, String> ofGroup) {
+    return ((List<?>) value(name, ofGroup)).stream().map(String.class::cast).toList();
+  }
+
+  private Object value(String name, Map<String, String> ofGroup) {
+    Setting setting = find(name);
+    String own = ofGroup.get(name);
+    return own != null && ConfigLayers.parses(setting, own)
+        ? setting.parse(own)
+        : values.getOrDefault(name, setting.defaultValue());
   }
 
   /**
    * Validates the settings of a group, with Kafka's error codes.
    *
+   * @param changed those of the settings that are new; the others may be of a later release, or
+   *     from a time with other bounds
    * @param broker for the defaults and bounds
    */
-  static Outcome validate(String group, Map<String, String> settings, ConfigLayers broker) {
+  static Outcome validate(
+      String group,
+      Map<String, String> settings,
+      Map<String, String> changed,
+      ConfigLayers broker) {
     if (group.isEmpty()) {
       return Outcome.of(Errors.INVALID_REQUEST, "Default group resources are not allowed.");
     }
     GroupDefaults defaults = of(broker, setting -> true);
-    for (Map.Entry<String, String> each : settings.entrySet()) {
+    for (Map.Entry<String, String> each : changed.entrySet()) {
       Setting setting = find(each.getKey());
       if (setting == null) {
         return invalid("Unknown group config name: " + each.getKey());
@@ -148,6 +199,10 @@ public record GroupDefaults(
         return outcome;
       }
     }
+    String tags = changed.getOrDefault(STREAMS_TAGS, "");
+    if (!tags.isBlank() && tags.split(",").length > defaults.list(STREAMS_TAGS, changed).size()) {
+      return invalid(STREAMS_TAGS + " must not name a tag twice");
+    }
     for (String kind : KINDS) {
       String session = kind + ".session.timeout.ms";
       String heartbeat = kind + ".heartbeat.interval.ms";
@@ -160,10 +215,9 @@ public record GroupDefaults(
 
   private Outcome checkBounds(Setting setting, String text) {
     String name = setting.name();
-    if (!values.containsKey(name)) {
+    if (!(setting.parse(text) instanceof Integer value)) {
       return Outcome.SUCCESS;
     }
-    int value = ((Number) setting.parse(text)).intValue();
     if (value < least.getOrDefault(name, value)) {
       return invalid(name + " must be at least " + least.get(name) + " on this cluster");
     }

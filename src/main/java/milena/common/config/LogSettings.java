@@ -13,6 +13,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 
 /** Defaults and maintenance of logs, and defaults of new topics. */
 final class LogSettings {
+  private static final int LONGEST_ARRAY = Integer.MAX_VALUE - 8;
 
   private LogSettings() {}
 
@@ -32,6 +33,10 @@ final class LogSettings {
             .atLeast(0)
             .clusterWide()
             .doc("The largest accepted record batch, after compression."),
+        integer("max.decompressed.message.bytes", LONGEST_ARRAY)
+            .between(1, LONGEST_ARRAY)
+            .clusterWide()
+            .doc("The largest accepted record in a compressed batch, after decompression."),
         text("compression.type", "producer")
             .oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer")
             .clusterWide()

@@ -1,12 +1,16 @@
 package milena.common.config;
 
+import static milena.common.config.Setting.flag;
 import static milena.common.config.Setting.integer;
 import static milena.common.config.Setting.list;
 import static milena.common.config.Setting.text;
+import static milena.common.config.Setting.type;
+import static milena.common.config.Setting.wide;
 
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.CaseInsensitiveValidString;
+import org.apache.kafka.common.config.ConfigDef.ValidList;
 
 /** The newer group protocols: consumer, share and streams. */
 final class NewGroupSettings {
@@ -18,8 +22,10 @@ final class NewGroupSettings {
             consumer(),
             intervals("share"),
             share(),
+            deadLetters(),
             intervals("streams"),
-            streams())
+            streams(),
+            warmUps())
         .flatMap(List::stream)
         .toList();
   }
@@ -44,7 +50,12 @@ final class NewGroupSettings {
             .doc("The smallest value that a group may set it to."),
         integer(group + "max.assignment.interval.ms", 15_000)
             .atLeast(0)
-            .doc("The largest value that a group may set it to."));
+            .doc("The largest value that a group may set it to."),
+        flag(group + "assignor.offload.enable", true)
+            .clusterWide()
+            .internal()
+            .idle("each group with members has an actor of its own")
+            .doc("Whether assignments" + of + " are computed in the background."));
   }
 
   private static List<Setting> consumer() {
@@ -112,8 +123,32 @@ final class NewGroupSettings {
             .doc("The plug-in that stores share groups' state."));
   }
 
+  private static List<Setting> deadLetters() {
+    return List.of(
+        flag("errors.deadletterqueue.auto.create.topics.enable", false)
+            .clusterWide()
+            .doc("Whether a missing dead-letter topic is created."),
+        text("errors.deadletterqueue.topic.name.prefix", "dlq.")
+            .clusterWide()
+            .doc("What the names of dead-letter topics must begin with; empty allows all."),
+        text(
+                "group.share.dlq.manager.class.name",
+                "org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager")
+            .internal()
+            .idle("the broker writes them itself")
+            .doc("The plug-in that writes dead letters."));
+  }
+
   private static List<Setting> streams() {
     return List.of(
+        list("group.streams.assignors", "sticky")
+            .filled()
+            .doc("The task assignors, by name or class; the first is the default."),
+        list("group.streams.rack.aware.assignment.tags")
+            .valid(ValidList.anyNonDuplicateValues(true, false))
+            .doc("The client tags that each member of a streams group should have."),
+        type("group.streams.topology.description.plugin.class", null)
+            .doc("The plug-in that stores the descriptions of topologies."),
         positive("group.streams.max.size", Integer.MAX_VALUE, "The most members."),
         integer("group.streams.num.standby.replicas", 0)
             .atLeast(0)
@@ -124,6 +159,27 @@ final class NewGroupSettings {
         integer("group.streams.initial.rebalance.delay.ms", 3000)
             .atLeast(0)
             .doc("How long an empty streams group waits for more members to join."));
+  }
+
+  private static List<Setting> warmUps() {
+    return Stream.of(
+            wide("group.streams.acceptable.recovery.lag", 10_000L)
+                .atLeast(0)
+                .doc("How many records a task may be behind to count as warmed up."),
+            integer("group.streams.num.warmup.replicas", 2)
+                .atLeast(0)
+                .doc("How many tasks of a group warm up at a time."),
+            integer("group.streams.max.warmup.replicas", 20)
+                .atLeast(0)
+                .doc("The largest value that a group may set it to."),
+            positive(
+                "group.streams.task.offset.interval.ms",
+                60_000,
+                "How often members report their tasks' offsets."),
+            positive(
+                "group.streams.min.task.offset.interval.ms", 15_000, "The shortest such interval."))
+        .map(setting -> setting.internal().idle("no assignor warms tasks up"))
+        .toList();
   }
 
   private static Setting positive(String name, int defaultValue, String doc) {

@@ -89,6 +89,10 @@ final class SaslSettings {
         text(oauth + "sub.claim.name", "sub").doc("The claim that holds the subject."),
         list(oauth + "expected.audience").doc("The audiences that a token may be for."),
         text(oauth + "expected.issuer", null).doc("Who must have issued a token."),
+        flag(oauth + "allow.unverified.audience", false)
+            .doc("Whether tokens may be accepted without an expected audience."),
+        flag(oauth + "allow.unverified.issuer", false)
+            .doc("Whether tokens may be accepted without an expected issuer."),
         integer(oauth + "clock.skew.seconds", 30).doc("How far clocks may differ."),
         text(oauth + "jwks.endpoint.url", null).doc("Where the issuer's keys are found."),
         wide(oauth + "jwks.endpoint.refresh.ms", 3_600_000L).doc("How often they are read."),

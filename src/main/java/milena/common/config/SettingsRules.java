@@ -47,7 +47,10 @@ public record SettingsRules(BrokerConfig node) implements ConfigRules {
       case CLIENT_METRICS -> ClientMetricsConfig.validate(resource.name(), settings);
       case GROUP ->
           GroupDefaults.validate(
-              resource.name(), settings, node.layers().with(stored.apply(EVERY_BROKER), Map.of()));
+              resource.name(),
+              settings,
+              changed,
+              node.layers().with(stored.apply(EVERY_BROKER), Map.of()));
       default ->
           Outcome.of(
               Errors.INVALID_REQUEST,

@@ -121,6 +121,14 @@ final class TieringSettings {
             .atLeast(1)
             .clusterWide()
             .doc("How long an offset look-up waits for the store."),
+        wide("log.remote.copy.lag.ms", 0L)
+            .atLeast(-1)
+            .clusterWide()
+            .doc("How old a segment must be before it is copied."),
+        wide("log.remote.copy.lag.bytes", -1L)
+            .atLeast(-1)
+            .clusterWide()
+            .doc("How many bytes must follow a segment before it is copied."),
         wide("log.local.retention.ms", -2L)
             .atLeast(-2)
             .clusterWide()

@@ -150,6 +150,7 @@ public final class TopicSettings {
     inherit(table, "retention.bytes", "log.retention.bytes");
     put(table, wide("retention.ms", 168 * HOUR).atLeast(-1), "log.retention.ms");
     inherit(table, "max.message.bytes", "message.max.bytes");
+    same(table, "max.decompressed.message.bytes");
     inherit(table, "delete.retention.ms", "log.cleaner.delete.retention.ms");
     inherit(table, "file.delete.delay.ms", "log.segment.delete.delay.ms");
     inherit(table, "min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio");
@@ -161,6 +162,8 @@ public final class TopicSettings {
     inherit(table, "message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms");
     inherit(table, "local.retention.ms", "log.local.retention.ms");
     inherit(table, "local.retention.bytes", "log.local.retention.bytes");
+    inherit(table, "remote.copy.lag.ms", "log.remote.copy.lag.ms");
+    inherit(table, "remote.copy.lag.bytes", "log.remote.copy.lag.bytes");
     List<Setting> topicsOnly =
         List.of(
             list(ThrottledReplicas.LEADERS)
@@ -169,6 +172,8 @@ public final class TopicSettings {
             list(ThrottledReplicas.FOLLOWERS)
                 .valid(REPLICAS)
                 .doc("Replicas whose replication is slowed down on the follower's side."),
+            flag("errors.deadletterqueue.group.enable", false)
+                .doc("Whether share groups may write their dead letters to the topic."),
             flag("remote.storage.enable", false)
                 .refused(TIERED)
                 .doc("Whether the topic's old segments move to a remote store."),

@@ -18,7 +18,7 @@ public record ServedFeatures(List<Feature> features, long finalizedEpoch) {
     features = List.copyOf(features);
   }
 
-  /** The features of Kafka 4.3 that Milena serves, as of this image. */
+  /** The features of Kafka 4.4 that Milena serves, as of this image. */
   public static ServedFeatures of(ClusterImage image) {
     List<Feature> features = new ArrayList<>();
     FeatureLevels.GROUP_PROTOCOLS.forEach(
@@ -27,7 +27,11 @@ public record ServedFeatures(List<Feature> features, long finalizedEpoch) {
                 new Feature(name, (short) 0, newest, FeatureLevels.groupProtocol(image, name))));
     features.addAll(
         List.of(
-            new Feature("metadata.version", (short) 7, (short) 30, (short) 30),
+            new Feature(
+                FeatureLevels.METADATA_VERSION,
+                (short) 7,
+                FeatureLevels.NEWEST_METADATA_VERSION,
+                FeatureLevels.metadataVersion(image)),
             new Feature(
                 FeatureLevels.KRAFT_VERSION,
                 (short) 0,
@@ -42,9 +46,13 @@ public record ServedFeatures(List<Feature> features, long finalizedEpoch) {
     return new ServedFeatures(features, image.lastSequence());
   }
 
-  /** The features of a node that has no image yet. */
+  /** The features of a node that has no image yet: it knows no level that is in force. */
   static ServedFeatures ofStartingNode() {
-    return new ServedFeatures(of(ClusterImage.EMPTY).features(), -1);
+    return new ServedFeatures(
+        of(ClusterImage.EMPTY).features().stream()
+            .map(each -> new Feature(each.name(), each.minVersion(), each.maxVersion(), (short) 0))
+            .toList(),
+        -1);
   }
 
   /**

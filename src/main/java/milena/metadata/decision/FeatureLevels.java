@@ -14,11 +14,12 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The levels of features that operators may change: {@code transaction.version} (KIP-890), which
- * tells clients how to use transactions, and those of the newer group protocols. They are stored as
- * settings of resources that no API reaches, so that earlier releases can read the metadata.
+ * tells clients how to use transactions, {@code metadata.version}, and those of the newer group
+ * protocols. They are stored as settings of resources that no API reaches, so that earlier releases
+ * can read the metadata.
  *
- * <p>The group protocols are on in a new cluster. Elsewhere they are off until an operator raises
- * the level, which takes nodes that all know them.
+ * <p>A new cluster has the newest levels. Elsewhere an operator raises them, which takes nodes that
+ * all know them.
  */
 public final class FeatureLevels {
   public static final String TRANSACTION_VERSION = "transaction.version";
@@ -43,7 +44,7 @@ public final class FeatureLevels {
       Collections.unmodifiableMap(
           new TreeMap<>(
               Map.of(
-                  GROUP_VERSION, (short) 1, SHARE_VERSION, (short) 1, STREAMS_VERSION, (short) 1)));
+                  GROUP_VERSION, (short) 1, SHARE_VERSION, (short) 2, STREAMS_VERSION, (short) 1)));
 
   /** Apart from the other, which controllers of earlier releases replace. */
   private static final ConfigResource STORED_PROTOCOLS =
@@ -54,12 +55,34 @@ public final class FeatureLevels {
    */
   public static final String KRAFT_VERSION = "kraft.version";
 
+  /** Tells which release of Kafka the cluster behaves like. */
+  public static final String METADATA_VERSION = "metadata.version";
+
+  /** The last level of Kafka 4.3. No cluster has a lower one. */
+  public static final short METADATA_OF_4_3 = 30;
+
+  /** The {@link #METADATA_VERSION} from which access rules may name address ranges. */
+  public static final short WITH_ADDRESS_RANGES = 32;
+
+  /** The {@link #METADATA_VERSION} from which controllers can be unregistered. */
+  public static final short WITH_UNREGISTERED_CONTROLLERS = 33;
+
+  /** The last level of Kafka 4.4. */
+  public static final short NEWEST_METADATA_VERSION = 33;
+
+  /**
+   * The highest levels that nodes know which don't read {@link ReadableMetadata#WITH_KAFKA_4_4}.
+   */
+  private static final Map<String, Short> OF_4_3 =
+      Map.of(METADATA_VERSION, METADATA_OF_4_3, SHARE_VERSION, (short) 1);
+
   private FeatureLevels() {}
 
   /** Gives a new cluster these levels, or the newest where one is higher. Missing ones are 0. */
   public static List<MetadataEvent> founding(Map<String, Short> levels) {
     Map<String, Short> newest = new HashMap<>(GROUP_PROTOCOLS);
     newest.put(KRAFT_VERSION, (short) 1);
+    newest.put(METADATA_VERSION, NEWEST_METADATA_VERSION);
     Map<String, String> stored = new HashMap<>();
     newest.forEach(
         (feature, most) -> stored.put(feature, Short.toString(atMost(levels, feature, most))));
@@ -91,21 +114,45 @@ public final class FeatureLevels {
     return delta.propose(Outcome.SUCCESS);
   }
 
-  /** The level of one of the {@link #GROUP_PROTOCOLS}, or of {@link #KRAFT_VERSION}. */
+  /** The level of a feature other than {@link #TRANSACTION_VERSION}. */
   public static short groupProtocol(ClusterImage image, String feature) {
-    return Short.parseShort(image.config(STORED_PROTOCOLS).getOrDefault(feature, "0"));
+    short stored = Short.parseShort(image.config(STORED_PROTOCOLS).getOrDefault(feature, "0"));
+    return feature.equals(METADATA_VERSION) ? (short) Math.max(METADATA_OF_4_3, stored) : stored;
   }
 
-  /** Changes levels of {@link #GROUP_PROTOCOLS}, which have been checked before. */
+  public static short metadataVersion(ClusterImage image) {
+    return groupProtocol(image, METADATA_VERSION);
+  }
+
+  /** Whether share groups may have dead letters, and store the state that goes with them. */
+  public static boolean allowsDeadLetters(ClusterImage image) {
+    return isOf44(SHARE_VERSION, groupProtocol(image, SHARE_VERSION));
+  }
+
+  /** The version of the metadata that a node reads if it knows this level. */
+  public static int knownSince(String feature, short level) {
+    return isOf44(feature, level)
+        ? ReadableMetadata.WITH_KAFKA_4_4
+        : ReadableMetadata.WITH_GROUP_PROTOCOLS;
+  }
+
+  private static boolean isOf44(String feature, short level) {
+    return level > OF_4_3.getOrDefault(feature, Short.MAX_VALUE);
+  }
+
+  /**
+   * Changes levels other than {@link #TRANSACTION_VERSION}, which have been checked before. Refuses
+   * to raise one that a node doesn't know.
+   */
   public static Proposal<Outcome> changeGroupProtocols(
       ClusterImage image, Map<String, Short> levels) {
-    boolean isRaised =
+    int needed =
         levels.entrySet().stream()
-            .anyMatch(each -> each.getValue() > groupProtocol(image, each.getKey()));
-    Outcome known =
-        isRaised
-            ? ReadableMetadata.check(image, ReadableMetadata.WITH_GROUP_PROTOCOLS)
-            : Outcome.SUCCESS;
+            .filter(each -> each.getValue() > groupProtocol(image, each.getKey()))
+            .mapToInt(each -> knownSince(each.getKey(), each.getValue()))
+            .max()
+            .orElse(ReadableMetadata.OLDEST);
+    Outcome known = ReadableMetadata.check(image, needed);
     if (!known.ok()) {
       return Proposal.reply(known);
     }
@@ -116,10 +163,23 @@ public final class FeatureLevels {
     return delta.propose(Outcome.SUCCESS);
   }
 
-  /** Turns on all group protocols, in a cluster that begins. */
+  /**
+   * Returns to the levels of Kafka 4.3, since a node has come that knows no others. A new cluster
+   * can't tell beforehand of which releases its nodes will be.
+   */
+  static void admitEarlierRelease(MetadataDelta delta) {
+    Map<String, String> stored = new HashMap<>(delta.image().config(STORED_PROTOCOLS));
+    stored.replaceAll(
+        (feature, level) ->
+            isOf44(feature, Short.parseShort(level)) ? OF_4_3.get(feature).toString() : level);
+    delta.replaceConfig(STORED_PROTOCOLS, stored);
+  }
+
+  /** Gives a cluster that begins all group protocols, and the newest {@link #METADATA_VERSION}. */
   public static MetadataEvent withGroupProtocols() {
     Map<String, String> newest = new HashMap<>();
     GROUP_PROTOCOLS.forEach((feature, level) -> newest.put(feature, level.toString()));
+    newest.put(METADATA_VERSION, Short.toString(NEWEST_METADATA_VERSION));
     return new ClusterEvent.ConfigsReplaced(STORED_PROTOCOLS, newest);
   }
 }

@@ -62,6 +62,9 @@ public final class MembershipDecisions {
     if (!now.equals(known)) {
       delta.add(new MemberEvent.NodePresent(now));
     }
+    if (metadataVersion < ReadableMetadata.WITH_KAFKA_4_4) {
+      FeatureLevels.admitEarlierRelease(delta);
+    }
     ReadableMetadata.announced(delta, node, metadataVersion);
     nameSeed(delta);
     return delta.propose(Outcome.SUCCESS);

@@ -95,6 +95,15 @@ public class SettingsTablesTest extends JUnitSuite {
   }
 
   @Test
+  public void groupSettingsAreThoseOfKafka() throws IOException {
+    assertEquals(
+        rows("G").stream().map(kafka -> line(kafka[1], kafka[2], kafka[3]) + kafka[7]).toList(),
+        GroupDefaults.all().stream()
+            .map(setting -> line(setting) + (setting.hidden() ? "internal" : ""))
+            .toList());
+  }
+
+  @Test
   public void everySettingIsDocumented() {
     List<Setting> all = new ArrayList<>(BrokerSettings.all());
     TopicSettings.all().forEach(entry -> all.add(entry.setting()));
@@ -139,7 +148,7 @@ public class SettingsTablesTest extends JUnitSuite {
     try (BufferedReader lines =
         new BufferedReader(
             new InputStreamReader(
-                SettingsTablesTest.class.getResourceAsStream("kafka-4.3.1-settings.txt"),
+                SettingsTablesTest.class.getResourceAsStream("kafka-4.4.0-settings.txt"),
                 StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.startsWith(kind + "|")) {

@@ -11,6 +11,7 @@ import milena.common.Outcome;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
@@ -56,5 +57,24 @@ public class FeatureLevelsTest extends JUnitSuite {
         FeatureLevels.changeGroupProtocols(fresh.apply(new BrokerRegistered(broker)), off)
             .events()
             .size());
+  }
+
+  @Test
+  public void aNodeOfAnEarlierReleaseTakesTheClusterBackToTheLevelsThatItKnows() {
+    ClusterImage image = ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols());
+    image = announce(image, 1, ReadableMetadata.WITH_KAFKA_4_4);
+    assertEquals(33, FeatureLevels.metadataVersion(image));
+    assertTrue(FeatureLevels.allowsDeadLetters(image));
+    for (int version : List.of(ReadableMetadata.WITH_GROUP_PROTOCOLS, ReadableMetadata.LATEST)) {
+      image = announce(image, 2, version);
+      assertEquals(30, FeatureLevels.metadataVersion(image));
+      assertEquals(1, FeatureLevels.groupProtocol(image, FeatureLevels.SHARE_VERSION));
+    }
+  }
+
+  private static ClusterImage announce(ClusterImage image, int nodeId, int version) {
+    MemberNode node = new MemberNode(nodeId, "localhost", 9093, 10L * nodeId + version, false);
+    return image.applyAll(
+        MembershipDecisions.announce(image, node, version, NodeSessions.Claim.GRANTED).events());
   }
 }

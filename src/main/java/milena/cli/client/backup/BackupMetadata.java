@@ -108,13 +108,18 @@ record BackupMetadata(
     return extents;
   }
 
-  /** Which of the newer group protocols are on. */
+  /** The levels of the metadata and of the newer group protocols. */
   private static List<MetadataEvent> groupProtocols(Admin admin) {
     Map<String, Short> levels = new HashMap<>();
     await(admin.describeFeatures().featureMetadata())
         .finalizedFeatures()
         .forEach((feature, range) -> levels.put(feature, range.maxVersionLevel()));
-    levels.keySet().retainAll(FeatureLevels.GROUP_PROTOCOLS.keySet());
+    levels
+        .keySet()
+        .removeIf(
+            feature ->
+                !FeatureLevels.GROUP_PROTOCOLS.containsKey(feature)
+                    && !feature.equals(FeatureLevels.METADATA_VERSION));
     return FeatureLevels.changeGroupProtocols(ClusterImage.EMPTY, levels).events();
   }
 

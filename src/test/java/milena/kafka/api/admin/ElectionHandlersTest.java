@@ -1,6 +1,7 @@
 package milena.kafka.api.admin;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import akka.actor.testkit.typed.javadsl.TestKitJunitResource;
@@ -12,6 +13,7 @@ import milena.metadata.ClusterEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -171,7 +173,7 @@ public class ElectionHandlersTest extends JUnitSuite {
     for (int version = 0; version <= 2; version++) {
       assertEquals(Errors.NONE, updated(version, "metadata.version", 30));
       assertEquals(Errors.INVALID_UPDATE_VERSION, updated(version, "metadata.version", 29));
-      assertEquals(Errors.INVALID_UPDATE_VERSION, updated(version, "metadata.version", 31));
+      assertEquals(Errors.INVALID_UPDATE_VERSION, updated(version, "metadata.version", 34));
       assertEquals(
           Errors.INVALID_UPDATE_VERSION, updated(version, "eligible.leader.replicas.version", 0));
     }
@@ -195,18 +197,18 @@ public class ElectionHandlersTest extends JUnitSuite {
   }
 
   /** Without this, a node counts as one of an earlier release. */
-  private void allNodesKnowGroupProtocols() {
+  private void allNodesRead(int version) {
     for (int node = 1; node <= 3; node++) {
       admin.images.apply(
           new ClusterEvent.ConfigsReplaced(
               new ConfigResource(ConfigResource.Type.UNKNOWN, "node-" + node),
-              Map.of("metadata.version", "5", "run", "1")));
+              Map.of("metadata.version", Integer.toString(version), "run", "1")));
     }
   }
 
   @Test
   public void anOperatorTurnsGroupProtocolsOnAndOff() {
-    allNodesKnowGroupProtocols();
+    allNodesRead(ReadableMetadata.WITH_GROUP_PROTOCOLS);
     assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, "group.version", 2));
     assertEquals(Errors.NONE, updated(2, "group.version", 1));
     assertEquals(
@@ -214,6 +216,31 @@ public class ElectionHandlersTest extends JUnitSuite {
     assertEquals(Errors.NONE, updated(2, downgrade(2, "group.version", 0)));
     assertEquals(
         0, FeatureLevels.groupProtocol(admin.images.current(), FeatureLevels.GROUP_VERSION));
+  }
+
+  @Test
+  public void theLevelsOfKafka44WaitUntilAllNodesKnowThem() {
+    allNodesRead(ReadableMetadata.WITH_GROUP_PROTOCOLS);
+    assertEquals(Errors.NONE, updated(2, "share.version", 1));
+    assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, "share.version", 2));
+    assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, "metadata.version", 33));
+    allNodesRead(ReadableMetadata.WITH_KAFKA_4_4);
+    assertFalse(FeatureLevels.allowsDeadLetters(admin.images.current()));
+    assertEquals(30, FeatureLevels.metadataVersion(admin.images.current()));
+    assertEquals(Errors.NONE, updated(2, "share.version", 2));
+    assertEquals(Errors.NONE, updated(2, "metadata.version", 33));
+    assertTrue(FeatureLevels.allowsDeadLetters(admin.images.current()));
+    assertEquals(33, FeatureLevels.metadataVersion(admin.images.current()));
+  }
+
+  @Test
+  public void theMetadataVersionGoesDownOnlyWhereNothingCanBeLost() {
+    allNodesRead(ReadableMetadata.WITH_KAFKA_4_4);
+    assertEquals(Errors.NONE, updated(2, "metadata.version", 31));
+    assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, downgrade(2, "metadata.version", 29)));
+    assertEquals(Errors.NONE, updated(2, downgrade(2, "metadata.version", 30)));
+    assertEquals(Errors.NONE, updated(2, "metadata.version", 33));
+    assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, downgrade(2, "metadata.version", 32)));
   }
 
   private static FeatureUpdateKey downgrade(int version, String feature, int level) {
@@ -225,7 +252,7 @@ public class ElectionHandlersTest extends JUnitSuite {
   /** The request of {@code kafka-features upgrade --release-version 4.3}. */
   @Test
   public void theCurrentReleaseCanBeSetAsAWhole() {
-    allNodesKnowGroupProtocols();
+    allNodesRead(ReadableMetadata.WITH_GROUP_PROTOCOLS);
     FeatureUpdateKeyCollection updates = new FeatureUpdateKeyCollection();
     Map.of(
             "metadata.version", 30,

@@ -1,7 +1,6 @@
 package milena.kafka.api.admin.cluster;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +16,7 @@ import milena.kafka.api.ServedFeatures.Feature;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
@@ -28,12 +28,11 @@ import org.apache.kafka.common.protocol.Errors;
  * levels are fixed by Milena's version, so only the current one can be set.
  *
  * <p>{@code kafka-features upgrade --release-version} sends all features of a release in one
- * request. If that is the current release, unsupported features are ignored, because one error
- * would fail the whole request.
+ * request. If that release is served, unsupported features are ignored, because one error would
+ * fail the whole request.
  */
 record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerClient controller)
     implements ApiHandler<UpdateFeaturesRequestData> {
-  private static final String METADATA_VERSION = "metadata.version";
   private static final byte UPGRADE_ONLY = 1;
   private static final byte UNSAFE_DOWNGRADE = 3;
   private static final short ALL_OR_NONE = 2;
@@ -42,14 +41,14 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
   public CompletionStage<UpdateFeaturesResponseData> handle(
       RequestContext context, UpdateFeaturesRequestData request) {
     UpdateFeaturesResponseData response = new UpdateFeaturesResponseData();
-    List<Feature> features = ServedFeatures.of(images.current()).features();
-    FeatureUpdateKey release = request.featureUpdates().find(METADATA_VERSION);
-    boolean namesRelease = release != null && check(features, release, context.apiVersion()).ok();
+    ClusterImage image = images.current();
+    FeatureUpdateKey release = request.featureUpdates().find(FeatureLevels.METADATA_VERSION);
+    boolean namesRelease = release != null && check(image, release, context.apiVersion()).ok();
     Map<String, Short> changed = new HashMap<>();
     for (FeatureUpdateKey update : request.featureUpdates()) {
       Outcome outcome =
-          find(features, update) != null || !namesRelease
-              ? check(features, update, context.apiVersion())
+          find(image, update) != null || !namesRelease
+              ? check(image, update, context.apiVersion())
               : Outcome.SUCCESS;
       if (outcome.ok() && mayChange(update.feature())) {
         changed.put(update.feature(), update.maxVersionLevel());
@@ -77,6 +76,7 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
 
   private static boolean mayChange(String feature) {
     return feature.equals(FeatureLevels.TRANSACTION_VERSION)
+        || feature.equals(FeatureLevels.METADATA_VERSION)
         || feature.equals(FeatureLevels.KRAFT_VERSION)
         || FeatureLevels.GROUP_PROTOCOLS.containsKey(feature);
   }
@@ -118,15 +118,15 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
   }
 
   /** Returns null for unknown features. */
-  private static Feature find(List<Feature> features, FeatureUpdateKey update) {
-    return features.stream()
+  private static Feature find(ClusterImage image, FeatureUpdateKey update) {
+    return ServedFeatures.of(image).features().stream()
         .filter(each -> each.name().equals(update.feature()))
         .findFirst()
         .orElse(null);
   }
 
-  private static Outcome check(List<Feature> features, FeatureUpdateKey update, short apiVersion) {
-    Feature feature = find(features, update);
+  private static Outcome check(ClusterImage image, FeatureUpdateKey update, short apiVersion) {
+    Feature feature = find(image, update);
     short level = update.maxVersionLevel();
     boolean mayGoDown =
         apiVersion == 0 ? update.allowDowngrade() : update.upgradeType() != UPGRADE_ONLY;
@@ -157,8 +157,27 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
               + " either safe or unsafe downgrade.");
     }
     return mayChange(feature.name())
-        ? Outcome.SUCCESS
+        ? checkStep(image, feature, update)
         : invalid(update, "The level of this feature goes with the version of Milena.");
+  }
+
+  private static Outcome checkStep(ClusterImage image, Feature feature, FeatureUpdateKey update) {
+    short level = update.maxVersionLevel();
+    if (level < feature.finalizedLevel()) {
+      // As in Kafka: of the levels that a cluster can have, only 31 brought no new metadata.
+      boolean losesMetadata =
+          feature.name().equals(FeatureLevels.METADATA_VERSION)
+              && (level < FeatureLevels.METADATA_OF_4_3
+                  || feature.finalizedLevel() >= FeatureLevels.WITH_ADDRESS_RANGES);
+      return losesMetadata
+          ? invalid(update, "Refusing the downgrade, because it might delete metadata information.")
+          : Outcome.SUCCESS;
+    }
+    int needed = FeatureLevels.knownSince(feature.name(), level);
+    Outcome known = ReadableMetadata.check(image, needed);
+    return known.ok() || needed < ReadableMetadata.WITH_KAFKA_4_4
+        ? Outcome.SUCCESS
+        : invalid(update, known.message());
   }
 
   private static Outcome invalid(FeatureUpdateKey update, String why) {

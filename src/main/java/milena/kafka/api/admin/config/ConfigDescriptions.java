@@ -160,6 +160,9 @@ public final class ConfigDescriptions {
     List<Described> described = new ArrayList<>();
     for (Setting setting : GroupDefaults.all()) {
       String name = setting.name();
+      if (setting.hidden() && !own.containsKey(name)) {
+        continue;
+      }
       List<SourcedValue> sources = new ArrayList<>();
       if (own.containsKey(name)) {
         sources.add(
@@ -168,10 +171,10 @@ public final class ConfigDescriptions {
       String above = GroupDefaults.brokerName(name);
       if (above != null) {
         sources.addAll(broker.sources(above));
-      } else {
+      } else if (setting.defaultText() != null) {
         sources.add(new SourcedValue(name, setting.defaultText(), ConfigSource.DEFAULT_CONFIG));
       }
-      String value = normal(setting, sources.get(0).value());
+      String value = sources.isEmpty() ? null : normal(setting, sources.get(0).value());
       described.add(described(name, setting, value, false, sources));
     }
     return described;
