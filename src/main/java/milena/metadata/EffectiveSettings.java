@@ -71,8 +71,9 @@ public final class EffectiveSettings {
 
   /** The log settings of a topic as of this image. */
   public LogConfig topic(ClusterImage image, String name) {
-    return broker(image)
-        .logConfig(image.config(new ConfigResource(ConfigResource.Type.TOPIC, name)));
+    return LogConfig.of(
+        image.config(new ConfigResource(ConfigResource.Type.TOPIC, name)),
+        broker(image).layers().forTopic(name));
   }
 
   private static ConfigResource broker(String name) {

@@ -56,6 +56,7 @@ public class HonouredSettingsTest extends JUnitSuite {
           example("node.id", "2", "controller.quorum.voters", "2@localhost:9093"),
           example("process.roles", "controller", "listeners", "CONTROLLER://:9093"),
           example("broker.rack", "r"),
+          example(LogConfig.ENCRYPTION_KEY, "shop-1"),
           example("listeners", NODE.get("listeners").replace("9092", "9192")),
           example("advertised.listeners", "PLAINTEXT://localhost:9092"),
           example(

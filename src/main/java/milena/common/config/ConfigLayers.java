@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
@@ -37,6 +38,19 @@ public record ConfigLayers(
   /** The same file with other dynamic settings. */
   public ConfigLayers with(Map<String, String> cluster, Map<String, String> broker) {
     return new ConfigLayers(given, cluster, broker);
+  }
+
+  /** The defaults of this topic. Internal topics have no default key: they stay in clear. */
+  public ConfigLayers forTopic(String name) {
+    return Topic.isInternal(name)
+        ? new ConfigLayers(withoutKey(given), withoutKey(ofCluster), withoutKey(ofBroker))
+        : this;
+  }
+
+  private static Map<String, String> withoutKey(Map<String, String> layer) {
+    Map<String, String> rest = new HashMap<>(layer);
+    rest.remove(LogConfig.ENCRYPTION_KEY);
+    return rest;
   }
 
   /** A value with its source and the name under which it was set. */

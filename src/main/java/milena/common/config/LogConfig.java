@@ -9,6 +9,8 @@ import org.apache.kafka.common.record.TimestampType;
 /**
  * A topic's effective settings, in groups by who reads them: its own, or else the broker's
  * defaults, with Kafka's meanings. -1 means "no limit" where Kafka says so.
+ *
+ * @param encryptionKey the name of the key for new batches; empty if they are stored in clear
  */
 public record LogConfig(
     Segments segments,
@@ -17,7 +19,14 @@ public record LogConfig(
     Compaction compaction,
     Batches batches,
     int minInSyncReplicas,
-    boolean uncleanLeaderElection) {
+    boolean uncleanLeaderElection,
+    Optional<String> encryptionKey) {
+
+  /** The topic setting that names a key. The broker setting of the same name is its default. */
+  public static final String ENCRYPTION_KEY = "milena.encryption.key";
+
+  /** What the name of a key may be. */
+  public static final String KEY_NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
 
   /** Kafka's defaults. */
   public static final LogConfig DEFAULT = of(Map.of(), ConfigLayers.of(Map.of()));
@@ -37,7 +46,8 @@ public record LogConfig(
         Compaction.of(topic),
         Batches.of(topic),
         topic.integer("min.insync.replicas"),
-        (Boolean) topic.value("unclean.leader.election.enable"));
+        (Boolean) topic.value("unclean.leader.election.enable"),
+        Optional.of((String) topic.value(ENCRYPTION_KEY)).filter(name -> !name.isEmpty()));
   }
 
   /**

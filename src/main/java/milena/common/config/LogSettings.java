@@ -9,6 +9,7 @@ import static milena.common.config.Setting.type;
 import static milena.common.config.Setting.wide;
 
 import java.util.List;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /** Defaults and maintenance of logs, and defaults of new topics. */
@@ -53,6 +54,11 @@ final class LogSettings {
             .between(-131072, 22)
             .clusterWide()
             .doc("The level of zstd for the broker's own compression."),
+        text(LogConfig.ENCRYPTION_KEY, "")
+            .valid(LogSettings::requireKeyName)
+            .clusterWide()
+            .internal()
+            .doc("The name of the key that encrypts new batches on disk; empty for none."),
         integer("log.segment.bytes", 1 << 30)
             .atLeast(1024 * 1024)
             .clusterWide()
@@ -188,5 +194,13 @@ final class LogSettings {
         integer("num.replica.alter.log.dirs.threads", null)
             .idle("each move between directories has its own actor")
             .doc("Threads that move replicas between directories."));
+  }
+
+  /** The error leaves the value out: somebody may have given the key instead of its name. */
+  private static void requireKeyName(String setting, Object value) {
+    if (!value.equals("") && !((String) value).matches(LogConfig.KEY_NAME)) {
+      throw new ConfigException(
+          setting + " must be the name of a key: up to 100 letters, digits, '.', '_' and '-'");
+    }
   }
 }

@@ -95,7 +95,10 @@ public final class TopicSettings {
     TABLE.forEach(
         (name, entry) -> {
           Object value = value(name, own, broker);
-          if (value != null && !(entry.setting().hidden() && !own.containsKey(name))) {
+          if (value != null
+              && (!entry.setting().hidden()
+                  || own.containsKey(name)
+                  || !value.equals(entry.setting().defaultValue()))) {
             values.put(name, entry.setting().asText(value));
           }
         });
@@ -164,6 +167,7 @@ public final class TopicSettings {
     inherit(table, "local.retention.bytes", "log.local.retention.bytes");
     inherit(table, "remote.copy.lag.ms", "log.remote.copy.lag.ms");
     inherit(table, "remote.copy.lag.bytes", "log.remote.copy.lag.bytes");
+    put(table, BrokerSettings.find(LogConfig.ENCRYPTION_KEY), LogConfig.ENCRYPTION_KEY);
     List<Setting> topicsOnly =
         List.of(
             list(ThrottledReplicas.LEADERS)

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ConfigProviders;
+import milena.common.config.LogConfig;
 import milena.common.config.SettingsException;
 import milena.common.config.SimilarNames;
 
@@ -62,11 +63,23 @@ public record Settings(
     return text;
   }
 
-  /** Kafka's settings. */
+  /** Kafka's settings, and the default key, which topics inherit as they do Kafka's. */
   public Map<String, String> kafkas() {
     Map<String, String> names = new TreeMap<>(broker);
     names.keySet().removeIf(name -> name.startsWith(OWN));
+    String key = defaultKey();
+    if (!key.isEmpty()) {
+      names.put(LogConfig.ENCRYPTION_KEY, key);
+    }
     return names;
+  }
+
+  private String defaultKey() {
+    try {
+      return config.getString(LogConfig.ENCRYPTION_KEY);
+    } catch (ConfigException e) {
+      throw new StartFailure(e.getMessage(), e);
+    }
   }
 
   /**

@@ -75,6 +75,7 @@ public class SettingsTablesTest extends JUnitSuite {
     Set<String> own = new TreeSet<>();
     BrokerSettings.all().forEach(setting -> own.add(setting.name()));
     own.removeAll(names);
+    own.remove(LogConfig.ENCRYPTION_KEY);
     assertEquals(ELSEWHERE, own);
   }
 
@@ -91,7 +92,7 @@ public class SettingsTablesTest extends JUnitSuite {
               : line(setting) + bounds(setting.name(), setting.validator()) + synonyms(setting));
     }
     assertEquals(String.join("\n", expected), String.join("\n", actual));
-    assertEquals(expected.size(), TopicSettings.all().size());
+    assertEquals("Kafka's, and the key", expected.size() + 1, TopicSettings.all().size());
   }
 
   @Test

@@ -66,7 +66,7 @@ record DescribeConfigsHandler(
         if (image.topic(name) == null) {
           throw new UnknownTopicOrPartitionException(Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
         }
-        yield ConfigDescriptions.ofTopic(own, broker);
+        yield ConfigDescriptions.ofTopic(own, broker.forTopic(name));
       }
       case BROKER -> {
         if (name.isEmpty()) {

@@ -150,7 +150,7 @@ record CreateTopicsHandler(
     if (!topic.outcome().ok()) {
       return result;
     }
-    ConfigLayers broker = settings.broker().layers();
+    ConfigLayers broker = settings.broker().layers().forTopic(topic.name());
     List<CreatableTopicConfigs> configs = new ArrayList<>();
     for (Described setting : ConfigDescriptions.ofCreatedTopic(topic.configs(), broker)) {
       configs.add(
