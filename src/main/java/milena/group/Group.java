@@ -133,7 +133,8 @@ public final class Group<A> {
   /** The group as ListGroups shows it. */
   public GroupView view() {
     String protocolType = members.protocolType() == null ? "" : members.protocolType();
-    return new GroupView(groupId, protocolType, members.stateName(), members.type());
+    return new GroupView(
+        groupId, protocolType, members.stateName(), members.type(), offsets.size());
   }
 
   /** When {@link #tick} must run next; Long.MAX_VALUE for never. */

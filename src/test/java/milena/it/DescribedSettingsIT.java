@@ -26,7 +26,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
- * DescribeConfigs answers as Apache Kafka 4.3.1 does, for every setting of a broker, a topic and a
+ * DescribeConfigs answers as Apache Kafka 4.4.0 does, for every setting of a broker, a topic and a
  * group: presence, value, type, source and synonyms. {@link #main} has printed Kafka's answers.
  */
 public class DescribedSettingsIT extends JUnitSuite {
@@ -83,7 +83,7 @@ public class DescribedSettingsIT extends JUnitSuite {
             .dataDir(folder.getRoot().toPath());
     FILE.lines().map(line -> line.split("=")).forEach(pair -> builder.config(pair[0], pair[1]));
     try (MilenaNode node = builder.start();
-        InputStream file = getClass().getResourceAsStream("kafka-4.3.1-described.txt")) {
+        InputStream file = getClass().getResourceAsStream("kafka-4.4.0-described.txt")) {
       List<String> kafka = new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
       List<String> own = answers(node.bootstrapServers());
       Set<String> differences = new TreeSet<>();

@@ -80,7 +80,9 @@ public class FormattedQuorumIT extends JUnitSuite {
           "--feature",
           "transaction.version=1",
           "--feature",
-          "group.version=0");
+          "group.version=0",
+          "--add-scram",
+          "SCRAM-SHA-256=[name=ann,password=secret]");
     }
     // One name of one controller is enough for a broker, even if that controller has another.
     nodes.configure(
@@ -105,14 +107,15 @@ public class FormattedQuorumIT extends JUnitSuite {
               "kraft.version",
               1,
               "share.version",
-              1,
+              2,
               "streams.version",
               1,
               "metadata.version",
-              30,
+              33,
               "eligible.leader.replicas.version",
               1),
           levels);
+      assertEquals(List.of("ann"), admin.describeUserScramCredentials().users().get());
       leader = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
     }
     nodes.kill(leader);

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
@@ -235,6 +236,19 @@ public class MetricsIT extends JUnitSuite {
     String groups = "kafka_server_group_coordinator_metrics_";
     assertEquals(2, value(page, groups + "group_count{protocol=\"classic\"}"), 0);
     assertEquals(0, value(page, groups + "consumer_group_count{state=\"Stable\"}"), 0);
+    assertEquals(
+        2,
+        Stream.of("PreparingRebalance", "CompletingRebalance", "Stable", "Dead", "Empty")
+            .mapToDouble(
+                state -> value(page, groups + "classic_group_count{state=\"" + state + "\"}"))
+            .sum(),
+        0);
+    double offsets = value(page, groups + "offset_count");
+    assertTrue(
+        "" + offsets, offsets >= 2 && offsets <= value(page, groups + "offset_commit_count"));
+    assertEquals(
+        offsets, value(page, "kafka_coordinator_group_groupmetadatamanager_numoffsets"), 0);
+    assertTrue(value(page, "kafka_server_kafkaserver_linux_disk_syscw") > 0);
     assertTrue(value(page, groups + "offset_commit_count") >= 4);
     assertTrue(value(page, groups + "group_completed_rebalance_count") > 0);
   }

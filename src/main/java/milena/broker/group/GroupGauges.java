@@ -15,7 +15,7 @@ import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** Shows how many groups this node coordinates, and their states. */
+/** Shows how many groups this node coordinates, their states and their offsets. */
 public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
   private static final Family CLASSIC_GROUPS =
       classic("", "Groups with the classic protocol that this node coordinates.");
@@ -28,6 +28,15 @@ public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
           "CompletingRebalance", classic("CompletingRebalance", "Groups that wait for their plan."),
           "Empty", classic("Empty", "Groups without members."));
 
+  private static final String OFFSETS_HELP = "Committed offsets of the groups of this node.";
+
+  /** Kafka has them under an older and a newer name. */
+  private static final List<Family> OFFSETS =
+      List.of(
+          Family.gauge(
+              "kafka.coordinator.group", "GroupMetadataManager", "NumOffsets", OFFSETS_HELP),
+          attribute(Kind.GAUGE, "offset-count", OFFSETS_HELP));
+
   private static final Family BY_PROTOCOL =
       attribute(
           Kind.GAUGE,
@@ -35,7 +44,7 @@ public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
           "Groups by the protocol that their members speak.",
           "protocol");
 
-  /** The groups of one of the newer protocols, by their states' names. */
+  /** The groups of one protocol, by their states' names. */
   private record ByState(Family family, List<String> states) {
     static ByState of(GroupType type, String... states) {
       String name = type.displayName();
@@ -46,8 +55,11 @@ public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
     }
   }
 
-  private static final Map<GroupType, ByState> NEWER =
+  private static final Map<GroupType, ByState> BY_STATE =
       Map.of(
+          CLASSIC,
+              ByState.of(
+                  CLASSIC, "PreparingRebalance", "CompletingRebalance", "Stable", "Dead", "Empty"),
           CONSUMER, ByState.of(CONSUMER, "Empty", "Assigning", "Reconciling", "Stable"),
           SHARE, ByState.of(SHARE, "Empty", "Stable"),
           STREAMS, ByState.of(STREAMS, "Empty", "NotReady", "Assigning", "Reconciling", "Stable"));
@@ -74,9 +86,14 @@ public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
   public void read(Samples samples) {
     Map<GroupType, Integer> types = new HashMap<>();
     Map<Count, Integer> states = new HashMap<>();
+    long offsets = 0;
     for (GroupView group : groups.list()) {
+      offsets += group.offsets();
       types.merge(group.type(), 1, Integer::sum);
       states.merge(new Count(group.type(), group.state()), 1, Integer::sum);
+    }
+    for (Family family : OFFSETS) {
+      samples.add(family, offsets);
     }
     samples.add(CLASSIC_GROUPS, types.getOrDefault(CLASSIC, 0));
     CLASSIC_BY_STATE.forEach(
@@ -84,7 +101,7 @@ public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
     for (GroupType type : GroupType.values()) {
       samples.add(BY_PROTOCOL, types.getOrDefault(type, 0), type.displayName());
     }
-    NEWER.forEach(
+    BY_STATE.forEach(
         (type, by) ->
             by.states()
                 .forEach(

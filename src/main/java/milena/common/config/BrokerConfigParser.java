@@ -38,8 +38,12 @@ final class BrokerConfigParser {
   static BrokerConfig.Parsed start(Map<String, String> given) {
     Map<String, String> named = new TreeMap<>();
     given.forEach((name, value) -> named.put(name.trim(), value.trim()));
+    boolean hasOlderId = named.containsKey("broker.id");
     copyNodeId(named);
     BrokerConfigParser parser = new BrokerConfigParser(ConfigLayers.of(named));
+    if (hasOlderId) {
+      parser.warnings.add("broker.id is deprecated: use node.id instead");
+    }
     named.forEach(parser::requireSound);
     parser.requireAll();
     if (parser.isReadable && !parser.problems.isEmpty()) {

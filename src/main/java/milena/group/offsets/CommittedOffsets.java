@@ -70,6 +70,11 @@ public final class CommittedOffsets {
     return committed.isEmpty() && pending.isEmpty();
   }
 
+  /** How many offsets are committed. */
+  public int size() {
+    return committed.size();
+  }
+
   /** The producers of pending offsets. */
   public Set<Long> openTransactions() {
     return pending.producers();

@@ -37,10 +37,6 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  * Records of brokers and controllers are passed over: Milena's register when they start.
  */
 public final class KafkaCluster {
-  /** The {@code metadata.version} of Kafka 4.3. */
-  private static final short NEWEST_LEVEL = 30;
-
-  private static final String LEVEL = "metadata.version";
   private static final int FRAME_VERSION = 1;
 
   // The types of records.
@@ -70,6 +66,7 @@ public final class KafkaCluster {
   private static final int REMOVE_DELEGATION_TOKEN = 26;
   private static final int REGISTER_CONTROLLER = 27;
   private static final int CLEAR_ELIGIBLE = 28;
+  private static final int UNREGISTER_CONTROLLER = 29;
 
   /** Control records have their type in the key, behind a version. */
   private static final int CONTROL_TYPE_AT = 2;
@@ -240,6 +237,7 @@ public final class KafkaCluster {
           UNFENCE_BROKER,
           BROKER_CHANGE,
           REGISTER_CONTROLLER,
+          UNREGISTER_CONTROLLER,
           NO_OP,
           ZOOKEEPER_STATE -> {}
       case TOPIC -> topics.created(in);
@@ -287,10 +285,10 @@ public final class KafkaCluster {
    * @throws IllegalArgumentException when Milena can't take the cluster over
    */
   public List<MetadataEvent> founding(String clusterId) {
-    short level = features.getOrDefault(LEVEL, (short) 0);
-    if (level > NEWEST_LEVEL) {
+    short level = features.getOrDefault(FeatureLevels.METADATA_VERSION, (short) 0);
+    if (level > FeatureLevels.NEWEST_METADATA_VERSION) {
       throw new IllegalArgumentException(
-          "Its %s is %d, of a version of Kafka after 4.3".formatted(LEVEL, level));
+          "Its metadata.version is %d, of a version of Kafka after 4.4".formatted(level));
     }
     List<MetadataEvent> events = new ArrayList<>();
     events.add(new ClusterNamed(clusterId));

@@ -3,6 +3,7 @@ package milena.node.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import milena.metrics.Family;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
@@ -10,25 +11,31 @@ import milena.metrics.Samples;
 /** Shows what the process has read from disks and written to them, as far as Linux tells. */
 public final class DiskTraffic implements Metrics.Source {
   private static final Path COUNTS = Path.of("/proc/self/io");
-  private static final Family READ =
-      Family.gauge(
-          "kafka.server", "KafkaServer", "linux-disk-read-bytes", "Bytes read from disks so far.");
-  private static final Family WRITTEN =
-      Family.gauge(
-          "kafka.server",
-          "KafkaServer",
-          "linux-disk-write-bytes",
-          "Bytes written to disks so far.");
+
+  /** By the names in that file. */
+  private static final Map<String, Family> FAMILIES =
+      Map.of(
+          "read_bytes", gauge("read-bytes", "Bytes read from disks so far."),
+          "write_bytes", gauge("write-bytes", "Bytes written to disks so far."),
+          "rchar", gauge("rchar", "Bytes that system calls have read, also from the page cache."),
+          "wchar", gauge("wchar", "Bytes that system calls have written."),
+          "syscr", gauge("syscr", "System calls that have read."),
+          "syscw", gauge("syscw", "System calls that have written."),
+          "cancelled_write_bytes",
+              gauge("cancelled-write-bytes", "Bytes deleted before they reached a disk."));
+
+  private static Family gauge(String name, String help) {
+    return Family.gauge("kafka.server", "KafkaServer", "linux-disk-" + name, help);
+  }
 
   @Override
   public void read(Samples samples) {
     try {
       for (String line : Files.readAllLines(COUNTS)) {
         String[] count = line.split(": ");
-        if (count[0].equals("read_bytes")) {
-          samples.add(READ, Long.parseLong(count[1]));
-        } else if (count[0].equals("write_bytes")) {
-          samples.add(WRITTEN, Long.parseLong(count[1]));
+        Family family = FAMILIES.get(count[0]);
+        if (family != null) {
+          samples.add(family, Long.parseLong(count[1]));
         }
       }
     } catch (IOException e) {

@@ -24,7 +24,9 @@ import milena.metadata.kafka.KafkaCluster;
  * cluster: feature levels, SCRAM users, and the first voters of a dynamic quorum.
  */
 public final class FormattedDirectory {
+  /** Has the levels and users until Kafka 4.3. Later ones write them into the first snapshot. */
   private static final String BOOTSTRAP = "bootstrap.checkpoint";
+
   private static final String FIRST_SNAPSHOT =
       KafkaData.METADATA_LOG + "/00000000000000000000-0000000000.checkpoint";
 

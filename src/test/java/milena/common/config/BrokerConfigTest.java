@@ -174,6 +174,12 @@ public class BrokerConfigTest extends JUnitSuite {
   }
 
   @Test
+  public void theOlderNameOfTheNodesIdWorksWithAWarning() {
+    warns("broker.id is deprecated", "node.id", "broker.id=1");
+    assertEquals(1, starts("node.id", "broker.id=1").nodeId());
+  }
+
+  @Test
   public void unknownNamesAreWarnings() {
     BrokerConfig.Parsed parsed =
         BrokerConfig.parse(

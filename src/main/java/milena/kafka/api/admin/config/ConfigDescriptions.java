@@ -168,13 +168,17 @@ public final class ConfigDescriptions {
         sources.add(
             new SourcedValue(name, normal(setting, own.get(name)), ConfigSource.GROUP_CONFIG));
       }
-      String above = GroupDefaults.brokerName(name);
+      boolean isAssignor = name.equals(GroupDefaults.STREAMS_ASSIGNOR);
+      String above = isAssignor ? "group.streams.assignors" : GroupDefaults.brokerName(name);
       if (above != null) {
         sources.addAll(broker.sources(above));
-      } else if (setting.defaultText() != null) {
+      } else {
         sources.add(new SourcedValue(name, setting.defaultText(), ConfigSource.DEFAULT_CONFIG));
       }
-      String value = sources.isEmpty() ? null : normal(setting, sources.get(0).value());
+      String value =
+          isAssignor && !own.containsKey(name)
+              ? broker.list(above).get(0)
+              : normal(setting, sources.get(0).value());
       described.add(described(name, setting, value, false, sources));
     }
     return described;
