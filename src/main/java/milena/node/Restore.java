@@ -25,6 +25,7 @@ import milena.metadata.format.ImageCodec;
 import milena.node.logging.LogbackLevels;
 import milena.node.settings.Settings;
 import milena.node.storage.Directories;
+import milena.node.storage.EncryptedDisks;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -61,8 +62,9 @@ public final class Restore {
   public static ClusterImage run(
       Path backup, Path configFile, Map<String, String> overrides, List<Integer> brokers) {
     LogbackLevels.quietRatis();
-    BrokerConfig config =
-        CannotStart.around(() -> Settings.read(configFile, overrides).parse().config());
+    Settings settings = CannotStart.around(() -> Settings.read(configFile, overrides));
+    BrokerConfig config = CannotStart.around(() -> settings.parse().config());
+    CannotStart.around(() -> EncryptedDisks.check(config, settings.config()));
     List<Integer> all =
         brokers.isEmpty() ? List.of(config.nodeId()) : brokers.stream().distinct().toList();
     if (!config.isBroker() || !config.isController() || !all.contains(config.nodeId())) {

@@ -42,6 +42,7 @@ import milena.node.settings.Settings;
 import milena.node.settings.SharedSettings;
 import milena.node.storage.Directories;
 import milena.node.storage.DiskWatch;
+import milena.node.storage.EncryptedDisks;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import org.slf4j.Logger;
@@ -125,6 +126,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private void open() throws Exception {
     long began = System.nanoTime();
     BrokerConfig settings = config.broker();
+    EncryptedDisks disks = EncryptedDisks.check(settings, config.own());
     if (settings.isBroker()) {
       network = Optional.of(new BrokerNetwork(settings, HttpSettings.of(config.own()).isPresent()));
     }
@@ -166,6 +168,7 @@ final class RunningNode implements NodeGuardian.EndListener {
       streams.thenAccept(link -> network.get().showLag(broker.orElseThrow(), link));
     }
     nodes.serveTools(core, peers, network);
+    core.metrics().add(disks);
     core.metrics().gauge(BROKER_STATE, state::number);
     if (config.showsJmx()) {
       JmxMetrics.show(core);
@@ -181,7 +184,7 @@ final class RunningNode implements NodeGuardian.EndListener {
         core.images().current().clusterId().orElse("?"),
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began),
         network.map(BrokerNetwork::description).orElse("controller only"),
-        settings.isBroker() ? settings.directories().logs() : settings.directories().metadata());
+        disks);
   }
 
   /** The leader of the metadata log, as far as this node knows; -1 if unknown. */

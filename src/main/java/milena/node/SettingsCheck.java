@@ -15,6 +15,7 @@ import milena.node.settings.AclSettings;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
 import milena.node.settings.SettingsRemarks;
+import milena.node.storage.EncryptedDisks;
 
 /** Foresees whether a node can start with its settings, without starting anything. */
 final class SettingsCheck {
@@ -25,6 +26,7 @@ final class SettingsCheck {
       BrokerConfig.Parsed parsed = settings.parse();
       NodeConfig config = NodeConfig.of(parsed.config(), settings.config());
       requireSecure(parsed.config());
+      EncryptedDisks.check(config.broker(), config.own());
       AclSettings.of(parsed.config());
       NodeSystem.check(config.own(), config.remoting());
       SettingsReport credentials = CredentialsCheck.of(config);

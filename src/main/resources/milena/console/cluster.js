@@ -89,7 +89,7 @@ function row(broker, data) {
   ];
 }
 
-function disk({ path, error, total, free }) {
+function disk({ path, error, total, free, encryption }) {
   if (error) return h('div', { class: 'bad' }, `${path}: ${error}`);
   const isFull = free < total * 0.15;
   return h(
@@ -109,7 +109,7 @@ function disk({ path, error, total, free }) {
       `${bytes(free)} free`,
       h('span', { class: 'opt' }, ` of ${bytes(total)}`),
     ),
-    h('span', { class: 'quiet path' }, path),
+    h('span', { class: 'quiet path' }, `${path}, ${encryption}`),
   );
 }
 

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import milena.kafka.api.Answers;
 import milena.kafka.api.RequestSender;
+import milena.kafka.api.admin.cluster.EncryptionQuestion;
 import milena.kafka.lag.ClusterOffsets;
 import milena.kafka.lag.GroupSurvey;
 import milena.metadata.BrokerImage;
@@ -69,7 +70,7 @@ final class Asking {
   }
 
   private static DescribeLogDirsRequestData directoriesRequest(List<TopicImage> topics) {
-    DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
+    DescribeLogDirsRequestData request = EncryptionQuestion.addTo(new DescribeLogDirsRequestData());
     if (topics == null) {
       return request.setTopics(null);
     }

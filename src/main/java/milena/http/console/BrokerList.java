@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import milena.common.Problem;
+import milena.kafka.api.admin.cluster.EncryptionQuestion;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -51,8 +52,9 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
 
   /**
    * @param error null for a working directory
+   * @param encryption in words
    */
-  record Disk(String path, String error, long total, long free) {}
+  record Disk(String path, String error, long total, long free, String encryption) {}
 
   static BrokerList of(ClusterAccess cluster) {
     ClusterImage image = cluster.image();
@@ -113,7 +115,8 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
                         ? null
                         : "This directory has failed. Repair the disk and restart the broker.",
                     disk.totalBytes(),
-                    disk.usableBytes()))
+                    disk.usableBytes(),
+                    EncryptionQuestion.in(disk).toString()))
         .toList();
   }
 

@@ -35,6 +35,7 @@ public record NodeConfig(
     Duration stopTimeout,
     SettingsRemarks remarks,
     Problems problems) {
+  public static final String REQUIRE_ENCRYPTED_DISKS = "milena.require-encrypted-disks";
   private static final String JMX = "milena.jmx";
   private static final String REMOTE_PORT = "milena.remote.port";
   private static final Logger LOG = LoggerFactory.getLogger(NodeConfig.class);
@@ -64,6 +65,7 @@ public record NodeConfig(
     HttpSettings.of(own);
     try {
       own.getBoolean(JMX);
+      own.getBoolean(REQUIRE_ENCRYPTED_DISKS);
       int remotePort = own.getInt(REMOTE_PORT);
       if (remotePort < 0 || remotePort > 65535) {
         throw new StartFailure(REMOTE_PORT + ": there is no port " + remotePort + ".");

@@ -58,6 +58,7 @@ record DescribeLogDirsHandler(PartitionRegistry registry, List<ReplicaDirectory>
       DescribeLogDirsResult result = describe(directory);
       if (result.errorCode() == Errors.NONE.code()) {
         result.topics().addAll(topics.getOrDefault(directory, Map.of()).values());
+        EncryptionQuestion.answer(request, directory.path(), result);
       }
       response.results().add(result);
     }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  */
 public record ProblemsQuestion(DescribeLogDirsHandler directories, Problems problems)
     implements ApiHandler<DescribeLogDirsRequestData> {
-  private static final int TAG = 10_000;
+  static final int TAG = 10_000;
 
   /** The question, for version 2 and later. */
   public static DescribeLogDirsRequestData request() {
