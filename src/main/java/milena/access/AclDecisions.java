@@ -1,6 +1,16 @@
 package milena.access;
 
+import static org.apache.kafka.common.acl.AclOperation.ALL;
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
+import static org.apache.kafka.common.acl.AclPermissionType.ALLOW;
+import static org.apache.kafka.common.acl.AclPermissionType.DENY;
+
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,7 +31,6 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  */
 public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
   private static final String ANY_PRINCIPAL = "User:*";
-  private static final String ANY_HOST = "*";
 
   public AclDecisions {
     superUsers = Set.copyOf(superUsers);
@@ -51,7 +60,7 @@ public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
     if (superUsers.contains(user)) {
       return Verdict.SUPER_USER;
     }
-    Search search = new Search(user, host, operation);
+    Search search = new Search(user, rules.hostsOf(host), operation);
     rules.visit(type, name, search);
     if (search.found != null) {
       return search.found;
@@ -70,24 +79,25 @@ public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
       AclOperation operation,
       ResourceType type) {
     String user = text(principal);
+    List<String> hosts = rules.hostsOf(host);
     return superUsers.contains(user)
         || allowsWithoutRules && !rules.byPattern().containsKey(AclRules.allNames(type))
-        || allowsAny(rules, user, user, host, operation, type)
-        || allowsAny(rules, ANY_PRINCIPAL, user, host, operation, type);
+        || allowsAny(rules, user, user, hosts, operation, type)
+        || allowsAny(rules, ANY_PRINCIPAL, user, hosts, operation, type);
   }
 
   private static boolean allowsAny(
       AclRules rules,
       String owner,
       String user,
-      String host,
+      List<String> hosts,
       AclOperation operation,
       ResourceType type) {
     Set<ResourcePattern> patterns = rules.byPrincipal().get(owner);
     return patterns != null
         && patterns.stream()
             .filter(pattern -> pattern.resourceType() == type)
-            .anyMatch(pattern -> allowsSome(rules, pattern, new Search(user, host, operation)));
+            .anyMatch(pattern -> allowsSome(rules, pattern, new Search(user, hosts, operation)));
   }
 
   /** Whether a pattern's rules allow what no rule on the same or a wider pattern denies. */
@@ -103,17 +113,20 @@ public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
     return principal.getPrincipalType() + ":" + principal.getName();
   }
 
-  /** Looks for a deny-rule and keeps the first allow-rule. */
+  /**
+   * Looks for a deny-rule and keeps the first allow-rule. It looks up the few rules that could
+   * apply, since a principal may have thousands for other hosts.
+   */
   private static final class Search implements AclRules.Visitor {
     private final String user;
-    private final String host;
+    private final List<String> hosts;
     private final AclOperation operation;
     private boolean hasRules;
     private Verdict found;
 
-    Search(String user, String host, AclOperation operation) {
+    Search(String user, List<String> hosts, AclOperation operation) {
       this.user = user;
-      this.host = host;
+      this.hosts = hosts;
       this.operation = operation;
     }
 
@@ -121,44 +134,52 @@ public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
     public boolean visit(
         ResourcePattern pattern, Map<String, ? extends Set<AccessControlEntry>> byPrincipal) {
       hasRules = true;
-      return visit(pattern, byPrincipal.get(user))
-          && visit(pattern, byPrincipal.get(ANY_PRINCIPAL));
+      return visit(pattern, user, byPrincipal.get(user))
+          && visit(pattern, ANY_PRINCIPAL, byPrincipal.get(ANY_PRINCIPAL));
     }
 
-    private boolean visit(ResourcePattern pattern, Set<AccessControlEntry> rules) {
+    private boolean visit(
+        ResourcePattern pattern, String principal, Set<AccessControlEntry> rules) {
       if (rules == null) {
         return true;
       }
-      for (AccessControlEntry rule : rules) {
-        boolean allows = rule.permissionType() == AclPermissionType.ALLOW;
-        boolean applies =
-            (rule.host().equals(host) || rule.host().equals(ANY_HOST))
-                && (allows ? allowsOperation(rule) : deniesOperation(rule));
-        if (applies && !(allows && found != null)) {
-          found = new Verdict(allows, new Verdict.MatchingRule(pattern, rule));
-        }
-        if (applies && !allows) {
-          return false;
-        }
+      AccessControlEntry denial = find(rules, principal, List.of(operation, ALL), DENY);
+      if (denial != null) {
+        found = new Verdict(false, new Verdict.MatchingRule(pattern, denial));
+        return false;
+      }
+      AccessControlEntry permission =
+          found == null ? find(rules, principal, allowing(), ALLOW) : null;
+      if (permission != null) {
+        found = new Verdict(true, new Verdict.MatchingRule(pattern, permission));
       }
       return true;
     }
 
-    private boolean deniesOperation(AccessControlEntry rule) {
-      return rule.operation() == operation || rule.operation() == AclOperation.ALL;
+    /** The rule about one of the client's hosts and one of these operations; null for none. */
+    private AccessControlEntry find(
+        Set<AccessControlEntry> rules,
+        String principal,
+        List<AclOperation> operations,
+        AclPermissionType permission) {
+      for (String host : hosts) {
+        for (AclOperation each : operations) {
+          AccessControlEntry rule = new AccessControlEntry(principal, host, each, permission);
+          if (rules.contains(rule)) {
+            return rule;
+          }
+        }
+      }
+      return null;
     }
 
-    private boolean allowsOperation(AccessControlEntry rule) {
-      return deniesOperation(rule)
-          || switch (operation) {
-            case DESCRIBE ->
-                switch (rule.operation()) {
-                  case READ, WRITE, DELETE, ALTER -> true;
-                  default -> false;
-                };
-            case DESCRIBE_CONFIGS -> rule.operation() == AclOperation.ALTER_CONFIGS;
-            default -> false;
-          };
+    /** The operations whose permission includes the wanted one. */
+    private List<AclOperation> allowing() {
+      return switch (operation) {
+        case DESCRIBE -> List.of(operation, ALL, READ, WRITE, DELETE, ALTER);
+        case DESCRIBE_CONFIGS -> List.of(operation, ALL, ALTER_CONFIGS);
+        default -> List.of(operation, ALL);
+      };
     }
   }
 }

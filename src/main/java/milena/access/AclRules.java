@@ -1,9 +1,13 @@
 package milena.access;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import milena.common.AddressRange;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -16,13 +20,16 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param byPattern the rules on each resource pattern, by the principal that they are about
  * @param byPrincipal the patterns that a principal's rules name, by {@code User:name}
  * @param prefixLengths the lengths of the rules' prefixes, the longest first
+ * @param ranges the rules' address ranges, each with the ways in which rules write it
  */
 public record AclRules(
     Map<ResourcePattern, ? extends Map<String, ? extends Set<AccessControlEntry>>> byPattern,
     Map<String, ? extends Set<ResourcePattern>> byPrincipal,
-    List<Integer> prefixLengths) {
+    List<Integer> prefixLengths,
+    Map<AddressRange, List<String>> ranges) {
+  private static final String ANY_HOST = "*";
 
-  /** Takes time for each pattern, so keep the result while the rules stay. */
+  /** Takes time for each rule, so keep the result while the rules stay. */
   public AclRules(
       Map<ResourcePattern, ? extends Map<String, ? extends Set<AccessControlEntry>>> byPattern,
       Map<String, ? extends Set<ResourcePattern>> byPrincipal) {
@@ -34,7 +41,35 @@ public record AclRules(
             .map(pattern -> pattern.name().length())
             .distinct()
             .sorted(Comparator.reverseOrder())
-            .toList());
+            .toList(),
+        ranges(byPattern.values().stream().flatMap(each -> each.values().stream())));
+  }
+
+  /** Earlier releases stored any text as a host, so a range may be malformed. It matches nobody. */
+  private static Map<AddressRange, List<String>> ranges(Stream<Set<AccessControlEntry>> rules) {
+    Map<AddressRange, List<String>> ranges = new HashMap<>();
+    rules
+        .flatMap(Set::stream)
+        .map(AccessControlEntry::host)
+        .filter(AddressRange::isMeant)
+        .distinct()
+        .forEach(
+            text ->
+                AddressRange.parse(text)
+                    .ifPresent(
+                        range ->
+                            ranges.computeIfAbsent(range, any -> new ArrayList<>()).add(text)));
+    return ranges;
+  }
+
+  /** The hosts by which rules can name a client with this address. */
+  List<String> hostsOf(String address) {
+    List<String> hosts = new ArrayList<>(List.of(address, ANY_HOST));
+    if (!ranges.isEmpty()) {
+      AddressRange.around(address)
+          .forEach(each -> hosts.addAll(ranges.getOrDefault(each, List.of())));
+    }
+    return hosts;
   }
 
   /** Handles the rules on one pattern. */

@@ -37,6 +37,8 @@ public enum QuotaType {
   public Optional<String> problem(double value) {
     if (!(value > 0)) {
       return Optional.of(key + " must be greater than 0.");
+    } else if (Double.isInfinite(value)) {
+      return Optional.of(key + " must be finite; remove it to have no limit.");
     } else if (maxWhole > 0 && (value > maxWhole || value != Math.rint(value))) {
       return Optional.of("%s must be a whole number up to %.0f.".formatted(key, maxWhole));
     }

@@ -5,6 +5,8 @@ import static org.junit.Assert.assertEquals;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -90,6 +92,64 @@ public class AclDecisionsTest extends JUnitSuite {
     assertAllowed("ab", AclOperation.READ, "ALLOW User:x ALL ab " + HOST);
     assertAllowed(
         "", AclOperation.READ, "ALLOW User:x ALL ab 10.0.0.2", "ALLOW User:x ALL ab 10.*");
+  }
+
+  @Test
+  public void aRangeHasTheAddressesWithItsPrefix() {
+    assertInRange(true, "10.0.0.0/8", "10.0.0.0", "10.255.255.255");
+    assertInRange(false, "10.0.0.0/8", "9.255.255.255", "11.0.0.0", "a00:0:0:0:0:0:0:1", "host");
+    assertInRange(true, "192.168.7.9/23", "192.168.6.1", "192.168.7.200");
+    assertInRange(false, "192.168.7.9/23", "192.168.8.1");
+    assertInRange(true, "10.0.0.1/32", "10.0.0.1");
+    assertInRange(false, "10.0.0.1/32", "10.0.0.0");
+    assertInRange(true, "0.0.0.0/0", "0.0.0.0", "255.255.255.255");
+    assertInRange(false, "0.0.0.0/0", "0:0:0:0:0:0:0:1");
+    assertInRange(true, "2001:DB8::/32", "2001:db8:ffff:0:0:0:0:1");
+    assertInRange(false, "2001:db8::/32", "2001:db9:0:0:0:0:0:0");
+    assertInRange(true, "::1/128", "0:0:0:0:0:0:0:1");
+    assertInRange(true, "::/0", "fe80:0:0:0:0:0:0:1%eth0");
+    assertInRange(false, "::/0", "10.0.0.1");
+    assertInRange(false, "10.0.0.0/33", "10.0.0.0"); // as an earlier release may have stored it
+  }
+
+  private static void assertInRange(boolean expected, String range, String... addresses) {
+    AclRules rules = rules("ALLOW User:x READ a " + range);
+    KafkaPrincipal user = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "x");
+    for (String address : addresses) {
+      Verdict verdict =
+          STRICT.decide(rules, user, address, AclOperation.READ, ResourceType.TOPIC, "a");
+      assertEquals(address + " in " + range, expected, verdict.isAllowed());
+    }
+  }
+
+  @Test
+  public void aDeniedRangeWins() {
+    assertAllowed("a", AclOperation.READ, "ALLOW User:x READ *", "DENY User:* ALL ab* 10.0.0.0/24");
+    assertAllowed(
+        "", AclOperation.READ, "ALLOW User:x READ a 10.0.0.0/8", "DENY User:x READ a 10.9.9.9/8");
+    assertWritesAny(
+        true, STRICT, "ALLOW User:x WRITE a 10.0.0.0/8", "DENY User:x ALL * 10.1.0.0/16");
+    assertWritesAny(false, STRICT, "ALLOW User:x WRITE a", "DENY User:x ALL * 10.0.0.0/16");
+  }
+
+  @Test
+  public void aDecisionDoesntWalkThroughTheRangesOfOthers() {
+    AclRules rules = rules("ALLOW User:x READ a 10.0.0.0/24", "DENY User:x READ a 10.0.1.0/24");
+    ResourcePattern topic = rules.byPattern().keySet().iterator().next();
+    Set<AccessControlEntry> onlyLookedUp =
+        new HashSet<>(rules.byPattern().get(topic).get("User:x")) {
+          @Override
+          public Iterator<AccessControlEntry> iterator() {
+            throw new AssertionError("The decision reads all rules");
+          }
+        };
+    AclRules watched =
+        new AclRules(
+            Map.of(topic, Map.of("User:x", onlyLookedUp)),
+            rules.byPrincipal(),
+            List.of(),
+            rules.ranges());
+    assertEquals(true, decide(STRICT, watched, "x", AclOperation.READ, "a").isAllowed());
   }
 
   @Test

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -16,7 +18,10 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -97,6 +102,55 @@ public class AccessIT extends JUnitSuite {
     assertEquals(2, milena("delete").exitCode());
   }
 
+  @Test
+  public void aDeniedRangeBeatsAPermissionForAll() throws Exception {
+    String topic = kafka.topic("ranged", 1);
+    milena("allow", "*", "all", "--topic", topic).succeeded();
+    milena("deny", "*", "write", "--topic", topic, "--host", "10.0.0.0/8").succeeded();
+    try (var producer = kafka.producer()) {
+      ProducerRecord<String, String> record = new ProducerRecord<>(topic, "v");
+      producer.send(record).get();
+      milena("deny", "*", "write", "--topic", topic, "--host", "127.0.0.0/8").succeeded();
+      assertFails(TopicAuthorizationException.class, producer.send(record));
+      milena("delete", "--topic", topic, "--host", "127.0.0.0/8").printed("127.0.0.0/8");
+      producer.send(record).get();
+    }
+    milena("list", "--topic", topic).printed("10.0.0.0/8");
+  }
+
+  @Test
+  public void aMalformedRangeFailsAlone() throws Exception {
+    ResourcePattern group = new ResourcePattern(ResourceType.GROUP, "ranged", PatternType.LITERAL);
+    List<AclBinding> rules =
+        Stream.of("10.0.0.0/33", "2001:db8::/32")
+            .map(
+                host ->
+                    new AccessControlEntry(
+                        "User:dan", host, AclOperation.READ, AclPermissionType.ALLOW))
+            .map(entry -> new AclBinding(group, entry))
+            .toList();
+    var created = kafka.admin().createAcls(rules).values();
+    assertFails(InvalidRequestException.class, created.get(rules.get(0)));
+    created.get(rules.get(1)).get();
+  }
+
+  @Test
+  public void aQuotaMustBeFinite() {
+    ClientQuotaEntity user = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "dan"));
+    var endless = new ClientQuotaAlteration.Op("request_percentage", Double.POSITIVE_INFINITY);
+    assertFails(
+        InvalidRequestException.class,
+        kafka
+            .admin()
+            .alterClientQuotas(List.of(new ClientQuotaAlteration(user, List.of(endless))))
+            .all());
+  }
+
+  private static void assertFails(Class<?> expected, Future<?> answer) {
+    assertEquals(
+        expected, Assert.assertThrows(ExecutionException.class, answer::get).getCause().getClass());
+  }
+
   private static StockTool milena(String... arguments) {
     List<String> all = new ArrayList<>(List.of("acls", "-b", kafka.bootstrapServers()));
     all.addAll(List.of(arguments));
@@ -122,11 +176,8 @@ public class AccessIT extends JUnitSuite {
       Await.until("it is read", () -> consumer.poll(Duration.ofMillis(100)).count() == 1);
 
       deny(AclOperation.WRITE, ResourceType.TOPIC, topic);
-      var refused =
-          Assert.assertThrows(
-              ExecutionException.class,
-              () -> producer.send(new ProducerRecord<>(topic, "k", "v")).get());
-      assertEquals(TopicAuthorizationException.class, refused.getCause().getClass());
+      assertFails(
+          TopicAuthorizationException.class, producer.send(new ProducerRecord<>(topic, "k", "v")));
 
       deny(AclOperation.READ, ResourceType.TOPIC, topic);
       Await.until("it is refused", () -> isRefused(consumer));

@@ -121,6 +121,7 @@ public class SecureListenersIT extends JUnitSuite {
                 "SCRAM-SHA-256=[name=ann,password=apple];SCRAM-SHA-512=[name=ann,password=apple]")
             .config("sasl.oauthbearer.jwks.endpoint.url", issuer.keysUrl())
             .config("sasl.oauthbearer.expected.audience", TokenServer.AUDIENCE)
+            .config("sasl.oauthbearer.expected.issuer", TokenServer.ISSUER)
             .config("sasl.kerberos.service.name", "kafka")
             .config("config.providers", "file")
             .config("config.providers.file.class", FileConfigProvider.class.getName())

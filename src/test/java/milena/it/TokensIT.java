@@ -78,6 +78,7 @@ public class TokensIT extends JUnitSuite {
             .config("connections.max.reauth.ms", "2000")
             .config("sasl.oauthbearer.jwks.endpoint.url", issuer.keysUrl())
             .config("sasl.oauthbearer.expected.audience", TokenServer.AUDIENCE)
+            .config("sasl.oauthbearer.expected.issuer", TokenServer.ISSUER)
             .start();
   }
 

@@ -19,6 +19,7 @@ import org.jose4j.lang.JoseException;
 public final class TokenServer implements AutoCloseable {
   public static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
   public static final String AUDIENCE = "kafka";
+  public static final String ISSUER = "login-service";
 
   private final HttpServer server;
   private volatile RsaJsonWebKey key = newKey("first");
@@ -76,6 +77,7 @@ public final class TokenServer implements AutoCloseable {
     JwtClaims claims = new JwtClaims();
     claims.setSubject(user);
     claims.setAudience(AUDIENCE);
+    claims.setIssuer(ISSUER);
     claims.setIssuedAtToNow();
     claims.setExpirationTimeMinutesInTheFuture(lifetimeS / 60f);
     JsonWebSignature signature = new JsonWebSignature();

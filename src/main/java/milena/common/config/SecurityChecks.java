@@ -1,15 +1,19 @@
 package milena.common.config;
 
+import static java.util.stream.Collectors.joining;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Checks how listeners secure their connections, and that brokers can use the one for brokers. */
 final class SecurityChecks {
   private static final Set<String> MECHANISMS =
       Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI");
+  private static final String OAUTH = "sasl.oauthbearer.";
   static final String ENABLED = "sasl.enabled.mechanisms";
   static final String BETWEEN_BROKERS = "sasl.mechanism.inter.broker.protocol";
 
@@ -111,8 +115,49 @@ final class SecurityChecks {
                 + String.join(", ", new TreeSet<>(MECHANISMS)));
       }
     }
+    if (listener.mechanisms().contains("OAUTHBEARER") && checksTokensByKeys(listener)) {
+      checkClaims(listener, problems);
+    }
     if (listener.mechanisms().isEmpty()) {
       problems.add(ENABLED + ": listener " + listener.listener() + " needs at least one mechanism");
     }
+  }
+
+  /** Whether Kafka's classes check tokens with published keys. A plug-in has its own rules. */
+  private static boolean checksTokensByKeys(ListenerSecurity listener) {
+    return !ofTokens(listener, OAUTH + "jwks.endpoint.url").isEmpty()
+        && Stream.of("sasl.server.callback.handler.class", OAUTH + "jwt.validator.class")
+            .map(setting -> ofTokens(listener, setting))
+            .allMatch(type -> type.isEmpty() || type.startsWith("org.apache.kafka."));
+  }
+
+  /** A login service signs the tokens for all its applications with the same keys. */
+  private static void checkClaims(ListenerSecurity listener, List<String> problems) {
+    List<String> unchecked =
+        Stream.of("audience", "issuer")
+            .filter(claim -> ofTokens(listener, OAUTH + "expected." + claim).isEmpty())
+            .filter(
+                claim -> !ofTokens(listener, OAUTH + "allow.unverified." + claim).equals("true"))
+            .toList();
+    if (!unchecked.isEmpty()) {
+      problems.add(
+          "%s: not set, so listener %s would accept tokens with any %s; say what tokens must have, or accept the risk with %s"
+              .formatted(
+                  unchecked.stream()
+                      .map(claim -> OAUTH + "expected." + claim)
+                      .collect(joining(" and ")),
+                  listener.listener(),
+                  String.join(" and ", unchecked),
+                  unchecked.stream()
+                      .map(claim -> OAUTH + "allow.unverified." + claim + "=true")
+                      .collect(joining(" and "))));
+    }
+  }
+
+  /** The value for the mechanism OAUTHBEARER, or else the listener's, as text; empty for none. */
+  private static String ofTokens(ListenerSecurity listener, String setting) {
+    Map<String, Object> values = listener.values();
+    Object value = values.getOrDefault("oauthbearer." + setting, values.getOrDefault(setting, ""));
+    return value instanceof List<?> list && list.isEmpty() ? "" : value.toString().strip();
   }
 }

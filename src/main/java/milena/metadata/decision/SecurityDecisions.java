@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import milena.common.AddressRange;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
@@ -56,6 +57,28 @@ public final class SecurityDecisions {
       limits = Map.copyOf(limits);
       removed = Set.copyOf(removed);
     }
+  }
+
+  /**
+   * Whether a new rule may have this host. Nodes of earlier releases would ignore a rule with a
+   * range, even one that denies.
+   */
+  public static Outcome checkHost(ClusterImage image, String host) {
+    if (host.isEmpty()) {
+      return Outcome.of(Errors.INVALID_REQUEST, "The host is empty: write * for all hosts.");
+    } else if (!AddressRange.isMeant(host)) {
+      return Outcome.SUCCESS;
+    } else if (FeatureLevels.metadataVersion(image) < FeatureLevels.WITH_ADDRESS_RANGES) {
+      return Outcome.of(
+          Errors.UNSUPPORTED_VERSION,
+          "Address ranges need metadata.version 4.4-IV1. When all nodes are upgraded, run"
+              + " kafka-features.sh upgrade --release-version 4.4.");
+    }
+    return AddressRange.parse(host).isPresent()
+        ? Outcome.SUCCESS
+        : Outcome.of(
+            Errors.INVALID_REQUEST,
+            "The host %s is no address range such as 10.0.0.0/8 or 2001:db8::/32.".formatted(host));
   }
 
   /** Adds rules that don't exist yet. */

@@ -61,7 +61,9 @@ public class SignedTokensTest extends JUnitSuite {
                 URL,
                 issuer.keysUrl(),
                 "sasl.oauthbearer.expected.audience",
-                TokenServer.AUDIENCE));
+                TokenServer.AUDIENCE,
+                "sasl.oauthbearer.expected.issuer",
+                TokenServer.ISSUER));
     settings.addAll(Arrays.asList(others));
     ListenerSecurity security =
         new ListenerSettings(null, null).of("SASL_PLAINTEXT", settings.toArray(String[]::new));
@@ -95,6 +97,30 @@ public class SignedTokensTest extends JUnitSuite {
   public void settingsUnderTheMechanismsPrefixCount() throws Exception {
     SecureListener listener = listener(PREFIX + "sasl.oauthbearer.expected.audience", "another");
     assertFalse(login(listener, issuer.token("ann", 600)) instanceof Accepted);
+  }
+
+  @Test
+  public void aTokenOfAnotherIssuerIsRefused() throws Exception {
+    SecureListener listener = listener("sasl.oauthbearer.expected.issuer", "another");
+    assertFalse(login(listener, issuer.token("ann", 600)) instanceof Accepted);
+  }
+
+  @Test
+  public void audienceAndIssuerMustBeCheckedOrWaived() throws Exception {
+    for (String claim : List.of("audience", "issuer")) {
+      String expected = "sasl.oauthbearer.expected." + claim;
+      String waiver = "sasl.oauthbearer.allow.unverified." + claim;
+      for (String unset : List.of(expected, PREFIX + expected, "listener.name.it." + expected)) {
+        String line =
+            Assert.assertThrows(SettingsException.class, () -> listener(unset, "")).getMessage();
+        assertEquals(line, 1, line.lines().count());
+        assertTrue(line, line.contains(expected + ": not set") && line.contains(waiver + "=true"));
+      }
+      for (String flag : List.of(waiver, PREFIX + waiver)) {
+        SecureListener listener = listener(expected, null, flag, "true");
+        assertTrue(flag, login(listener, issuer.token("ann", 600)) instanceof Accepted);
+      }
+    }
   }
 
   @Test

@@ -147,7 +147,9 @@ public class SecureConnectionTest extends JUnitSuite {
               "sasl.oauthbearer.jwks.endpoint.url",
               issuer.keysUrl(),
               "sasl.oauthbearer.expected.audience",
-              TokenServer.AUDIENCE));
+              TokenServer.AUDIENCE,
+              "sasl.oauthbearer.expected.issuer",
+              TokenServer.ISSUER));
     }
   }
 

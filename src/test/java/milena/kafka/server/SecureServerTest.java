@@ -654,6 +654,8 @@ public class SecureServerTest extends JUnitSuite {
           issuer.keysUrl(),
           "sasl.oauthbearer.expected.audience",
           TokenServer.AUDIENCE,
+          "sasl.oauthbearer.expected.issuer",
+          TokenServer.ISSUER,
           "listener.name.it.oauthbearer.sasl.jaas.config",
           "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;",
           "connections.max.reauth.ms",

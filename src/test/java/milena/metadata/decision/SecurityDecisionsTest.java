@@ -156,4 +156,38 @@ public class SecurityDecisionsTest extends JUnitSuite {
     assertEquals(2, EventCodec.encode(List.of(old))[0]);
     assertEquals(3, EventCodec.encode(List.of(old, rule))[0]);
   }
+
+  @Test
+  public void aRangeMustBeWellFormedAndKnownToAllNodes() {
+    MetadataDelta delta = new MetadataDelta(ClusterImage.EMPTY);
+    delta.add(FeatureLevels.withGroupProtocols());
+    ClusterImage upgraded = delta.image();
+    assertHosts(Errors.NONE, upgraded, "0.0.0.0/0", "10.1.2.3/32", "::/0", "2001:db8::1/128");
+    assertHosts(
+        Errors.INVALID_REQUEST,
+        upgraded,
+        "",
+        "/",
+        "/8",
+        "*/8",
+        "10.0.0.0/",
+        "10.0.0/8",
+        "10.0.0.256/8",
+        "10.0.0.0/33",
+        "10.0.0.0/-1",
+        "10.0.0.0/8/8",
+        "::/129",
+        ":::/8",
+        "[::1]/128",
+        "::ffff:10.0.0.0/104",
+        "cafe/8");
+    assertHosts(Errors.NONE, ClusterImage.EMPTY, "*", "10.0.0.1", "any text");
+    assertHosts(Errors.UNSUPPORTED_VERSION, ClusterImage.EMPTY, "10.0.0.0/8");
+  }
+
+  private static void assertHosts(Errors expected, ClusterImage image, String... hosts) {
+    for (String host : hosts) {
+      assertEquals(host, expected, SecurityDecisions.checkHost(image, host).toError());
+    }
+  }
 }

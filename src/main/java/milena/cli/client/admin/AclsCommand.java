@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
       "  milena acls allow alice read --topic orders --group billing",
       "  milena acls allow alice write create --topic 'orders-*'   (all names with this beginning)",
       "  milena acls deny eve all --topic '*' --host 10.0.0.7",
+      "  milena acls allow '*' read --topic prices --host 10.1.0.0/16",
       "  milena acls list --topic orders                          (all rules that apply to it)",
       "  milena acls delete --user alice"
     },
@@ -52,7 +53,8 @@ public final class AclsCommand extends ClusterCommandGroup {
           .thenComparing(rule -> rule.pattern().name())
           .thenComparing(rule -> rule.pattern().patternType())
           .thenComparing(rule -> rule.entry().principal())
-          .thenComparing(rule -> rule.entry().operation());
+          .thenComparing(rule -> rule.entry().operation())
+          .thenComparing(rule -> rule.entry().host());
 
   private static String text(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -87,11 +89,17 @@ public final class AclsCommand extends ClusterCommandGroup {
     @Option(names = "--user", paramLabel = "NAME", description = "Only this user's rules.")
     private String user;
 
+    @Option(
+        names = "--host",
+        paramLabel = "ADDRESS",
+        description = "Only rules with this address or range, written as they have it.")
+    private String host;
+
     /** One filter for each resource, or one for all. */
     List<AclBindingFilter> filters(PatternType patterns) {
       AccessControlEntryFilter entries =
           new AccessControlEntryFilter(
-              user == null ? null : principal(user), null, AclOperation.ANY, AclPermissionType.ANY);
+              user == null ? null : principal(user), host, AclOperation.ANY, AclPermissionType.ANY);
       List<AclBindingFilter> filters = new ArrayList<>();
       for (ResourcePattern pattern : resources.patterns()) {
         // A name with a star stands for a pattern, any other for a resource.
@@ -107,7 +115,7 @@ public final class AclsCommand extends ClusterCommandGroup {
     }
 
     boolean isForAll() {
-      return user == null && resources.patterns().isEmpty();
+      return user == null && host == null && resources.patterns().isEmpty();
     }
   }
 
@@ -143,7 +151,7 @@ public final class AclsCommand extends ClusterCommandGroup {
         names = "--host",
         paramLabel = "ADDRESS",
         defaultValue = "*",
-        description = "Only requests from this IP address.")
+        description = "Only requests from this IP address, or from a range such as 10.1.0.0/16.")
     private String host;
 
     Adding(AclPermissionType permission) {

@@ -10,6 +10,7 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RateLimitedLog;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TelemetryTooLargeException;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -77,6 +78,8 @@ record PushTelemetryHandler(
           new Payload(request.clientInstanceId(), request.terminating(), OTLP, metrics);
       receivers.forEach(receiver -> receiver.exportMetrics(sender, payload));
       return Errors.NONE;
+    } catch (TelemetryTooLargeException e) {
+      return Errors.TELEMETRY_TOO_LARGE; // after INVALID_RECORD, a Java client never sends again
     } catch (RuntimeException | LinkageError e) {
       LOG.warn(
           "Could not use the metrics of client {} at {}, which will send no more: {}",

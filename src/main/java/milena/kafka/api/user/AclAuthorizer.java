@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import milena.access.AclDecisions;
 import milena.access.AclRules;
 import milena.access.Verdict;
@@ -21,7 +22,9 @@ import milena.common.Outcome;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.metadata.AclImage;
+import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
+import milena.metadata.decision.SecurityDecisions;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -197,18 +200,36 @@ public final class AclAuthorizer implements Authorizer {
   @Override
   public List<? extends CompletionStage<AclCreateResult>> createAcls(
       AuthorizableRequestContext context, List<AclBinding> rules) {
+    ClusterImage image = images.current();
+    List<Outcome> checks =
+        rules.stream()
+            .map(rule -> SecurityDecisions.checkHost(image, rule.entry().host()))
+            .toList();
     CompletionStage<AclCreateResult> created =
-        controller
-            .<Altered>ask(ControllerClient.TIMEOUT_MS, replyTo -> new CreateAcls(rules, replyTo))
-            .thenCompose(
-                reply -> {
-                  Outcome outcome = reply.outcome(0);
-                  return outcome.ok()
-                      ? applied(acls -> rules.stream().allMatch(acls::contains))
-                          .thenApply(done -> AclCreateResult.SUCCESS)
-                      : CompletableFuture.completedFuture(new AclCreateResult(exception(outcome)));
-                });
-    return Collections.nCopies(rules.size(), created);
+        create(
+            IntStream.range(0, rules.size())
+                .filter(i -> checks.get(i).ok())
+                .mapToObj(rules::get)
+                .toList());
+    return checks.stream().map(check -> check.ok() ? created : refused(check)).toList();
+  }
+
+  private CompletionStage<AclCreateResult> create(List<AclBinding> rules) {
+    if (rules.isEmpty()) {
+      return CompletableFuture.completedFuture(AclCreateResult.SUCCESS);
+    }
+    return controller
+        .<Altered>ask(ControllerClient.TIMEOUT_MS, replyTo -> new CreateAcls(rules, replyTo))
+        .thenCompose(
+            reply ->
+                reply.outcome(0).ok()
+                    ? applied(acls -> rules.stream().allMatch(acls::contains))
+                        .thenApply(done -> AclCreateResult.SUCCESS)
+                    : refused(reply.outcome(0)));
+  }
+
+  private static CompletionStage<AclCreateResult> refused(Outcome outcome) {
+    return CompletableFuture.completedFuture(new AclCreateResult(exception(outcome)));
   }
 
   @Override

@@ -177,7 +177,11 @@ public class TelemetryApisTest extends JUnitSuite {
     assertEquals(Errors.TELEMETRY_TOO_LARGE, push(metrics(answer).setMetrics(large)));
     nowMs += INTERVAL_MS;
     ByteBuffer bomb = packed("x".repeat(MAX_BYTES), 1);
-    assertEquals("unpacked, too", Errors.INVALID_RECORD, push(metrics(answer).setMetrics(bomb)));
+    assertEquals(
+        "unpacked, too", Errors.TELEMETRY_TOO_LARGE, push(metrics(answer).setMetrics(bomb)));
+    nowMs += INTERVAL_MS;
+    ByteBuffer damaged = ByteBuffer.allocate(10);
+    assertEquals(Errors.INVALID_RECORD, push(metrics(answer).setMetrics(damaged)));
     assertEquals(Errors.INVALID_REQUEST, push(metrics(answer).setClientInstanceId(Uuid.ZERO_UUID)));
     assertEquals(List.of(), received);
   }
