@@ -37,6 +37,8 @@
     <maven.test.skip>${installOnly}</maven.test.skip>
     <spotless.skip>${installOnly}</spotless.skip>
     <kafka.version>4.4.0</kafka.version>
+    <!-- The oldest libraries of Kafka that a program may run Milena with. -->
+    <kafka.oldest>4.3.1</kafka.oldest>
     <connect.version>4.3.1</connect.version>
     <jupiter.version>5.13.4</jupiter.version>
     <log4j.version>2.25.4</log4j.version>
@@ -412,6 +414,21 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.8.1</version>
+        <executions>
+          <execution>
+            <id>oldest-kafka</id>
+            <phase>generate-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <outputDirectory>${project.build.directory}/oldest-kafka</outputDirectory>
+              <artifactItems>
+                <item><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.oldest}</version></item>
+                <item><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator-api</artifactId><version>${kafka.oldest}</version></item>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>

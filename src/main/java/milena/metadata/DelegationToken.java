@@ -1,6 +1,7 @@
 package milena.metadata;
 
 import java.util.List;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * Lets programs log in as a user without the user's password. The token's own password isn't
@@ -26,6 +27,12 @@ public record DelegationToken(
 
   public boolean isExpired(long nowMs) {
     return expiryMs < nowMs;
+  }
+
+  /** Reads a token's owner, requester or renewer. */
+  public static KafkaPrincipal principal(String text) {
+    String[] typeAndName = text.split(":", 2);
+    return new KafkaPrincipal(typeAndName[0], typeAndName[1]);
   }
 
   /** Whether this principal may prolong and end the token. */

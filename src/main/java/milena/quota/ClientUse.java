@@ -1,9 +1,10 @@
 package milena.quota;
 
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.utils.internals.Sanitizer;
 
 /**
  * What the clients that share a limit have used lately.
@@ -35,6 +36,6 @@ public record ClientUse(
   }
 
   private static String name(String sanitized) {
-    return sanitized == null ? "" : Sanitizer.desanitize(sanitized);
+    return sanitized == null ? "" : URLDecoder.decode(sanitized, StandardCharsets.UTF_8);
   }
 }

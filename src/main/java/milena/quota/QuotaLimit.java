@@ -1,10 +1,11 @@
 package milena.quota;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.utils.internals.Sanitizer;
 
 /**
  * A limit that applies to a client.
@@ -20,17 +21,20 @@ public record QuotaLimit(double perSecond, String sharers) {
 
   /** A name as part of {@code sharers}. Counters outlive their clients, so a long one is hashed. */
   static String key(String name) {
-    String key = Sanitizer.sanitize(name);
+    String key = encoded(name);
     if (key.length() <= KEY_CHARS_MAX) {
       return key;
     }
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(Utils.utf8(key));
-      return Sanitizer.sanitize(name.substring(0, KEPT_CHARS))
-          + "..."
-          + HexFormat.of().formatHex(hash);
+      return encoded(name.substring(0, KEPT_CHARS)) + "..." + HexFormat.of().formatHex(hash);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e); // every Java has it
     }
+  }
+
+  /** Percent-encodes a name as Kafka does in the tags of its quotas. */
+  private static String encoded(String name) {
+    return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("*", "%2A").replace("+", "%20");
   }
 }

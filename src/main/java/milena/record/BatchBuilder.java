@@ -5,12 +5,12 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import milena.common.LibraryBridge.CodecSink;
+import milena.common.Varints;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
-import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Builds one record batch. Defaults are a plain producer's: offsets from 0, no leader epoch, no
@@ -32,7 +32,12 @@ public final class BatchBuilder implements AutoCloseable {
   private static final int FIRST_SIZE = 512;
 
   private final CompressionType codec;
-  private final ByteBufferOutputStream out;
+
+  /** The batch so far; null with compression. */
+  private ByteBuffer plain;
+
+  /** The batch so far; null without compression. */
+  private CodecSink compressed;
 
   /** The compressing stream; null without compression and after the last record. */
   private OutputStream records;
@@ -62,12 +67,15 @@ public final class BatchBuilder implements AutoCloseable {
    */
   public BatchBuilder(Compression compression, int expectedSize) {
     this.codec = compression.type();
-    this.out =
-        new ByteBufferOutputStream(
-            ByteBuffer.allocate(Math.max(expectedSize, RecordBatch.HEADER_SIZE)));
-    this.out.position(RecordBatch.HEADER_SIZE);
-    this.records =
-        codec == CompressionType.NONE ? null : compression.wrapForOutput(out, RecordBatch.MAGIC_V2);
+    ByteBuffer first =
+        ByteBuffer.allocate(Math.max(expectedSize, RecordBatch.HEADER_SIZE))
+            .position(RecordBatch.HEADER_SIZE);
+    if (codec == CompressionType.NONE) {
+      plain = first;
+    } else {
+      compressed = new CodecSink(first);
+      records = compressed.compress(compression);
+    }
   }
 
   /** Offset of the first record; set it before the first is appended. */
@@ -178,24 +186,24 @@ public final class BatchBuilder implements AutoCloseable {
   private void write(
       int offsetDelta, long timestampDelta, ByteBuffer key, ByteBuffer value, Header[] headers) {
     byte[][] names = new byte[headers.length][];
-    int size = 1 + ByteUtils.sizeOfVarlong(timestampDelta) + ByteUtils.sizeOfVarint(offsetDelta);
+    int size = 1 + Varints.sizeOf(timestampDelta) + Varints.sizeOf(offsetDelta);
     size = Math.addExact(size, sizeOf(key));
     size = Math.addExact(size, sizeOf(value));
-    size += ByteUtils.sizeOfVarint(headers.length);
+    size += Varints.sizeOf(headers.length);
     for (int i = 0; i < headers.length; i++) {
       names[i] = headers[i].key().getBytes(StandardCharsets.UTF_8);
-      size = Math.addExact(size, ByteUtils.sizeOfVarint(names[i].length) + names[i].length);
+      size = Math.addExact(size, Varints.sizeOf(names[i].length) + names[i].length);
       size = Math.addExact(size, sizeOf(wrapped(headers[i].value())));
     }
-    int whole = Math.addExact(size, ByteUtils.sizeOfVarint(size));
+    int whole = Math.addExact(size, Varints.sizeOf(size));
     ByteBuffer to = roomFor(whole);
-    ByteUtils.writeVarint(size, to);
+    Varints.write(size, to);
     to.put((byte) 0);
-    ByteUtils.writeVarlong(timestampDelta, to);
-    ByteUtils.writeVarint(offsetDelta, to);
+    Varints.write(timestampDelta, to);
+    Varints.write(offsetDelta, to);
     put(key, to);
     put(value, to);
-    ByteUtils.writeVarint(headers.length, to);
+    Varints.write(headers.length, to);
     for (int i = 0; i < headers.length; i++) {
       put(ByteBuffer.wrap(names[i]), to);
       put(wrapped(headers[i].value()), to);
@@ -211,9 +219,13 @@ public final class BatchBuilder implements AutoCloseable {
   }
 
   private ByteBuffer roomFor(int size) {
-    if (records == null) {
-      out.ensureRemaining(size);
-      return out.buffer();
+    if (plain != null) {
+      if (plain.remaining() < size) {
+        // Grows by little, since a batch keeps its buffer while it waits to be sent.
+        int capacity = Math.max(plain.position() + size, plain.capacity() + plain.capacity() / 10);
+        plain = ByteBuffer.allocate(capacity).put(plain.flip());
+      }
+      return plain;
     }
     if (scratch.capacity() < size) {
       scratch = ByteBuffer.allocate(Math.max(size, (int) Math.min(1 << 20, 2L * size)));
@@ -226,14 +238,14 @@ public final class BatchBuilder implements AutoCloseable {
   }
 
   private static int sizeOf(ByteBuffer bytes) {
-    return bytes == null ? 1 : ByteUtils.sizeOfVarint(bytes.remaining()) + bytes.remaining();
+    return bytes == null ? 1 : Varints.sizeOf(bytes.remaining()) + bytes.remaining();
   }
 
   private static void put(ByteBuffer bytes, ByteBuffer to) {
     if (bytes == null) {
-      ByteUtils.writeVarint(-1, to);
+      Varints.write(-1, to);
     } else {
-      ByteUtils.writeVarint(bytes.remaining(), to);
+      Varints.write(bytes.remaining(), to);
       to.put(bytes.duplicate());
     }
   }
@@ -244,7 +256,11 @@ public final class BatchBuilder implements AutoCloseable {
 
   /** Bytes of the batch so far, without those that the codec still holds. */
   int sizeInBytes() {
-    return out.position();
+    return bytes().position();
+  }
+
+  private ByteBuffer bytes() {
+    return plain != null ? plain : compressed.buffer();
   }
 
   /** Bytes of the batch so far, before compression. */
@@ -255,7 +271,7 @@ public final class BatchBuilder implements AutoCloseable {
   /** Finishes the batch and returns it in a heap buffer of its own. A batch may be empty. */
   public ByteBuffer build() {
     close();
-    ByteBuffer batch = out.buffer();
+    ByteBuffer batch = bytes();
     int size = batch.position();
     int attributes = flags | codec.id;
     long lastTimestamp =

@@ -9,7 +9,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Validates the records that a leader is asked to append, except for what needs the log's state
@@ -69,9 +68,8 @@ public final class BatchValidator implements AutoCloseable {
     }
   }
 
-  private final BufferSupplier codecBuffers = BufferSupplier.create();
   private final RecordBatches batches = new RecordBatches();
-  private final RecordScanner walk = new RecordScanner(codecBuffers);
+  private final RecordScanner walk = new RecordScanner();
   private final RecordCursor cursor = new RecordCursor();
 
   // Results for the current batch.
@@ -348,6 +346,5 @@ public final class BatchValidator implements AutoCloseable {
   public void close() {
     walk.close();
     cursor.close();
-    codecBuffers.close();
   }
 }

@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import milena.common.LibraryBridge.CodecBuffers;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.xerial.snappy.SnappyError;
 
 /**
  * Decompresses records that may come from anyone. Codecs' errors become {@link
  * InvalidRecordException}s. Snappy's decoder allocates as many bytes as a chunk claims, so
- * impossible sizes are refused first.
+ * impossible sizes are refused first. For one thread.
  */
 final class Decompression {
   /** Snappy's best case is a copy of 64 bytes encoded in 3. */
@@ -22,10 +22,14 @@ final class Decompression {
   private static final long SNAPPY_MAGIC = 0x82534e4150505900L;
   private static final int SNAPPY_HEADER_SIZE = 16;
 
-  private Decompression() {}
+  /** Made for the first compressed batch, and kept for the next. */
+  private CodecBuffers buffers;
 
   /** Returns the batch's uncompressed records. */
-  static InputStream open(RecordBatch batch, BufferSupplier buffers) {
+  InputStream open(RecordBatch batch) {
+    if (buffers == null) {
+      buffers = new CodecBuffers();
+    }
     ByteBuffer compressed =
         batch
             .bytes()
@@ -37,12 +41,16 @@ final class Decompression {
       if (codec == CompressionType.SNAPPY) {
         checkSnappy(compressed.duplicate().order(ByteOrder.BIG_ENDIAN));
       }
-      return Compression.of(codec).build().wrapForInput(compressed, RecordBatch.MAGIC_V2, buffers);
+      return buffers.decompress(Compression.of(codec).build(), compressed);
     } catch (InvalidRecordException e) {
       throw e;
     } catch (RuntimeException | SnappyError e) {
       throw failed(e);
     }
+  }
+
+  void dropBuffers() {
+    buffers = null;
   }
 
   /** Returns the codec's buffers of an opened stream; does nothing for null. */

@@ -6,13 +6,12 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import milena.common.Varints;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.TimestampType;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.xerial.snappy.SnappyError;
 
 /**
@@ -50,7 +49,7 @@ public final class RecordCursor implements AutoCloseable {
   /** The heap that a copied header takes beside its bytes. */
   private static final long HEADER_BYTES = 100;
 
-  private final BufferSupplier codecBuffers = BufferSupplier.create();
+  private final Decompression decompression = new Decompression();
   private InputStream expanded;
   private ByteBuffer room = ByteBuffer.allocate(0);
 
@@ -85,7 +84,7 @@ public final class RecordCursor implements AutoCloseable {
     // Compaction leaves empty batches, which may still be marked as compressed.
     recordEnd = recordsLeft == 0 ? to : from;
     if (batch.isCompressed() && recordsLeft != 0) {
-      expanded = Decompression.open(batch, codecBuffers);
+      expanded = decompression.open(batch);
     }
     return this;
   }
@@ -146,7 +145,7 @@ public final class RecordCursor implements AutoCloseable {
 
   private static int readInt(ByteBuffer from) {
     try {
-      return ByteUtils.readVarint(from);
+      return Varints.readInt(from);
     } catch (IllegalArgumentException e) {
       throw new InvalidRecordException("A number of a record is longer than five bytes");
     }
@@ -154,7 +153,7 @@ public final class RecordCursor implements AutoCloseable {
 
   private static long readLong(ByteBuffer from) {
     try {
-      return ByteUtils.readVarlong(from);
+      return Varints.readLong(from);
     } catch (IllegalArgumentException e) {
       throw new InvalidRecordException("A number of a record is longer than ten bytes");
     }
@@ -294,7 +293,7 @@ public final class RecordCursor implements AutoCloseable {
   @Override
   public void close() {
     release();
-    codecBuffers.close();
+    decompression.dropBuffers();
   }
 
   /** Releases the batch but keeps the buffers, unless they are large. */

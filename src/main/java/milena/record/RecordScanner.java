@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.record.TimestampType;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.xerial.snappy.SnappyError;
 
 /**
@@ -18,7 +17,7 @@ import org.xerial.snappy.SnappyError;
 public final class RecordScanner implements AutoCloseable {
   private static final int WINDOW_SIZE = 16 * 1024;
 
-  private final BufferSupplier codecBuffers;
+  private final Decompression decompression = new Decompression();
   private ByteBuffer chunk;
   private ByteBuffer window;
   private int at;
@@ -36,13 +35,11 @@ public final class RecordScanner implements AutoCloseable {
   private int offsetDelta;
   private int keySize;
 
-  RecordScanner(BufferSupplier codecBuffers) {
-    this.codecBuffers = codecBuffers;
-  }
+  RecordScanner() {}
 
   /** A scanner for one whole batch. */
   public static RecordScanner of(RecordBatch batch) {
-    RecordScanner scanner = new RecordScanner(BufferSupplier.NO_CACHING);
+    RecordScanner scanner = new RecordScanner();
     // Compaction leaves empty batches, which may still be marked as compressed.
     return batch.recordCount() > 0 ? scanner.start(batch) : scanner;
   }
@@ -64,7 +61,7 @@ public final class RecordScanner implements AutoCloseable {
       window = chunk;
       at = 0;
       end = 0;
-      expanded = Decompression.open(batch, codecBuffers);
+      expanded = decompression.open(batch);
     } else {
       window = bytes;
       at = from;

@@ -24,7 +24,6 @@ import milena.streams.link.ClientTls;
 import milena.streams.link.CurrentLink;
 import milena.streams.link.WrongPort;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,7 +115,13 @@ public final class MilenaClient implements AutoCloseable {
       link = new CompletableFuture<>();
     }
     LOG.warn("This client was removed from its cluster; joining again");
-    KafkaThread.daemon("milena-client-join", this::beginUnlessClosed).start();
+    startDaemon("milena-client-join", this::beginUnlessClosed);
+  }
+
+  private static void startDaemon(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
   }
 
   private synchronized void beginUnlessClosed() {
@@ -255,7 +260,7 @@ public final class MilenaClient implements AutoCloseable {
                   .findFirst()
                   .map(IllegalStateException::new)
                   .ifPresent(joined::completeExceptionally);
-      KafkaThread.daemon("milena-client-ports", probe).start();
+      startDaemon("milena-client-ports", probe);
     }
 
     private Config config(boolean isHere) {

@@ -4,6 +4,10 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import io.netty.util.Version;
+import java.io.File;
+import java.util.List;
+import milena.common.KafkaLibrary;
+import milena.testing.OldestKafka;
 import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -11,8 +15,11 @@ import org.scalatestplus.junit.JUnitSuite;
 public class LibrariesTest extends JUnitSuite {
   @Test
   public void theVersionsNamedAreThoseOfTheBuild() {
-    assertEquals(Libraries.kafka(), Libraries.KAFKA);
+    assertEquals(KafkaLibrary.VERSION, Libraries.KAFKA);
     assertEquals(Version.class.getPackage().getImplementationVersion(), Libraries.NETTY);
+    for (File jar : OldestKafka.jars()) {
+      assertTrue(jar.getName(), jar.getName().endsWith("-" + Libraries.OLDEST_KAFKA + ".jar"));
+    }
     Libraries.require();
   }
 
@@ -23,16 +30,23 @@ public class LibrariesTest extends JUnitSuite {
         new String[][] {
           {"3.9.1", "4.1.128.Final"},
           {"4.1.1", "4.2.7.Final"},
-          {"4.4.0", "4.2.20.Final"},
+          {"4.2.0", "4.2.20.Final"},
           {"4.3.1", "4.1.128.Final"}
         }) {
       CannotStart refused =
           Assert.assertThrows(CannotStart.class, () -> Libraries.require(others[0], others[1]));
       assertTrue(refused.getMessage(), refused.getMessage().contains("chosen " + others[0]));
+      assertTrue(refused.getMessage(), refused.getMessage().contains("4.4.0 or 4.3.1"));
       assertTrue(refused.getMessage(), refused.getMessage().contains("netty.version"));
       assertTrue(refused.getMessage(), refused.getMessage().contains("milena-test"));
     }
-    Libraries.require("4.3.2", "4.2.7.Final");
-    Libraries.require(null, null);
+  }
+
+  @Test
+  public void bothMinorVersionsAndNewerOnesStart() {
+    for (String kafka : List.of("4.3.0", "4.3.2", "4.4.0", "4.10.0", "5.0.0-SNAPSHOT")) {
+      Libraries.require(kafka, "4.2.7.Final");
+    }
+    Libraries.require(KafkaLibrary.UNKNOWN, null);
   }
 }

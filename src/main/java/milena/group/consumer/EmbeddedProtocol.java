@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
@@ -106,7 +107,7 @@ final class EmbeddedProtocol {
     ConsumerProtocolAssignment.TopicPartition its = assignment.assignedPartitions().find(topic);
     if (its == null) {
       its = new ConsumerProtocolAssignment.TopicPartition().setTopic(topic);
-      assignment.assignedPartitions().add(its);
+      Keyed.add(assignment.assignedPartitions(), its);
     }
     return its.partitions();
   }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import milena.common.Keyed;
 import milena.kafka.api.Answers;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.admin.cluster.EncryptionQuestion;
@@ -76,7 +77,8 @@ final class Asking {
     }
     for (TopicImage topic : topics) {
       List<Integer> all = IntStream.range(0, topic.partitions().size()).boxed().toList();
-      request.topics().add(new DescribableLogDirTopic().setTopic(topic.name()).setPartitions(all));
+      Keyed.add(
+          request.topics(), new DescribableLogDirTopic().setTopic(topic.name()).setPartitions(all));
     }
     return request;
   }

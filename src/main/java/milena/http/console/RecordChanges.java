@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import milena.common.Keyed;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.compress.Compression;
@@ -60,9 +61,9 @@ final class RecordChanges {
             .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
     ProduceRequestData request =
         new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-    request
-        .topicData()
-        .add(new TopicProduceData().setTopicId(topic.id()).setPartitionData(List.of(data)));
+    Keyed.add(
+        request.topicData(),
+        new TopicProduceData().setTopicId(topic.id()).setPartitionData(List.of(data)));
     ProduceResponseData answer = Asking.one(cluster.ask(partition.leader(), request, VERSION));
     var produced = answer.responses().iterator().next().partitionResponses().get(0);
     HttpFailure.check(produced.errorCode(), produced.errorMessage());

@@ -2,6 +2,7 @@ package milena.http.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
+import milena.common.Keyed;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -53,10 +54,11 @@ final class TopicChanges {
           .config(resource)
           .forEach(
               (name, value) ->
-                  topic.configs().add(new CreatableTopicConfig().setName(name).setValue(value)));
+                  Keyed.add(
+                      topic.configs(), new CreatableTopicConfig().setName(name).setValue(value)));
     }
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
-    request.topics().add(topic);
+    Keyed.add(request.topics(), topic);
     CreateTopicsResponseData answer = Asking.one(cluster.ask(self, request, CREATE_VERSION));
     CreatableTopicResult created = answer.topics().iterator().next();
     HttpFailure.check(created.errorCode(), created.errorMessage());
@@ -73,7 +75,8 @@ final class TopicChanges {
     AlterableConfigCollection changes = new AlterableConfigCollection();
     for (Map.Entry<String, JsonNode> each : body.properties()) {
       boolean isRemoved = each.getValue().isNull();
-      changes.add(
+      Keyed.add(
+          changes,
           new AlterableConfig()
               .setName(each.getKey())
               .setConfigOperation(isRemoved ? DELETE : SET)
@@ -85,7 +88,7 @@ final class TopicChanges {
             .setResourceName(name)
             .setConfigs(changes);
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
+    Keyed.add(request.resources(), resource);
     IncrementalAlterConfigsResponseData answer =
         Asking.one(cluster.ask(broker, request, ALTER_VERSION));
     var altered = answer.responses().get(0);

@@ -10,8 +10,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The handlers that a listener serves, by key. Each serves all stable versions that kafka-clients
- * has of its API. Immutable.
+ * The handlers that a listener serves, by key. Each serves the {@link ServedVersions} of its API.
+ * Immutable.
  */
 public final class ApiRegistry {
   private final Map<ApiKeys, ApiHandler<?>> handlers = new EnumMap<>(ApiKeys.class);
@@ -62,19 +62,5 @@ public final class ApiRegistry {
   /** The ApiVersions handler, or null when there is none. */
   public ApiVersionsHandler versions() {
     return (ApiVersionsHandler) handlers.get(ApiKeys.API_VERSIONS);
-  }
-
-  /** The highest version of an API that is served. */
-  public static short maxVersion(ApiKeys api) {
-    return switch (api) {
-      case TXN_OFFSET_COMMIT -> 5;
-      case STREAMS_GROUP_HEARTBEAT -> 0;
-      default -> api.latestVersion(false);
-    };
-  }
-
-  /** Whether this version of a served API is served. */
-  public static boolean serves(ApiKeys api, short version) {
-    return version >= api.oldestVersion() && version <= maxVersion(api);
   }
 }

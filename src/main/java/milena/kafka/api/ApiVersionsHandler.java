@@ -7,12 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import milena.common.Keyed;
 import milena.kafka.api.ServedFeatures.Feature;
 import org.apache.kafka.common.feature.Features;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -74,9 +76,10 @@ public record ApiVersionsHandler(Set<ApiKeys> others, Supplier<ServedFeatures> f
   /** As a broker, it lists Produce v0, by which librdkafka tells a broker's age (KAFKA-18659). */
   private ApiVersionCollection apis() {
     ApiVersionCollection apis = new ApiVersionCollection();
-    Stream.concat(others.stream(), Stream.of(ApiKeys.API_VERSIONS))
-        .forEach(
-            api -> api.toApiVersionForApiResponse(false, ListenerType.BROKER).ifPresent(apis::add));
+    for (ApiKeys api : Stream.concat(others.stream(), Stream.of(ApiKeys.API_VERSIONS)).toList()) {
+      ApiVersion range = api.toApiVersionForApiResponse(false, ListenerType.BROKER).orElseThrow();
+      Keyed.add(apis, range.setMaxVersion(ServedVersions.newest(api)));
+    }
     return apis;
   }
 }

@@ -21,7 +21,6 @@ import org.apache.kafka.common.security.scram.ScramCredentialCallback;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
-import org.apache.kafka.common.utils.internals.SecurityUtils;
 
 /**
  * Looks up SCRAM users. An unknown user gets {@link MadeUpKeys}, so that a login fails as late as
@@ -72,7 +71,7 @@ final class ScramCallbacks implements AuthenticateCallbackHandler {
       credential.scramCredential(madeUp(id));
       return;
     }
-    credential.tokenOwner(SecurityUtils.parseKafkaPrincipal(token.owner()).getName());
+    credential.tokenOwner(DelegationToken.principal(token.owner()).getName());
     credential.tokenExpiryTimestamp(token.expiryMs());
     try {
       String password = Base64.getEncoder().encodeToString(tokens.get().of(id));

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import milena.kafka.api.ApiHandler;
-import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.Connection;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.ServedVersions;
 import milena.kafka.server.limits.LargeAnswers;
 import milena.kafka.server.limits.LongNames;
 import milena.kafka.server.limits.RequestHeap;
@@ -110,7 +110,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   }
 
   boolean unsupportedVersion() {
-    return handler != null && !ApiRegistry.serves(api, version());
+    return handler != null && !ServedVersions.includes(api, version());
   }
 
   /**
@@ -125,7 +125,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       fail(
           new ConnectionClosing(
               "%s is not served, only %d to %d, which clients speak from Kafka 2.1 on"
-                  .formatted(describe(), api.oldestVersion(), ApiRegistry.maxVersion(api))));
+                  .formatted(describe(), api.oldestVersion(), ServedVersions.newest(api))));
     } else if (wantedHeapBytes == 0 || takeHeap()) {
       return parse();
     } else if (server.nowMs() - waitsSinceMs < HEAP_WAIT_MS) {

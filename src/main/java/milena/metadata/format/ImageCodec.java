@@ -4,6 +4,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
+import milena.common.Varints;
 import milena.metadata.BrokerEvent;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
@@ -17,8 +19,6 @@ import milena.metadata.TopicImage;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.utils.internals.ByteUtils;
-import org.apache.kafka.common.utils.internals.Crc32C;
 
 /**
  * The binary format of an image: the shortest list of events that creates it, and the number of its
@@ -57,7 +57,7 @@ public final class ImageCodec {
       throw new IllegalArgumentException("The image of the cluster is damaged");
     }
     try {
-      long lastSequence = ByteUtils.readVarlong(buffer);
+      long lastSequence = Varints.readLong(buffer);
       return ClusterImage.EMPTY.applyAll(EventCodec.read(buffer)).withLastSequence(lastSequence);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("The image of the cluster ends in the middle", e);
@@ -110,6 +110,8 @@ public final class ImageCodec {
   }
 
   private static int checksum(byte[] bytes) {
-    return (int) Crc32C.compute(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES);
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES);
+    return (int) crc.getValue();
   }
 }

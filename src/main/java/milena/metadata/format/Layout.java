@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import milena.common.Varints;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * The bytes of one type of value. Larger layouts are put together from smaller ones, so a format is
@@ -34,8 +34,7 @@ record Layout<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) {
   /** Zig-zag, of variable length. */
   static final Layout<Long> VARLONG =
       new Layout<>(
-          (out, value) -> ByteUtils.writeVarlong(value, out.room(10)),
-          in -> ByteUtils.readVarlong(in.bytes));
+          (out, value) -> Varints.write(value, out.room(10)), in -> Varints.readLong(in.bytes));
 
   static final Layout<Integer> VARINT = VARLONG.as(Layout::narrowed, Integer::longValue);
 

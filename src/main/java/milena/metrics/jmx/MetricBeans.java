@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.management.InstanceAlreadyExistsException;
 import javax.management.InstanceNotFoundException;
@@ -16,7 +17,6 @@ import milena.metrics.Family.Bean;
 import milena.metrics.Metrics;
 import milena.metrics.Recent;
 import milena.metrics.Samples;
-import org.apache.kafka.common.utils.internals.Sanitizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +35,9 @@ public final class MetricBeans implements AutoCloseable {
 
   private static final String PROCESSOR = "networkProcessor";
   private static final Logger LOG = LoggerFactory.getLogger(MetricBeans.class);
+
+  /** Kafka quotes all other values in the names of its MBeans. */
+  private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\w%. \t-]*");
 
   private final Metrics metrics;
   private final MBeanServer server;
@@ -144,7 +147,8 @@ public final class MetricBeans implements AutoCloseable {
     for (int i = 0; i < key.labels().size(); i++) {
       if (!key.labels().get(i).isEmpty()) {
         name.append(',').append(key.tags().get(i)).append('=');
-        name.append(Sanitizer.jmxSanitize(key.labels().get(i)));
+        String label = key.labels().get(i);
+        name.append(NEEDS_NO_QUOTES.matcher(label).matches() ? label : ObjectName.quote(label));
       }
     }
     return new ObjectName(name.toString());

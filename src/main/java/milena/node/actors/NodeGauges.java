@@ -2,11 +2,11 @@ package milena.node.actors;
 
 import java.util.List;
 import milena.broker.raft.MetadataLog;
+import milena.common.KafkaLibrary;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
-import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 /** Shows what any node tells of itself: its version of Kafka, its start, and its metadata. */
 record NodeGauges(MetadataLog log, long startMs) implements Metrics.Source {
@@ -44,7 +44,7 @@ record NodeGauges(MetadataLog log, long startMs) implements Metrics.Source {
 
   @Override
   public void read(Samples samples) {
-    samples.add(VERSION, 1, AppInfoParser.getVersion());
+    samples.add(VERSION, 1, KafkaLibrary.VERSION);
     samples.add(VOTERS, log.voters().size());
     samples.add(STARTED, startMs);
     samples.add(APPLIED, log.image().lastSequence());

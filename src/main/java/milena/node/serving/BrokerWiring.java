@@ -3,7 +3,6 @@ package milena.node.serving;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +13,7 @@ import milena.broker.share.state.ShareStateUpkeep;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.InternalTopics;
 import milena.kafka.api.RequestSender;
+import milena.kafka.api.ServedVersions;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.cluster.DescribeClusterHandler;
 import milena.kafka.api.admin.config.Certificates;
@@ -90,16 +90,14 @@ public final class BrokerWiring {
   }
 
   /**
-   * What clients will find, known before any handler is loaded: every API that kafka-clients lists
-   * for brokers. ApiVersions comes on top.
+   * What clients will find, known before any handler is loaded: every API of {@link
+   * ServedVersions}. ApiVersions comes on top.
    *
    * @param takesMetrics whether anything takes clients' metrics
    */
   public static Set<ApiKeys> announced(boolean takesMetrics) {
-    Set<ApiKeys> keys = EnumSet.copyOf(ApiKeys.brokerApis());
+    Set<ApiKeys> keys = ServedVersions.apis();
     keys.remove(ApiKeys.API_VERSIONS);
-    keys.remove(ApiKeys.UNREGISTER_CONTROLLER);
-    keys.remove(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE);
     if (!takesMetrics) {
       keys.removeAll(TelemetryWiring.OPTIONAL);
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import milena.common.Keyed;
 import milena.streams.core.GroupMember.Ask;
 import milena.streams.core.GroupMember.Identity;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -68,7 +69,8 @@ final class MemberMessages {
               List.copyOf(claimed),
               generation,
               Optional.empty());
-      protocols.add(
+      Keyed.add(
+          protocols,
           new JoinGroupRequestProtocol()
               .setName(assignor.name())
               .setMetadata(Utils.toArray(ConsumerProtocol.serializeSubscription(subscription))));

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import milena.common.LibraryBridge;
 import milena.streams.ConsumerSettings;
 import milena.streams.core.GroupMember;
 import milena.streams.core.PendingCommits;
@@ -231,13 +232,13 @@ final class GroupOffsets {
                   .setCommittedLeaderEpoch(each.leaderEpoch())
                   .setCommittedMetadata(each.metadata()));
     }
-    return new TxnOffsetCommitRequestData()
+    return LibraryBridge.withGeneration(
+            new TxnOffsetCommitRequestData(), member == null ? -1 : member.generation())
         .setTransactionalId(to.transactionalId())
         .setProducerId(to.producer().producerId())
         .setProducerEpoch(to.producer().producerEpoch())
         .setGroupId(settings.groupId().orElseThrow())
         .setMemberId(member == null ? "" : member.memberId())
-        .setGenerationIdOrMemberEpoch(member == null ? -1 : member.generation())
         .setGroupInstanceId(settings.groupInstanceId().orElse(null))
         .setTopics(new ArrayList<>(topics.values()));
   }

@@ -19,8 +19,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /**
  * The records of a partition as its leader has published them. They go to the end of its log, so
@@ -54,13 +52,10 @@ record PartitionRecords(PartitionView leader, long start) {
           if (committedOnly ? !committed.contains(batch.nextOffset()) : batch.isControlBatch()) {
             return;
           }
-          try (CloseableIterator<Record> all = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
-            all.forEachRemaining(
-                record -> {
-                  if (record.offset() >= start) {
-                    receiver.accept(copy(record));
-                  }
-                });
+          for (Record record : batch) {
+            if (record.offset() >= start) {
+              receiver.accept(copy(record));
+            }
           }
         });
   }

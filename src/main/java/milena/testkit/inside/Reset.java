@@ -6,6 +6,7 @@ import java.util.Map;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionView;
+import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
@@ -120,15 +121,11 @@ final class Reset {
             .setResourceType(ConfigResource.Type.TOPIC.id())
             .setResourceName(topic);
     OpType operation = policy == null ? OpType.DELETE : OpType.SET;
-    change
-        .configs()
-        .add(
-            new AlterableConfig()
-                .setName(POLICY)
-                .setValue(policy)
-                .setConfigOperation(operation.id()));
+    Keyed.add(
+        change.configs(),
+        new AlterableConfig().setName(POLICY).setValue(policy).setConfigOperation(operation.id()));
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(change);
+    Keyed.add(request.resources(), change);
     IncrementalAlterConfigsResponseData response =
         brokers.call(
             brokers.anyId(),

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import milena.common.Keyed;
 import milena.node.MilenaNode;
 import milena.streams.link.BrokerLink;
 import milena.testkit.Nodes.Topic;
@@ -33,7 +34,7 @@ final class TopicCreation {
   static void create(MilenaNode node, List<Topic> topics, int replicas) {
     CreateTopicsRequestData request =
         new CreateTopicsRequestData().setTimeoutMs((int) CREATE_TIMEOUT.toMillis());
-    topics.forEach(topic -> request.topics().add(creatable(topic, replicas)));
+    topics.forEach(topic -> Keyed.add(request.topics(), creatable(topic, replicas)));
     for (CreatableTopicResult made : create(node, request).topics()) {
       Errors error = Errors.forCode(made.errorCode());
       if (error != Errors.NONE) {
@@ -54,7 +55,8 @@ final class TopicCreation {
         .configs()
         .forEach(
             (name, value) ->
-                topic.configs().add(new CreatableTopicConfig().setName(name).setValue(value)));
+                Keyed.add(
+                    topic.configs(), new CreatableTopicConfig().setName(name).setValue(value)));
     return topic;
   }
 

@@ -2,6 +2,7 @@ package milena.testkit.inside;
 
 import java.util.Set;
 import milena.broker.partition.PartitionHandle;
+import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.data.LeaderHint;
@@ -57,7 +58,7 @@ record WriteRefusal(TopicProduceData asked, TopicImage topic, int partition, Err
     TopicProduceResponse ofTopic = response.responses().find(asked.name(), asked.topicId());
     if (ofTopic == null) {
       ofTopic = new TopicProduceResponse().setName(asked.name()).setTopicId(asked.topicId());
-      response.responses().add(ofTopic);
+      Keyed.add(response.responses(), ofTopic);
     }
     ofTopic.partitionResponses().add(answer);
   }

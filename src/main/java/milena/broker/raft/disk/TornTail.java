@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 import milena.log.disk.DurableFiles;
-import org.apache.kafka.common.utils.internals.Crc32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -128,8 +128,9 @@ public final class TornTail {
     if (length == 0 || end + Integer.BYTES > bytes.length || bytes[position] != FIRST_TAG) {
       return -1;
     }
-    long crc = Crc32C.compute(bytes, start, (int) end - start);
-    boolean sound = ByteBuffer.wrap(bytes).getInt((int) end) == (int) crc;
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, start, (int) end - start);
+    boolean sound = ByteBuffer.wrap(bytes).getInt((int) end) == (int) crc.getValue();
     return sound ? (int) end + Integer.BYTES : -1;
   }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
+import milena.common.Keyed;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
@@ -44,14 +45,14 @@ record DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler)
     ClusterImage image = partitions.image();
     for (DeleteRecordsTopic topic : request.topics()) {
       DeleteRecordsTopicResult result = new DeleteRecordsTopicResult().setName(topic.name());
-      response.topics().add(result);
+      Keyed.add(response.topics(), result);
       TopicImage topicImage = image.topic(topic.name());
       for (DeleteRecordsPartition wanted : topic.partitions()) {
         DeleteRecordsPartitionResult answer =
             new DeleteRecordsPartitionResult()
                 .setPartitionIndex(wanted.partitionIndex())
                 .setLowWatermark(NO_LOW_WATERMARK);
-        result.partitions().add(answer);
+        Keyed.add(result.partitions(), answer);
         PartitionHandle handle = partitions.find(topicImage, wanted.partitionIndex());
         if (Topic.isInternal(topic.name())) {
           answer.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());

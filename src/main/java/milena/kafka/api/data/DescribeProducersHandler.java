@@ -3,6 +3,7 @@ package milena.kafka.api.data;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.partition.PartitionHandle;
+import milena.common.LibraryBridge;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.log.LogView.ProducerStateView;
@@ -26,7 +27,7 @@ public record DescribeProducersHandler(LocalPartitions partitions)
       RequestContext context, DescribeProducersRequestData request) {
     DescribeProducersResponseData response = new DescribeProducersResponseData();
     ClusterImage image = partitions.image();
-    for (TopicRequest topic : request.topics()) {
+    for (TopicRequest topic : LibraryBridge.topics(request)) {
       TopicResponse topicResponse = new TopicResponse().setName(topic.name());
       response.topics().add(topicResponse);
       TopicImage topicImage = image.topic(topic.name());

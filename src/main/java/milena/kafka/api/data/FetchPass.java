@@ -9,6 +9,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.common.Keyed;
 import milena.common.OffsetAndEpoch;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
@@ -340,14 +341,13 @@ final class FetchPass {
     if (params.context().apiVersion() >= 16
         && hint.endpoint().isPresent()
         && answer.nodeEndpoints().find(hint.leaderId()) == null) {
-      answer
-          .nodeEndpoints()
-          .add(
-              new NodeEndpoint()
-                  .setNodeId(hint.leaderId())
-                  .setHost(hint.endpoint().get().host())
-                  .setPort(hint.endpoint().get().port())
-                  .setRack(hint.rack().orElse(null)));
+      Keyed.add(
+          answer.nodeEndpoints(),
+          new NodeEndpoint()
+              .setNodeId(hint.leaderId())
+              .setHost(hint.endpoint().get().host())
+              .setPort(hint.endpoint().get().port())
+              .setRack(hint.rack().orElse(null)));
     }
   }
 

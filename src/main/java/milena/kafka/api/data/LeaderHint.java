@@ -1,6 +1,7 @@
 package milena.kafka.api.data;
 
 import java.util.Optional;
+import milena.common.Keyed;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -42,14 +43,13 @@ public record LeaderHint(
   public void addTo(ProduceResponseData response, PartitionProduceResponse part) {
     part.currentLeader().setLeaderId(leaderId).setLeaderEpoch(leaderEpoch);
     if (endpoint.isPresent() && response.nodeEndpoints().find(leaderId) == null) {
-      response
-          .nodeEndpoints()
-          .add(
-              new NodeEndpoint()
-                  .setNodeId(leaderId)
-                  .setHost(endpoint.get().host())
-                  .setPort(endpoint.get().port())
-                  .setRack(rack.orElse(null)));
+      Keyed.add(
+          response.nodeEndpoints(),
+          new NodeEndpoint()
+              .setNodeId(leaderId)
+              .setHost(endpoint.get().host())
+              .setPort(endpoint.get().port())
+              .setRack(rack.orElse(null)));
     }
   }
 }

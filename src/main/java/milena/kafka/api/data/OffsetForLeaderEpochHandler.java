@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.common.Keyed;
 import milena.common.OffsetAndEpoch;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -29,7 +30,7 @@ public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
     ClusterImage image = partitions.image();
     for (OffsetForLeaderTopic topic : request.topics()) {
       OffsetForLeaderTopicResult result = new OffsetForLeaderTopicResult().setTopic(topic.topic());
-      response.topics().add(result);
+      Keyed.add(response.topics(), result);
       TopicImage topicImage = image.topic(topic.topic());
       for (OffsetForLeaderPartition wanted : topic.partitions()) {
         result.partitions().add(answer(topicImage, wanted));

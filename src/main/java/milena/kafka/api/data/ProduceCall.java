@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.broker.partition.PartitionReplica.AppendResult;
+import milena.common.Keyed;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
@@ -54,7 +55,7 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
   TopicProduceResponse topic(TopicProduceData data) {
     TopicProduceResponse topic =
         new TopicProduceResponse().setName(data.name()).setTopicId(data.topicId());
-    response.responses().add(topic);
+    Keyed.add(response.responses(), topic);
     return topic;
   }
 

@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
+import milena.common.Keyed;
 import milena.group.message.GroupRequest.DeleteOffsets;
 import milena.group.message.GroupResponse.OffsetsDeleted;
 import milena.kafka.api.ApiHandler;
@@ -31,13 +32,13 @@ record OffsetDeleteHandler(GroupCoordinators groups, ImageSource images)
     List<OffsetDeleteResponsePartition> asked = new ArrayList<>();
     for (OffsetDeleteRequestTopic topic : request.topics()) {
       OffsetDeleteResponseTopic answer = new OffsetDeleteResponseTopic().setName(topic.name());
-      response.topics().add(answer);
+      Keyed.add(response.topics(), answer);
       TopicImage known = images.current().topic(topic.name());
       for (OffsetDeleteRequestPartition partition : topic.partitions()) {
         int index = partition.partitionIndex();
         OffsetDeleteResponsePartition result =
             new OffsetDeleteResponsePartition().setPartitionIndex(index);
-        answer.partitions().add(result);
+        Keyed.add(answer.partitions(), result);
         if (known == null || known.partition(index) == null) {
           result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         } else {

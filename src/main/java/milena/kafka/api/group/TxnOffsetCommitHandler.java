@@ -7,6 +7,7 @@ import milena.broker.coordinator.Coordinators;
 import milena.broker.group.GroupCoordinators;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
+import milena.common.LibraryBridge;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest.CommitInTransaction;
@@ -122,7 +123,7 @@ record TxnOffsetCommitHandler(
         new CommitOffsets(
             request.memberId(),
             request.groupInstanceId(),
-            request.generationIdOrMemberEpoch(),
+            LibraryBridge.generation(request),
             -1,
             accepted.offsets(),
             false);

@@ -4,6 +4,7 @@ import static milena.kafka.api.permission.ItemRule.need;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import milena.common.LibraryBridge;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.permission.ItemRule.Refused;
 import milena.metadata.ImageSource;
@@ -116,7 +117,7 @@ public final class DataPermissions {
   public static PermissionCheck<DescribeProducersRequestData, DescribeProducersResponseData>
       describeProducers() {
     return ItemList.plain(
-            DescribeProducersRequestData::topics,
+            LibraryBridge::topics,
             DescribeProducersResponseData::topics,
             DescribeProducersResponseData::setTopics)
         .refuse(need(AclOperation.READ, ResourceType.TOPIC, TopicRequest::name));

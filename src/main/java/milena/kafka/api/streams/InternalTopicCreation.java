@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import milena.common.Keyed;
 import milena.group.streams.Topology.InternalTopic;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -153,8 +154,9 @@ final class InternalTopicCreation {
           .configs()
           .forEach(
               (name, value) ->
-                  wanted.configs().add(new CreatableTopicConfig().setName(name).setValue(value)));
-      request.topics().add(wanted);
+                  Keyed.add(
+                      wanted.configs(), new CreatableTopicConfig().setName(name).setValue(value)));
+      Keyed.add(request.topics(), wanted);
     }
     return request;
   }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import milena.broker.coordinator.Coordinators;
+import milena.common.Keyed;
 import milena.common.ProducerIdAndEpoch;
 import milena.kafka.api.RequestSender;
 import milena.metadata.ImageSource;
@@ -123,7 +124,7 @@ public final class CoordinatorVerifier implements TransactionVerifier {
 
   private void send(int broker, Map<String, PendingVerification> asked) {
     AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
-    asked.values().forEach(each -> request.transactions().add(each.toRequest()));
+    asked.values().forEach(each -> Keyed.add(request.transactions(), each.toRequest()));
     brokers
         .send(broker, request, VERSION)
         .whenComplete(

@@ -2,6 +2,7 @@ package milena.kafka.api.transaction;
 
 import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
+import milena.common.Keyed;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -50,7 +51,7 @@ record DescribeTransactionsHandler(TransactionAccess transactions)
       TopicData topic = state.topics().find(partition.topic());
       if (topic == null) {
         topic = new TopicData().setTopic(partition.topic());
-        state.topics().add(topic);
+        Keyed.add(state.topics(), topic);
       }
       topic.partitions().add(partition.partition());
     }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import milena.common.Keyed;
 import milena.common.ProducerIdAndEpoch;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
@@ -38,9 +39,9 @@ record PendingVerification(
         .collect(groupingBy(TopicPartition::topic, mapping(TopicPartition::partition, toList())))
         .forEach(
             (topic, its) ->
-                request
-                    .topics()
-                    .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(its)));
+                Keyed.add(
+                    request.topics(),
+                    new AddPartitionsToTxnTopic().setName(topic).setPartitions(its)));
     return request;
   }
 

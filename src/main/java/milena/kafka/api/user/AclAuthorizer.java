@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +34,6 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
@@ -146,7 +146,13 @@ public final class AclAuthorizer implements Authorizer {
   @Override
   public AuthorizationResult authorizeByResourceType(
       AuthorizableRequestContext context, AclOperation operation, ResourceType type) {
-    SecurityUtils.authorizeByResourceTypeCheckArgs(operation, type);
+    if (operation == AclOperation.ANY
+        || operation.isUnknown()
+        || type == ResourceType.ANY
+        || type.isUnknown()) {
+      throw new IllegalArgumentException(
+          "Ask for one operation on one type of resource, not for " + operation + " on " + type);
+    }
     return decisions.allowsAny(
             verdicts().rules(),
             context.principal(),
@@ -177,7 +183,7 @@ public final class AclAuthorizer implements Authorizer {
                 verdict.isAllowed() ? "Allowed" : "Denied",
                 action.operation(),
                 context.clientAddress().getHostAddress(),
-                SecurityUtils.resourceTypeName(action.resourcePattern().resourceType()),
+                nameOf(action.resourcePattern().resourceType()),
                 action.resourcePattern().patternType(),
                 action.resourcePattern().name())
         + " for request = %s with resourceRefCount = %s based on rule %s"
@@ -185,6 +191,14 @@ public final class AclAuthorizer implements Authorizer {
                 ApiKeys.forId(context.requestType()).name,
                 action.resourceReferenceCount(),
                 verdict.rule());
+  }
+
+  private static String nameOf(ResourceType type) {
+    return switch (type) {
+      case TRANSACTIONAL_ID -> "TransactionalId";
+      case DELEGATION_TOKEN -> "DelegationToken";
+      default -> type.name().charAt(0) + type.name().substring(1).toLowerCase(Locale.ROOT);
+    };
   }
 
   @Override

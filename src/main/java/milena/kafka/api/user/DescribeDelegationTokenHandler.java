@@ -14,7 +14,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeDelegationTokenResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
-import org.apache.kafka.common.utils.internals.SecurityUtils;
 
 /** DescribeDelegationToken: lists tokens with their passwords. */
 record DescribeDelegationTokenHandler(DelegationTokens tokens)
@@ -50,11 +49,11 @@ record DescribeDelegationTokenHandler(DelegationTokens tokens)
 
   private static TokenInformation information(DelegationToken token) {
     List<KafkaPrincipal> renewers =
-        token.renewers().stream().map(SecurityUtils::parseKafkaPrincipal).toList();
+        token.renewers().stream().map(DelegationToken::principal).toList();
     return new TokenInformation(
         token.id(),
-        SecurityUtils.parseKafkaPrincipal(token.owner()),
-        SecurityUtils.parseKafkaPrincipal(token.requester()),
+        DelegationToken.principal(token.owner()),
+        DelegationToken.principal(token.requester()),
         renewers,
         token.issuedMs(),
         token.maxMs(),

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import milena.common.LibraryBridge;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -65,7 +66,7 @@ public final class LargeAnswers {
               each -> each.resourceType() + " " + each.resourceName());
       case DESCRIBE_PRODUCERS -> {
         LargeAnswers all = new LargeAnswers();
-        for (var topic : ((DescribeProducersRequestData) request).topics()) {
+        for (var topic : LibraryBridge.topics((DescribeProducersRequestData) request)) {
           topic.partitionIndexes().removeIf(index -> all.isExcess(index + " " + topic.name()));
         }
       }

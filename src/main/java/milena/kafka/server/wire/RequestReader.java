@@ -61,6 +61,7 @@ public final class RequestReader extends ByteBufferAccessor {
           ApiKeys.INCREMENTAL_ALTER_CONFIGS,
           ApiKeys.ALTER_REPLICA_LOG_DIRS,
           ApiKeys.DESCRIBE_LOG_DIRS,
+          ApiKeys.DESCRIBE_PRODUCERS,
           ApiKeys.ELECT_LEADERS,
           ApiKeys.OFFSET_DELETE,
           ApiKeys.UPDATE_FEATURES,

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import milena.common.Keyed;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.ListenerView;
@@ -75,7 +76,7 @@ public record DescribeClusterHandler(int nodeId, ImageSource images)
             .setEndpointType(request.endpointType())
             .setClusterId(image.clusterId().orElse(""))
             .setControllerId(controllerId);
-    nodes.forEach(response.brokers()::add);
+    nodes.forEach(entry -> Keyed.add(response.brokers(), entry));
     return request.includeClusterAuthorizedOperations()
         ? response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER)
         : response;

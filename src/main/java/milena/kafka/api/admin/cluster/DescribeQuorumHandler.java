@@ -9,6 +9,7 @@ import milena.broker.controller.Controller;
 import milena.broker.controller.Controller.QuorumDescribed;
 import milena.broker.raft.QuorumState;
 import milena.broker.raft.QuorumState.Progress;
+import milena.common.Keyed;
 import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
@@ -99,13 +100,13 @@ record DescribeQuorumHandler(
     NodeCollection nodes = new NodeCollection();
     for (Voter voter : known.values()) {
       Node node = new Node().setNodeId(voter.id());
-      node.listeners()
-          .add(
-              new Listener()
-                  .setName(config.listeners().controllers().get(0))
-                  .setHost(voter.address().host())
-                  .setPort(voter.address().port()));
-      nodes.add(node);
+      Keyed.add(
+          node.listeners(),
+          new Listener()
+              .setName(config.listeners().controllers().get(0))
+              .setHost(voter.address().host())
+              .setPort(voter.address().port()));
+      Keyed.add(nodes, node);
     }
     return nodes;
   }

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.controller.ClusterCommands;
 import milena.broker.controller.Controller;
+import milena.common.Keyed;
 import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
@@ -54,13 +55,12 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
         changed.put(update.feature(), update.maxVersionLevel());
       }
       if (context.apiVersion() < ALL_OR_NONE) {
-        response
-            .results()
-            .add(
-                new UpdatableFeatureResult()
-                    .setFeature(update.feature())
-                    .setErrorCode(outcome.errorCode())
-                    .setErrorMessage(outcome.message()));
+        Keyed.add(
+            response.results(),
+            new UpdatableFeatureResult()
+                .setFeature(update.feature())
+                .setErrorCode(outcome.errorCode())
+                .setErrorMessage(outcome.message()));
       } else if (!outcome.ok() && response.errorCode() == Errors.NONE.code()) {
         response
             .setErrorCode(outcome.errorCode())

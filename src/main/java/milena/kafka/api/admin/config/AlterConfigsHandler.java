@@ -1,6 +1,7 @@
 package milena.kafka.api.admin.config;
 
 import java.util.concurrent.CompletionStage;
+import milena.common.Keyed;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ConfigChange.Kind;
@@ -20,7 +21,7 @@ record AlterConfigsHandler(IncrementalAlterConfigsHandler incremental)
       RequestContext context, AlterConfigsRequestData request) {
     IncrementalAlterConfigsRequestData changes =
         new IncrementalAlterConfigsRequestData().setValidateOnly(request.validateOnly());
-    request.resources().forEach(resource -> changes.resources().add(changes(resource)));
+    request.resources().forEach(resource -> Keyed.add(changes.resources(), changes(resource)));
     return incremental
         .alter(changes, true)
         .thenApply(
@@ -35,13 +36,12 @@ record AlterConfigsHandler(IncrementalAlterConfigsHandler incremental)
             .setResourceType(asked.resourceType())
             .setResourceName(asked.resourceName());
     for (AlterConfigsRequestData.AlterableConfig config : asked.configs()) {
-      resource
-          .configs()
-          .add(
-              new AlterableConfig()
-                  .setName(config.name())
-                  .setConfigOperation(Kind.SET.id())
-                  .setValue(config.value()));
+      Keyed.add(
+          resource.configs(),
+          new AlterableConfig()
+              .setName(config.name())
+              .setConfigOperation(Kind.SET.id())
+              .setValue(config.value()));
     }
     return resource;
   }

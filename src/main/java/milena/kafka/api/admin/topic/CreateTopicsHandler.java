@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.controller.Controller;
+import milena.common.Keyed;
 import milena.common.Outcome;
 import milena.common.config.ConfigLayers;
 import milena.kafka.api.ApiHandler;
@@ -53,7 +54,7 @@ record CreateTopicsHandler(
       }
     }
     CreateTopicsResponseData response = new CreateTopicsResponseData();
-    refused.forEach((name, outcome) -> response.topics().add(result(name, outcome)));
+    refused.forEach((name, outcome) -> Keyed.add(response.topics(), result(name, outcome)));
     return admission
         .admit(
             context,
@@ -61,7 +62,7 @@ record CreateTopicsHandler(
             this::partitions,
             THROTTLED_SINCE_VERSION,
             request.timeoutMs(),
-            topic -> response.topics().add(result(topic.name(), MutationAdmission.REFUSED)))
+            topic -> Keyed.add(response.topics(), result(topic.name(), MutationAdmission.REFUSED)))
         .thenCompose(admitted -> create(admitted, request, response));
   }
 
@@ -87,7 +88,7 @@ record CreateTopicsHandler(
             replyTo -> new Controller.CreateTopics(wanted, request.validateOnly(), replyTo))
         .thenCompose(
             reply -> {
-              reply.topics().forEach(topic -> response.topics().add(result(topic)));
+              reply.topics().forEach(topic -> Keyed.add(response.topics(), result(topic)));
               long spentMs = (System.nanoTime() - started) / 1_000_000;
               return request.validateOnly()
                   ? CompletableFuture.completedFuture(response)

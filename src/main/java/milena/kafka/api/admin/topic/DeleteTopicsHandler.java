@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.controller.Controller;
+import milena.common.Keyed;
 import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
@@ -46,18 +47,17 @@ record DeleteTopicsHandler(
       Outcome outcome = check(context.apiVersion(), topic, repeated);
       TopicImage image = outcome.ok() ? find(images.current(), topic) : null;
       if (image == null) {
-        response
-            .responses()
-            .add(result(topic.name(), topic.topicId(), outcome.ok() ? unknown(topic) : outcome));
+        Keyed.add(
+            response.responses(),
+            result(topic.name(), topic.topicId(), outcome.ok() ? unknown(topic) : outcome));
       } else if (doomed.put(image.id(), image.name()) != null) {
         doomed.remove(image.id());
-        response
-            .responses()
-            .add(
-                result(
-                    image.name(),
-                    image.id(),
-                    Outcome.of(Errors.INVALID_REQUEST, "The topic is named twice.")));
+        Keyed.add(
+            response.responses(),
+            result(
+                image.name(),
+                image.id(),
+                Outcome.of(Errors.INVALID_REQUEST, "The topic is named twice.")));
       }
     }
     return admission
@@ -67,7 +67,9 @@ record DeleteTopicsHandler(
             this::partitions,
             THROTTLED_SINCE_VERSION,
             request.timeoutMs(),
-            id -> response.responses().add(result(doomed.get(id), id, MutationAdmission.REFUSED)))
+            id ->
+                Keyed.add(
+                    response.responses(), result(doomed.get(id), id, MutationAdmission.REFUSED)))
         .thenCompose(admitted -> delete(admitted, doomed, request.timeoutMs(), response));
   }
 
@@ -90,7 +92,7 @@ record DeleteTopicsHandler(
               for (int i = 0; i < ids.size(); i++) {
                 Uuid id = ids.get(i);
                 Outcome outcome = reply.outcomes().get(i);
-                response.responses().add(result(names.get(id), id, outcome));
+                Keyed.add(response.responses(), result(names.get(id), id, outcome));
                 if (outcome.ok()) {
                   gone.add(id);
                 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.common.Keyed;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.ListenerView;
@@ -86,7 +87,7 @@ record DescribeTopicPartitionsHandler(ImageSource images, EffectiveSettings sett
       }
       TopicImage topic = view.image().topic(name);
       if (topic == null) {
-        response.topics().add(unknown(name));
+        Keyed.add(response.topics(), unknown(name));
         return true;
       }
       DescribeTopicPartitionsResponseTopic answer =
@@ -95,7 +96,7 @@ record DescribeTopicPartitionsHandler(ImageSource images, EffectiveSettings sett
               .setTopicId(topic.id())
               .setIsInternal(Topic.isInternal(name))
               .setTopicAuthorizedOperations(AuthorizedOperations.TOPIC);
-      response.topics().add(answer);
+      Keyed.add(response.topics(), answer);
       int end = Math.min(topic.partitions().size(), first + room);
       for (int i = first; i < end; i++) {
         answer.partitions().add(partition(i, topic.partition(i)));

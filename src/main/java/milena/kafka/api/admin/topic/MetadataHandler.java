@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.common.Keyed;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.ListenerView;
@@ -107,19 +108,19 @@ record MetadataHandler(
             .setControllerId(view.controllerId(nodeId));
     for (BrokerImage broker : view.liveBrokers()) {
       Endpoint endpoint = broker.listeners().get(context.listenerName());
-      response
-          .brokers()
-          .add(
-              new MetadataResponseBroker()
-                  .setNodeId(broker.id())
-                  .setHost(endpoint.host())
-                  .setPort(endpoint.port())
-                  .setRack(broker.rack().orElse(null)));
+      Keyed.add(
+          response.brokers(),
+          new MetadataResponseBroker()
+              .setNodeId(broker.id())
+              .setHost(endpoint.host())
+              .setPort(endpoint.port())
+              .setRack(broker.rack().orElse(null)));
     }
     if (request.includeClusterAuthorizedOperations()) {
       response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
     }
-    topics(view, context.apiVersion(), request, failures).forEach(response.topics()::add);
+    topics(view, context.apiVersion(), request, failures)
+        .forEach(entry -> Keyed.add(response.topics(), entry));
     return response;
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import milena.broker.share.delivery.ShareHandle;
 import milena.broker.share.delivery.ShareLeaders;
+import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.Answers;
 import milena.kafka.api.RequestContext;
@@ -97,7 +98,7 @@ record ShareAcknowledgeHandler(
           ShareAcknowledgeTopicResponse topic = answer.responses().find(id.topicId());
           if (topic == null) {
             topic = new ShareAcknowledgeTopicResponse().setTopicId(id.topicId());
-            answer.responses().add(topic);
+            Keyed.add(answer.responses(), topic);
           }
           PartitionData data =
               new PartitionData().setPartitionIndex(id.partition()).setErrorCode(error.code());
@@ -119,14 +120,13 @@ record ShareAcknowledgeHandler(
         LeaderHint.of(image, image.topic(id.topicId()), id.partition(), context.listenerName());
     data.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
     if (hint.endpoint().isPresent() && answer.nodeEndpoints().find(hint.leaderId()) == null) {
-      answer
-          .nodeEndpoints()
-          .add(
-              new NodeEndpoint()
-                  .setNodeId(hint.leaderId())
-                  .setHost(hint.endpoint().get().host())
-                  .setPort(hint.endpoint().get().port())
-                  .setRack(hint.rack().orElse(null)));
+      Keyed.add(
+          answer.nodeEndpoints(),
+          new NodeEndpoint()
+              .setNodeId(hint.leaderId())
+              .setHost(hint.endpoint().get().host())
+              .setPort(hint.endpoint().get().port())
+              .setRack(hint.rack().orElse(null)));
     }
   }
 

@@ -3,6 +3,7 @@ package milena.kafka.api.share.delivery;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.data.LeaderHint;
 import milena.kafka.api.data.RecordsAnswer;
@@ -64,7 +65,7 @@ final class ShareFetchAnswer extends ShareFetchResponseData implements RecordsAn
     ShareFetchableTopicResponse topic = responses().find(id.topicId());
     if (topic == null) {
       topic = new ShareFetchableTopicResponse().setTopicId(id.topicId());
-      responses().add(topic);
+      Keyed.add(responses(), topic);
     }
     PartitionData data =
         new PartitionData().setPartitionIndex(id.partition()).setRecords(MemoryRecords.EMPTY);
@@ -76,13 +77,13 @@ final class ShareFetchAnswer extends ShareFetchResponseData implements RecordsAn
     LeaderHint hint = LeaderHint.of(image, image.topic(id.topicId()), id.partition(), listenerName);
     data.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
     if (hint.endpoint().isPresent() && nodeEndpoints().find(hint.leaderId()) == null) {
-      nodeEndpoints()
-          .add(
-              new NodeEndpoint()
-                  .setNodeId(hint.leaderId())
-                  .setHost(hint.endpoint().get().host())
-                  .setPort(hint.endpoint().get().port())
-                  .setRack(hint.rack().orElse(null)));
+      Keyed.add(
+          nodeEndpoints(),
+          new NodeEndpoint()
+              .setNodeId(hint.leaderId())
+              .setHost(hint.endpoint().get().host())
+              .setPort(hint.endpoint().get().port())
+              .setRack(hint.rack().orElse(null)));
     }
   }
 

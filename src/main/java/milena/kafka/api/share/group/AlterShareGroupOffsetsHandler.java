@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
+import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.group.sharemembers.ShareRequest.ResetOffsets;
 import milena.group.sharemembers.ShareResponse.Initialization;
@@ -92,7 +93,7 @@ record AlterShareGroupOffsetsHandler(
                     .setErrorCode(error.code())
                     .setErrorMessage(error.message()));
       }
-      response.responses().add(answer);
+      Keyed.add(response.responses(), answer);
     }
     return response;
   }

@@ -1,0 +1,129 @@
+package milena.kafka.api;
+
+import java.util.EnumSet;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * The versions of each API that Milena's handlers implement. A node serves those of them that the
+ * kafka-clients on its class path can read and write. So a newer library announces nothing new by
+ * itself, and an older one takes away what it lacks.
+ */
+public final class ServedVersions {
+  private static final int NONE = -1;
+
+  /** By the ordinal of the key, since every request asks. */
+  private static final short[] NEWEST = new short[ApiKeys.values().length];
+
+  static {
+    for (ApiKeys api : ApiKeys.values()) {
+      NEWEST[api.ordinal()] = (short) Math.min(implemented(api), api.latestVersion(false));
+    }
+  }
+
+  private ServedVersions() {}
+
+  /** The APIs that have a served version. The set is the caller's own. */
+  public static Set<ApiKeys> apis() {
+    Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
+    for (ApiKeys api : ApiKeys.values()) {
+      if (includes(api, newest(api))) {
+        apis.add(api);
+      }
+    }
+    return apis;
+  }
+
+  /** The highest version that is served, or -1 for an API without handler. */
+  public static short newest(ApiKeys api) {
+    return NEWEST[api.ordinal()];
+  }
+
+  public static boolean includes(ApiKeys api, short version) {
+    return version >= api.oldestVersion() && version <= newest(api);
+  }
+
+  /** A switch may name constants that an older library lacks. */
+  private static int implemented(ApiKeys api) {
+    return switch (api) {
+      case PRODUCE -> 13;
+      case FETCH -> 18;
+      case LIST_OFFSETS -> 11;
+      case METADATA -> 13;
+      case OFFSET_COMMIT -> 10;
+      case OFFSET_FETCH -> 10;
+      case FIND_COORDINATOR -> 6;
+      case JOIN_GROUP -> 9;
+      case HEARTBEAT -> 4;
+      case LEAVE_GROUP -> 5;
+      case SYNC_GROUP -> 5;
+      case DESCRIBE_GROUPS -> 6;
+      case LIST_GROUPS -> 5;
+      case SASL_HANDSHAKE -> 1;
+      case API_VERSIONS -> 4;
+      case CREATE_TOPICS -> 7;
+      case DELETE_TOPICS -> 6;
+      case DELETE_RECORDS -> 2;
+      case INIT_PRODUCER_ID -> 5;
+      case OFFSET_FOR_LEADER_EPOCH -> 4;
+      case ADD_PARTITIONS_TO_TXN -> 5;
+      case ADD_OFFSETS_TO_TXN -> 4;
+      case END_TXN -> 5;
+      case WRITE_TXN_MARKERS -> 2;
+      case TXN_OFFSET_COMMIT -> 5;
+      case DESCRIBE_ACLS -> 3;
+      case CREATE_ACLS -> 3;
+      case DELETE_ACLS -> 3;
+      case DESCRIBE_CONFIGS -> 4;
+      case ALTER_CONFIGS -> 2;
+      case ALTER_REPLICA_LOG_DIRS -> 2;
+      case DESCRIBE_LOG_DIRS -> 5;
+      case SASL_AUTHENTICATE -> 2;
+      case CREATE_PARTITIONS -> 3;
+      case CREATE_DELEGATION_TOKEN -> 3;
+      case RENEW_DELEGATION_TOKEN -> 2;
+      case EXPIRE_DELEGATION_TOKEN -> 2;
+      case DESCRIBE_DELEGATION_TOKEN -> 3;
+      case DELETE_GROUPS -> 2;
+      case ELECT_LEADERS -> 2;
+      case INCREMENTAL_ALTER_CONFIGS -> 1;
+      case ALTER_PARTITION_REASSIGNMENTS -> 1;
+      case LIST_PARTITION_REASSIGNMENTS -> 0;
+      case OFFSET_DELETE -> 0;
+      case DESCRIBE_CLIENT_QUOTAS -> 1;
+      case ALTER_CLIENT_QUOTAS -> 1;
+      case DESCRIBE_USER_SCRAM_CREDENTIALS -> 0;
+      case ALTER_USER_SCRAM_CREDENTIALS -> 0;
+      case DESCRIBE_QUORUM -> 2;
+      case UPDATE_FEATURES -> 2;
+      case DESCRIBE_CLUSTER -> 2;
+      case DESCRIBE_PRODUCERS -> 0;
+      case UNREGISTER_BROKER -> 0;
+      case DESCRIBE_TRANSACTIONS -> 0;
+      case LIST_TRANSACTIONS -> 2;
+      case CONSUMER_GROUP_HEARTBEAT -> 1;
+      case CONSUMER_GROUP_DESCRIBE -> 1;
+      case GET_TELEMETRY_SUBSCRIPTIONS -> 0;
+      case PUSH_TELEMETRY -> 0;
+      case LIST_CONFIG_RESOURCES -> 1;
+      case DESCRIBE_TOPIC_PARTITIONS -> 0;
+      case SHARE_GROUP_HEARTBEAT -> 1;
+      case SHARE_GROUP_DESCRIBE -> 1;
+      case SHARE_FETCH -> 2;
+      case SHARE_ACKNOWLEDGE -> 2;
+      case ADD_RAFT_VOTER -> 1;
+      case REMOVE_RAFT_VOTER -> 0;
+      case INITIALIZE_SHARE_GROUP_STATE -> 0;
+      case READ_SHARE_GROUP_STATE -> 0;
+      case WRITE_SHARE_GROUP_STATE -> 1;
+      case DELETE_SHARE_GROUP_STATE -> 0;
+      case READ_SHARE_GROUP_STATE_SUMMARY -> 1;
+      case STREAMS_GROUP_HEARTBEAT -> 0;
+      case STREAMS_GROUP_DESCRIBE -> 0;
+      case DESCRIBE_SHARE_GROUP_OFFSETS -> 1;
+      case ALTER_SHARE_GROUP_OFFSETS -> 0;
+      case DELETE_SHARE_GROUP_OFFSETS -> 0;
+      default -> NONE;
+    };
+  }
+}
