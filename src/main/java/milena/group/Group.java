@@ -184,6 +184,7 @@ public final class Group<A> {
   public void describeWritten(GroupRequest describe, A from, GroupTurn<A> turn) {
     Group<A> written = new Group<>(groupId, config, offsets);
     journal.values().forEach(written::applyToMembers);
+    written.members.inherit(members);
     written.recovered(turn);
     written.decide(describe, from, turn);
   }
@@ -393,10 +394,12 @@ public final class Group<A> {
    * failed or wasn't stored. Parked requests are forgotten, and the caller answers them.
    */
   public void restored(GroupTurn<A> turn) {
+    GroupMembers<A> former = members;
     successors = null;
     members = newMembers(GroupType.CLASSIC);
     journal.values().forEach(this::applyToMembers);
     unwritten.forEach(this::applyToMembers);
+    members.inherit(former);
     recovered(turn);
   }
 }

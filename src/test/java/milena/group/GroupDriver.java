@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import milena.common.config.GroupDefaults;
 import milena.common.config.GroupsConfig;
 import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.common.config.GroupsConfig.OffsetsConfig;
@@ -55,7 +56,7 @@ final class GroupDriver {
   final KnownTopics topics = new KnownTopics();
 
   /** The settings in force for the group. */
-  final Map<String, Integer> settings = new HashMap<>();
+  final Map<String, Object> settings = new HashMap<>(Map.of(GroupDefaults.STREAMS_TAGS, List.of()));
 
   /** Whether the next events can't be stored. */
   boolean refuseNext;

@@ -9,9 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import milena.common.config.GroupDefaults;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;
@@ -25,13 +27,14 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent.TargetStored;
 import milena.group.record.GroupRecords;
+import milena.group.streams.EndpointPartitions;
 import milena.group.streams.GroupStatus;
 import milena.group.streams.StreamsMember.Endpoint;
 import milena.group.streams.StreamsRequest;
-import milena.group.streams.StreamsRequest.Leave;
 import milena.group.streams.StreamsResponse.Described;
 import milena.group.streams.StreamsResponse.Heartbeat;
 import milena.group.streams.Task;
+import milena.group.streams.TaskOffsets;
 import milena.group.streams.Topology;
 import milena.group.streams.Topology.InternalTopic;
 import milena.group.streams.Topology.Subtopology;
@@ -96,10 +99,20 @@ public class StreamsGroupTest extends JUnitSuite {
     final String process;
     int epoch;
     Set<Task> tasks = Set.of();
+    int version = 1;
+    String instanceId;
+    String host = "/127.0.0.1";
+    String rackId;
+    Endpoint endpoint;
+    int endpointEpoch;
+    SortedMap<String, String> tags;
+    SortedMap<Task, Long> offsets;
+    SortedMap<Task, Long> endOffsets;
 
     Instance(String id, String process) {
       this.id = id;
       this.process = process;
+      this.endpoint = new Endpoint(process, 80);
     }
 
     Heartbeat join() {
@@ -125,21 +138,27 @@ public class StreamsGroupTest extends JUnitSuite {
     }
 
     GroupResponse ask(Topology topology, Set<Task> owned, boolean ends) {
-      return answer(
-          new StreamsRequest.Heartbeat(
-              id,
-              epoch,
-              -1,
-              null,
-              "client",
-              "/127.0.0.1",
-              topology == null ? -1 : 60_000,
-              topology,
-              owned,
-              topology == null ? null : process,
-              topology == null ? null : new Endpoint(process, 80),
-              null,
-              ends));
+      return answer(request(topology, owned, ends));
+    }
+
+    GroupRequest request(Topology topology, Set<Task> owned, boolean ends) {
+      return new StreamsRequest.Heartbeat(
+          version,
+          id,
+          epoch,
+          instanceId,
+          endpointEpoch,
+          rackId,
+          "client",
+          host,
+          topology == null ? -1 : 60_000,
+          topology,
+          owned,
+          new TaskOffsets(offsets, endOffsets),
+          topology == null ? null : process,
+          endpoint,
+          tags,
+          ends);
     }
 
     GroupResponse beatAt(int itsEpoch) {
@@ -150,9 +169,18 @@ public class StreamsGroupTest extends JUnitSuite {
       return response;
     }
 
+    GroupResponse leave() {
+      return beatAt(StreamsRequest.Heartbeat.LEAVES);
+    }
+
+    GroupResponse leaveForAWhile() {
+      return beatAt(StreamsRequest.Heartbeat.LEAVES_FOR_A_WHILE);
+    }
+
     private Heartbeat take(GroupResponse response) {
       Heartbeat heartbeat = (Heartbeat) response;
       epoch = heartbeat.epoch();
+      endpointEpoch = heartbeat.endpointEpoch();
       tasks = heartbeat.assigned() == null ? tasks : heartbeat.assigned();
       return heartbeat;
     }
@@ -223,8 +251,7 @@ public class StreamsGroupTest extends JUnitSuite {
     driver.restart();
     assertNull("the next coordinator changes nothing", two.beat().assigned());
 
-    assertEquals(
-        new Heartbeat(-1, 0, List.of(), null, 0, null, List.of()), answer(new Leave("one", false)));
+    assertEquals(new Heartbeat(-1, 0, List.of(), null, 0, null, List.of()), one.leave());
     two.beat();
     assertEquals(all(), two.tasks);
   }
@@ -280,9 +307,9 @@ public class StreamsGroupTest extends JUnitSuite {
     Instance two = joined("two", "p2");
     one.endApplication();
     assertTrue(statuses(two.beat()).contains(Status.SHUTDOWN_APPLICATION));
-    answer(new Leave("one", false));
+    one.leave();
     assertTrue(statuses(two.beat()).contains(Status.SHUTDOWN_APPLICATION));
-    answer(new Leave("two", false));
+    two.leave();
     assertEquals("it can start again", List.of(), statuses(new Instance("one", "p1").join()));
   }
 
@@ -332,8 +359,7 @@ public class StreamsGroupTest extends JUnitSuite {
   @Test
   public void anApplicationThatWasStoppedMayChangeItsTopology() {
     createTopics();
-    joined("one", "p1");
-    answer(new Leave("one", false));
+    joined("one", "p1").leave();
     Instance next = new Instance("next", "p1");
     assertEquals(
         Set.of(Task.active("0", 0), Task.active("0", 1)),
@@ -356,8 +382,7 @@ public class StreamsGroupTest extends JUnitSuite {
   @Test
   public void aDeletedGroupLeavesNothing() {
     createTopics();
-    joined("one", "p1");
-    answer(new Leave("one", false));
+    joined("one", "p1").leave();
     // Only some of a former member's records were deleted, by whoever wrote them.
     driver.journal().add(new TargetStored<>(GroupType.STREAMS, "former", all()));
     driver.restart();
@@ -367,16 +392,208 @@ public class StreamsGroupTest extends JUnitSuite {
     assertFalse(driver.group().exists());
   }
 
+  // Task offsets ----------------------------------------------------------------------------
+
+  private Described describe() {
+    return (Described) answer(new Describe(GroupType.STREAMS));
+  }
+
+  private static SortedMap<Task, Long> counted(int partition, long offset) {
+    return new TreeMap<>(Map.of(Task.active("1", partition), offset));
+  }
+
+  @Test
+  public void taskOffsetsAreShownAndNeverStored() {
+    createTopics();
+    Instance one = joined("one", "p1");
+    int stored = driver.journal().size();
+    one.offsets = counted(0, 5);
+    one.endOffsets = counted(0, 9);
+    one.beat();
+    one.offsets = counted(1, 7);
+    one.endOffsets = null;
+    one.beat();
+    Map<String, TaskOffsets> both = Map.of("one", new TaskOffsets(counted(1, 7), counted(0, 9)));
+    assertEquals(both, describe().offsets());
+    assertEquals(stored, driver.journal().size());
+
+    driver.refuseNext = true;
+    assertNull(driver.ask(new Instance("two", "p2").request(WORD_COUNT, Set.of(), false)));
+    assertEquals("another member's write has failed", both, describe().offsets());
+
+    one.offsets = null;
+    one.leave();
+    one.join();
+    assertEquals(Map.of(), describe().offsets().get("one").offsets());
+  }
+
+  @Test
+  public void onlySoManyOffsetsOfTheTopologyAreKept() {
+    Instance one = new Instance("one", "p1");
+    one.offsets = new TreeMap<>(Map.of(Task.active("0 of old", 0), 1L));
+    IntStream.range(0, 10_001).forEach(i -> one.offsets.put(Task.active("1", i), 1L));
+    one.join();
+    SortedMap<Task, Long> kept = describe().offsets().get("one").offsets();
+    assertEquals(10_000, kept.size());
+    assertEquals(Task.active("1", 0), kept.firstKey());
+  }
+
+  @Test
+  public void afterAllWereDownTasksReturnToTheirState() {
+    createTopics();
+    driver.settings.put("streams.initial.rebalance.delay.ms", 3_000);
+    for (int first : List.of(1, 0)) {
+      Instance one = new Instance("one", "p1");
+      Instance two = new Instance("two", "p2");
+      one.offsets = counted(first, 5);
+      two.offsets = counted(1 - first, 5);
+      List.of(one, two).forEach(Instance::join);
+      driver.pass(3_000);
+      List.of(one, two).forEach(Instance::beat);
+      assertTrue(one.tasks.containsAll(one.offsets.keySet()));
+      assertTrue(two.tasks.containsAll(two.offsets.keySet()));
+      List.of(one, two).forEach(Instance::leave);
+    }
+  }
+
+  // Static members --------------------------------------------------------------------------
+
+  private Instance named(String instanceId, String id, String process) {
+    Instance instance = new Instance(id, process);
+    instance.instanceId = instanceId;
+    return instance;
+  }
+
+  private void settle(Instance... all) {
+    for (int i = 0; i < 3; i++) {
+      List.of(all).forEach(Instance::acknowledge);
+    }
+  }
+
+  @Test
+  public void aStaticMemberReturnsToItsTasksWithoutARebalanceEvenToAFullGroup() {
+    createTopics();
+    driver.restart(GroupConfigs.with(Map.of("group.streams.max.size", "2")));
+    Instance one = named("first", "one", "p1");
+    one.join();
+    Instance two = joined("two", "p2");
+    settle(one, two);
+    int epoch = describe().description().epoch();
+    Instance next = named("first", "next", "p1");
+    next.host = "/127.0.0.2";
+    next.endpoint = null;
+    assertEquals(Errors.UNRELEASED_INSTANCE_ID, refused(next.joinAnyway()));
+
+    assertEquals(-2, ((Heartbeat) one.leaveForAWhile()).epoch());
+    driver.restart();
+    assertNull(two.beat().assigned());
+    assertEquals(Errors.GROUP_MAX_SIZE_REACHED, refused(named("x", "x", "p3").joinAnyway()));
+    assertEquals("it has no endpoint any more", 1, next.join().endpoints().size());
+    assertEquals(one.tasks, next.tasks);
+    assertEquals(epoch, describe().description().epoch());
+    assertEquals(Errors.FENCED_INSTANCE_ID, refused(one.beatAt(epoch)));
+    assertEquals(Errors.FENCED_INSTANCE_ID, refused(one.leaveForAWhile()));
+    assertEquals(Errors.UNKNOWN_MEMBER_ID, refused(named("x", "two", "p2").beatAt(epoch)));
+  }
+
+  @Test
+  public void aStaticMemberThatRunsElsewhereBeginsAGroupEpoch() {
+    createTopics();
+    Instance one = named("first", "one", "p1");
+    one.join();
+    List<Instance> later =
+        List.of(named("first", "a", "p2"), named("first", "b", "p2"), named("first", "c", "p2"));
+    later.get(1).rackId = "east";
+    later.get(2).tags = new TreeMap<>(Map.of("zone", "east"));
+    for (Instance next : later) {
+      one.leaveForAWhile();
+      next.join();
+      assertEquals(one.epoch + 1, next.epoch);
+      assertEquals(all(), next.tasks);
+      one = next;
+    }
+  }
+
+  @Test
+  public void aStaticMemberThatStaysAwayLosesItsTasks() {
+    createTopics();
+    Instance one = named("first", "one", "p1");
+    one.join();
+    Instance two = joined("two", "p2");
+    one.beat();
+    one.leaveForAWhile();
+    two.beat();
+    assertEquals("what was to be revoked is free", 2, two.tasks.size());
+    driver.pass(44_000);
+    two.beat();
+    driver.pass(2_000);
+    two.beat();
+    assertEquals(all(), two.tasks);
+  }
+
+  @Test
+  public void staticMembersThatHaveEndedTheirApplicationCanStartAgain() {
+    createTopics();
+    Instance one = named("first", "one", "p1");
+    one.join();
+    one.endApplication();
+    one.leaveForAWhile();
+    assertEquals(List.of(), statuses(named("first", "next", "p1").join()));
+  }
+
+  // Endpoints and tags ----------------------------------------------------------------------
+
+  @Test
+  public void endpointsAreSentWhenTheyChange() {
+    createTopics();
+    Instance one = new Instance("one", "p1");
+    assertEquals(
+        Map.of("lines", Set.of(0, 1), "words", Set.of(0, 1)),
+        one.join().endpoints().get(0).active());
+    assertNull(one.beat().endpoints());
+    Instance two = joined("two", "p2");
+    settle(one, two);
+    one.endpoint = two.endpoint;
+    List<EndpointPartitions> ofMembers = one.beat().endpoints();
+    assertEquals(
+        List.of(two.endpoint, two.endpoint),
+        ofMembers.stream().map(EndpointPartitions::endpoint).toList());
+    assertEquals(ofMembers, two.beat().endpoints());
+    assertEquals(
+        List.of(Map.of("lines", Set.of(0, 1), "words", Set.of(0, 1))),
+        EndpointPartitions.joined(ofMembers).stream().map(EndpointPartitions::active).toList());
+  }
+
+  @Test
+  public void tagsThatTheGroupAsksForBeginAnEpochAndAreMissedInVersion1() {
+    createTopics();
+    Instance one = new Instance("one", "p1");
+    one.tags = new TreeMap<>(Map.of("zone", "east"));
+    int epoch = one.join().epoch();
+    driver.settings.put(GroupDefaults.STREAMS_TAGS, List.of("zone"));
+    assertEquals(List.of(), statuses(one.beat()));
+    assertEquals(epoch + 1, one.epoch);
+
+    driver.settings.put(GroupDefaults.STREAMS_TAGS, List.of("zone", "row"));
+    assertEquals(List.of(Status.MISSING_CLIENT_TAGS), statuses(one.beat()));
+    driver.restart();
+    one.version = 0;
+    assertEquals(List.of(), statuses(one.beat()));
+    assertEquals(epoch + 2, one.epoch);
+    assertEquals(all(), one.tasks);
+  }
+
   @Test
   public void storedRecordsReadBackAsTheyWere() {
     createTopics();
     driver.settings.put("streams.num.standby.replicas", 1);
-    Instance one = joined("one", "p1");
+    Instance one = named("first", "one", "p1");
+    one.join();
     Instance two = joined("two", "p2");
     one.beat();
     one.acknowledge();
     two.beat();
-    answer(new Leave("one", false));
+    one.leave();
     Fuzzer fuzzer = new Fuzzer(seeds.random(), 200, RuntimeException.class);
     for (GroupEvent event : driver.journal()) {
       fuzzer.record(GroupRecords.key("g", event), GroupRecords.value(event), GroupRecords::read);

@@ -18,11 +18,11 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupType;
 import milena.group.modern.Description.DescribedMember;
 import milena.group.streams.StreamsRequest;
-import milena.group.streams.StreamsRequest.Leave;
 import milena.group.streams.StreamsResponse.Described;
 import milena.group.streams.StreamsResponse.Heartbeat;
 import milena.group.streams.Task;
 import milena.group.streams.Task.Role;
+import milena.group.streams.TaskOffsets;
 import milena.group.streams.Topology;
 import milena.group.streams.Topology.InternalTopic;
 import milena.group.streams.Topology.Subtopology;
@@ -59,6 +59,7 @@ public class StreamsSimulationTest extends JUnitSuite {
   private static final class Thread {
     final String id;
     final String process;
+    final String instanceId;
     int epoch;
     Set<Task> told = Set.of();
     Set<Task> has = Set.of();
@@ -66,9 +67,10 @@ public class StreamsSimulationTest extends JUnitSuite {
     /** Null after an error: the next heartbeat says everything. */
     Set<Task> said;
 
-    Thread(String id, String process) {
+    Thread(String id, String process, String instanceId) {
       this.id = id;
       this.process = process;
+      this.instanceId = instanceId;
     }
   }
 
@@ -105,13 +107,18 @@ public class StreamsSimulationTest extends JUnitSuite {
     int dice = random.nextInt(40);
     if (dice < 3 && alive.size() < 6) {
       String id = "m" + nextId++;
-      alive.put(id, new Thread(id, "p" + random.nextInt(3)));
+      String instanceId = random.nextBoolean() ? null : "i" + random.nextInt(3);
+      alive.put(id, new Thread(id, "p" + random.nextInt(3), instanceId));
     } else if (dice == 3 && !alive.isEmpty()) {
       alive.remove(any().id); // it dies
     } else if (dice == 4 && !alive.isEmpty()) {
       Thread leaver = any();
       alive.remove(leaver.id);
-      driver.send(new Leave(leaver.id, false));
+      leaver.epoch =
+          leaver.instanceId == null
+              ? StreamsRequest.Heartbeat.LEAVES
+              : StreamsRequest.Heartbeat.LEAVES_FOR_A_WHILE;
+      beat(leaver, true);
     } else if (dice == 5) {
       driver.restart();
     } else if (dice == 6) {
@@ -131,12 +138,15 @@ public class StreamsSimulationTest extends JUnitSuite {
   private void beat(Thread member, boolean isAnswerLost) {
     boolean joins = member.epoch == 0;
     boolean isNew = !member.has.equals(member.said);
+    Task onDisk = Task.active("0", random.nextInt(PARTITIONS + 1));
     GroupResponse response =
         driver.answer(
             driver.send(
                 new StreamsRequest.Heartbeat(
+                    1,
                     member.id,
                     member.epoch,
+                    member.instanceId,
                     0,
                     null,
                     "client",
@@ -144,6 +154,7 @@ public class StreamsSimulationTest extends JUnitSuite {
                     joins ? REBALANCE_MS : -1,
                     joins ? TOPOLOGY : null,
                     joins || isNew ? member.has : null,
+                    new TaskOffsets(new TreeMap<>(Map.of(onDisk, random.nextLong(3))), null),
                     joins ? member.process : null,
                     null,
                     null,
@@ -185,7 +196,7 @@ public class StreamsSimulationTest extends JUnitSuite {
   /** Everybody goes on in peace. */
   private void end() {
     if (alive.isEmpty()) {
-      alive.put("last", new Thread("last", "p0"));
+      alive.put("last", new Thread("last", "p0", null));
     }
     for (int i = 0; i < 30; i++) {
       driver.pass(5_000);

@@ -26,8 +26,8 @@ public record GroupContext(
         name -> setting(name, groupId, image));
   }
 
-  private int setting(String name, String groupId, ClusterImage image) {
+  private Object setting(String name, String groupId, ClusterImage image) {
     Map<String, String> own = image.config(new ConfigResource(ConfigResource.Type.GROUP, groupId));
-    return settings.broker(image).groups().defaults().inForce(name, own);
+    return settings.broker(image).groups().defaults().value(name, own);
   }
 }

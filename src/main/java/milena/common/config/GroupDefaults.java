@@ -134,16 +134,9 @@ public record GroupDefaults(
     }
   }
 
-  /**
-   * The number in force for a group. Where the bounds have narrowed since it was set, the nearest
-   * allowed number counts.
-   *
-   * @param ofGroup the group's own settings
-   */
+  /** The number in force for a group with these settings of its own. */
   public int inForce(String name, Map<String, String> ofGroup) {
-    int value = (Integer) value(name, ofGroup);
-    int bounded = Math.min(value, most.getOrDefault(name, value));
-    return Math.max(bounded, least.getOrDefault(name, bounded));
+    return (Integer) value(name, ofGroup);
   }
 
   /** The text in force for a group with these settings of its own; null if there is none. */
@@ -161,12 +154,22 @@ public record GroupDefaults(
     return ((List<?>) value(name, ofGroup)).stream().map(String.class::cast).toList();
   }
 
-  private Object value(String name, Map<String, String> ofGroup) {
+  /**
+   * The value in force, of the setting's type. Where the bounds have narrowed since a number was
+   * set, the nearest allowed one counts.
+   */
+  public Object value(String name, Map<String, String> ofGroup) {
     Setting setting = find(name);
     String own = ofGroup.get(name);
-    return own != null && ConfigLayers.parses(setting, own)
-        ? setting.parse(own)
-        : values.getOrDefault(name, setting.defaultValue());
+    Object value =
+        own != null && ConfigLayers.parses(setting, own)
+            ? setting.parse(own)
+            : values.getOrDefault(name, setting.defaultValue());
+    if (value instanceof Integer number) {
+      int bounded = Math.min(number, most.getOrDefault(name, number));
+      return Math.max(bounded, least.getOrDefault(name, bounded));
+    }
+    return value;
   }
 
   /**

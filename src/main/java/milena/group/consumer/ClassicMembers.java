@@ -40,7 +40,6 @@ record ClassicMembers(
     ConsumerConfig config,
     ModernGroup<?, ConsumerMember, TopicIdPartition> group,
     ConsumerState state,
-    StaticMembers staticMembers,
     Timers timers) {
 
   /** Answers a request of the classic protocol, and refuses any other. */
@@ -81,7 +80,7 @@ record ClassicMembers(
     }
     String former = state.idOf(join.instanceId());
     if (former != null && !former.equals(id)) {
-      staticMembers.replace(former, id, draft);
+      draft.replaceMember(former, id);
     }
     ConsumerMember said =
         new ConsumerMember(

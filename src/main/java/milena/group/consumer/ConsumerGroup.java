@@ -51,7 +51,6 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
   private final ConsumerConfig config;
   private final ConsumerState state;
   private final Patterns patterns;
-  private final StaticMembers staticMembers;
   private final ClassicMembers classicMembers;
 
   /** The version of the topics as of which the group epoch is known to be right; -1 for none. */
@@ -68,8 +67,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
     this.config = config;
     this.state = state;
     this.patterns = new Patterns(state, config.patternRefreshMs());
-    this.staticMembers = new StaticMembers(state);
-    this.classicMembers = new ClassicMembers(config, this, state, staticMembers, timers);
+    this.classicMembers = new ClassicMembers(config, this, state, timers);
   }
 
   @Override
@@ -93,27 +91,14 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
           Errors.UNSUPPORTED_ASSIGNOR,
           "There is no assignor " + request.assignor() + ", only " + config.assignors() + ".");
     }
-    Errors error = staticMembers.check(request, admission);
+    Errors error = admission.check(request);
     if (error != Errors.NONE) {
       return new Refused(error);
     }
     String id = request.memberId();
-    if (request.epoch() == Heartbeat.LEAVES) {
-      remove(List.of(id), draft);
-    } else if (request.epoch() == Heartbeat.LEAVES_FOR_A_WHILE) {
-      staticMembers.pause(id, draft);
-      timers.stepDone(id);
-    } else {
-      return live(request, draft);
-    }
-    return new ConsumerResponse.Heartbeat(id, request.epoch(), 0, null, Set.of());
-  }
-
-  private GroupResponse live(Heartbeat request, Draft<ConsumerMember, TopicIdPartition> draft) {
-    String id = request.memberId();
-    String former = state.member(id) == null ? state.idOf(request.instanceId()) : null;
-    if (former != null) {
-      staticMembers.replace(former, id, draft);
+    if (request.isLeaving()) {
+      leave(request, draft);
+      return new ConsumerResponse.Heartbeat(id, request.epoch(), 0, null, Set.of());
     }
     Set<TopicIdPartition> news = beat(request, draft);
     Assignment<TopicIdPartition> its = state.assignment(id);

@@ -35,9 +35,6 @@ public sealed interface ConsumerRequest extends GroupRequest {
       Set<TopicIdPartition> owned)
       implements ConsumerRequest, MemberHeartbeat<ConsumerMember, TopicIdPartition> {
 
-    /** A static member leaves, and keeps its partitions until its session ends. */
-    public static final int LEAVES_FOR_A_WHILE = -2;
-
     public Heartbeat {
       topics = topics == null ? null : List.copyOf(topics);
       owned = owned == null ? null : Set.copyOf(owned);

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
@@ -27,8 +25,6 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
 
   /** How many members name each pattern. */
   private final Map<String, Integer> patternReaders = new TreeMap<>();
-
-  private final Map<String, SortedSet<String>> idsByInstance = new HashMap<>();
 
   ConsumerState() {
     super(GroupType.CONSUMER);
@@ -80,12 +76,6 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
     return subscribedPatterns().stream().map(patterns::get).filter(Objects::nonNull);
   }
 
-  /** The id of the static member with this instance id; null if there is none, and for null. */
-  String idOf(String instanceId) {
-    SortedSet<String> ids = idsByInstance.get(instanceId);
-    return ids == null ? null : ids.first();
-  }
-
   /**
    * Those of the protocols that all classic members support, for the case that they are left.
    *
@@ -124,14 +114,6 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
     super.index(id, member, by);
     if (member.pattern() != null) {
       count(patternReaders, member.pattern(), by);
-    }
-    if (member.instanceId() != null) {
-      Set<String> ids = idsByInstance.computeIfAbsent(member.instanceId(), any -> new TreeSet<>());
-      if (by > 0) {
-        ids.add(id);
-      } else if (ids.remove(id) && ids.isEmpty()) {
-        idsByInstance.remove(member.instanceId());
-      }
     }
   }
 

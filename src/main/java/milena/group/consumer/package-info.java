@@ -2,8 +2,8 @@
  * What consumer groups (KIP-848) add to the model in {@link milena.group.modern}.
  *
  * <p>{@link milena.group.consumer.ConsumerGroup} is the state machine. Its members may subscribe to
- * patterns ({@code Patterns}), be static ({@code StaticMembers}), or still speak the classic
- * protocol ({@code ClassicMembers}). {@link milena.group.consumer.Upgrade} and {@code Downgrade}
- * turn whole groups from one protocol to the other.
+ * patterns ({@code Patterns}), or still speak the classic protocol ({@code ClassicMembers}). {@link
+ * milena.group.consumer.Upgrade} and {@code Downgrade} turn whole groups from one protocol to the
+ * other.
  */
 package milena.group.consumer;

@@ -75,6 +75,13 @@ public interface GroupMembers<A> {
    */
   void apply(GroupEvent event);
 
+  /**
+   * Takes over what is never stored, after the events have been applied.
+   *
+   * @param former the same group's members, from which these were built anew; of any kind
+   */
+  default void inherit(GroupMembers<A> former) {}
+
   /** Starts the members' sessions after all stored events have been applied. */
   void recovered(GroupTurn<A> turn);
 }

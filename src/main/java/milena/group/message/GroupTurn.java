@@ -2,7 +2,7 @@ package milena.group.message;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 
 /**
  * One step of a group: its time, what the group may know of its cluster, and the resulting events
@@ -14,7 +14,7 @@ public final class GroupTurn<A> {
   private final long nowMs;
   private final long wallMs;
   private final GroupTopics topics;
-  private final ToIntFunction<String> settings;
+  private final Function<String, ?> settings;
   private final List<GroupEvent> events = new ArrayList<>(1);
   private final List<Reply<A>> replies = new ArrayList<>(1);
 
@@ -23,7 +23,7 @@ public final class GroupTurn<A> {
    * @param wallMs milliseconds since 1970, for stored timestamps
    * @param settings the settings in force for this group, by Kafka's names for them
    */
-  public GroupTurn(long nowMs, long wallMs, GroupTopics topics, ToIntFunction<String> settings) {
+  public GroupTurn(long nowMs, long wallMs, GroupTopics topics, Function<String, ?> settings) {
     this.nowMs = nowMs;
     this.wallMs = wallMs;
     this.topics = topics;
@@ -44,9 +44,14 @@ public final class GroupTurn<A> {
     return topics;
   }
 
-  /** A setting in force for this group, such as {@code consumer.session.timeout.ms}. */
+  /** A number in force for this group, such as {@code consumer.session.timeout.ms}. */
   public int setting(String name) {
-    return settings.applyAsInt(name);
+    return (Integer) settings.apply(name);
+  }
+
+  /** A list in force for this group. */
+  public List<String> list(String name) {
+    return ((List<?>) settings.apply(name)).stream().map(String.class::cast).toList();
   }
 
   public List<GroupEvent> events() {

@@ -15,17 +15,19 @@ public record Admission<M extends ModernMember, P>(GroupState<M, P> state, int m
 
   /** NONE if the sender is a member as the group knows it, or may become one. */
   public Errors check(MemberHeartbeat<M, P> request) {
-    return check(request, state.member(request.memberId()) != null);
-  }
-
-  /** The same, for kinds in which the member id alone doesn't make the sender a member. */
-  public Errors check(MemberHeartbeat<M, P> request, boolean isMember) {
+    M member = state.member(request.memberId());
+    boolean isMember =
+        member != null
+            && (request.instanceId() == null || request.instanceId().equals(member.instanceId()));
+    String holder = isMember ? null : state.idOf(request.instanceId());
+    if (holder != null) {
+      return checkSuccessor(request, holder);
+    }
     if (!request.isJoining() && state.epoch() == 0) {
       return Errors.GROUP_ID_NOT_FOUND;
     }
     if (isMember) {
-      boolean leaves = request.epoch() < MemberHeartbeat.JOINS;
-      return leaves
+      return request.isLeaving()
               || state.assignment(request.memberId()).accepts(request.epoch(), request.owned())
           ? Errors.NONE
           : Errors.FENCED_MEMBER_EPOCH;
@@ -34,6 +36,16 @@ public record Admission<M extends ModernMember, P>(GroupState<M, P> state, int m
       return Errors.UNKNOWN_MEMBER_ID;
     }
     return state.members().size() < maxSize ? Errors.NONE : Errors.GROUP_MAX_SIZE_REACHED;
+  }
+
+  /** Another member id has the sender's instance id: an earlier process, or a twin. */
+  private Errors checkSuccessor(MemberHeartbeat<M, P> request, String holder) {
+    if (!request.isJoining()) {
+      return Errors.FENCED_INSTANCE_ID;
+    }
+    return state.isAway(holder) || state.member(holder).isClassic()
+        ? Errors.NONE
+        : Errors.UNRELEASED_INSTANCE_ID;
   }
 
   /**

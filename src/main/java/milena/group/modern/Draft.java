@@ -1,5 +1,6 @@
 package milena.group.modern;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -61,6 +62,27 @@ public final class Draft<M extends ModernMember, P> {
   public void removeMember(String id) {
     timers.remove(id);
     state.memberRemoval(id).forEach(this::write);
+  }
+
+  /** A static member leaves for a while. It lets go of nothing that it may still use. */
+  void pauseMember(String id) {
+    Map<P, Integer> kept = new HashMap<>(state.assignment(id).assigned());
+    kept.replaceAll((unit, since) -> 0); // its successor commits with any epoch
+    int epoch = MemberHeartbeat.LEAVES_FOR_A_WHILE;
+    setAssignment(id, new Assignment<>(epoch, epoch, Assignment.State.STABLE, kept, Map.of()));
+    timers.stepDone(id);
+  }
+
+  /** A static member is back under another id, and goes on with all it had. */
+  public void replaceMember(String oldId, String newId) {
+    M member = state.member(oldId);
+    Set<P> target = state.target(oldId);
+    Assignment<P> had = state.assignment(oldId);
+    removeMember(oldId);
+    write(new MemberStored<>(state.type(), newId, member));
+    write(new TargetStored<>(state.type(), newId, target));
+    setAssignment(
+        newId, new Assignment<>(0, 0, had.state(), had.assigned(), had.pendingRevocation()));
   }
 
   /**

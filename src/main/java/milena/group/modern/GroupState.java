@@ -48,6 +48,8 @@ public class GroupState<M extends ModernMember, P> {
   /** How many members name each topic, so that no heartbeat reads all members. */
   private final Map<String, Integer> topicReaders = new HashMap<>();
 
+  private final Map<String, SortedSet<String>> idsByInstance = new HashMap<>();
+
   /**
    * Where to look who has something. The members' assignments decide: a count that is kept beside
    * them may go wrong (KAFKA-16147).
@@ -115,6 +117,17 @@ public class GroupState<M extends ModernMember, P> {
   /** What the member said about itself; null if it isn't a member. */
   public M member(String id) {
     return id == null ? null : members.get(id);
+  }
+
+  /** The id of the static member with this instance id; null if there is none, and for null. */
+  public String idOf(String instanceId) {
+    SortedSet<String> ids = idsByInstance.get(instanceId);
+    return ids == null ? null : ids.first();
+  }
+
+  /** Whether this static member has left for a while. */
+  public boolean isAway(String memberId) {
+    return assignment(memberId).epoch() == MemberHeartbeat.LEAVES_FOR_A_WHILE;
   }
 
   /** The names of the topics that any member wants to read, as a new set. */
@@ -204,6 +217,14 @@ public class GroupState<M extends ModernMember, P> {
   /** Adds a member to the indexes with 1, and takes it out with -1. */
   protected void index(String memberId, M member, int by) {
     member.topics().forEach(topic -> count(topicReaders, topic, by));
+    if (member.instanceId() != null) {
+      Set<String> ids = idsByInstance.computeIfAbsent(member.instanceId(), any -> new TreeSet<>());
+      if (by > 0) {
+        ids.add(memberId);
+      } else if (ids.remove(memberId) && ids.isEmpty()) {
+        idsByInstance.remove(member.instanceId());
+      }
+    }
   }
 
   private void setAssignment(String memberId, Assignment<P> assignment) {

@@ -14,6 +14,9 @@ public interface MemberHeartbeat<M, P> extends GroupRequest {
   int JOINS = 0;
   int LEAVES = -1;
 
+  /** A static member leaves, and keeps what it has until its session ends. */
+  int LEAVES_FOR_A_WHILE = -2;
+
   /**
    * Checks one rule for the form of a heartbeat, before the group sees it.
    *
@@ -29,6 +32,11 @@ public interface MemberHeartbeat<M, P> extends GroupRequest {
 
   /** The member's epoch, {@link #JOINS}, or a negative number when it leaves. */
   int epoch();
+
+  /** Null for a dynamic member. */
+  default String instanceId() {
+    return null;
+  }
 
   /** What the member says it has; null if it doesn't say. */
   Set<P> owned();
@@ -49,5 +57,9 @@ public interface MemberHeartbeat<M, P> extends GroupRequest {
 
   default boolean isJoining() {
     return epoch() == JOINS;
+  }
+
+  default boolean isLeaving() {
+    return epoch() < JOINS;
   }
 }

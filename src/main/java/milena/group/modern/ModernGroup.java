@@ -93,6 +93,10 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
    */
   protected final Set<P> beat(MemberHeartbeat<M, P> request, Draft<M, P> draft) {
     String id = request.memberId();
+    String former = state.member(id) == null ? state.idOf(request.instanceId()) : null;
+    if (former != null) {
+      draft.replaceMember(former, id);
+    }
     Assignment<P> had = state.assignment(id);
     Assignment<P> has = advance(id, request.member(state.member(id)), request.owned(), draft);
     boolean isChanged = has != had && !has.assigned().keySet().equals(had.assigned().keySet());
@@ -166,6 +170,15 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
       timers.expectStep(id, turn.nowMs() + state.member(id).rebalanceTimeoutMs());
     } else {
       timers.stepDone(id);
+    }
+  }
+
+  /** Lets the sender of an admitted heartbeat leave, for good or for a while. */
+  protected final void leave(MemberHeartbeat<M, P> request, Draft<M, P> draft) {
+    if (request.epoch() == MemberHeartbeat.LEAVES_FOR_A_WHILE) {
+      draft.pauseMember(request.memberId());
+    } else {
+      remove(List.of(request.memberId()), draft);
     }
   }
 

@@ -5,6 +5,14 @@ import java.util.List;
 /** What a member has said about itself: an immutable value, which is stored when it changes. */
 public interface ModernMember {
 
+  /**
+   * The name of a static member; null for a dynamic one. Only one process may use it at a time.
+   * Each process has a member id of its own, and takes over what the one before had.
+   */
+  default String instanceId() {
+    return null;
+  }
+
   /** The topics that the member names. */
   List<String> topics();
 

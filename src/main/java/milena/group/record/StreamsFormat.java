@@ -31,8 +31,8 @@ import milena.group.streams.Topology.Subtopology;
 import milena.group.streams.TopologyStored;
 
 /**
- * Members and topologies of streams groups (KIP-1071). Instance ids, warm-up tasks and patterns of
- * source topics have their fields, but don't work yet, nor in Kafka 4.3.
+ * Members and topologies of streams groups (KIP-1071). Patterns of source topics have their fields,
+ * but don't work yet, nor in Kafka.
  */
 final class StreamsFormat {
   private static final ModernFormat FORMAT = new ModernFormat(GroupType.STREAMS);
@@ -64,8 +64,8 @@ final class StreamsFormat {
   }
 
   private static StreamsMember member(FieldCursor<StreamsMember> fields) {
-    fields.next(STRING, member -> null); // the instance id
     return new StreamsMember(
+        fields.next(STRING, StreamsMember::instanceId),
         fields.next(STRING, StreamsMember::rackId),
         fields.next(STRING, StreamsMember::clientId),
         fields.next(STRING, StreamsMember::clientHost),
@@ -113,7 +113,6 @@ final class StreamsFormat {
           tasksIn(role).codec(hasEpochs && role == Role.ACTIVE, unknown);
       tasks.putAll(fields.next(list, value -> only(role, all.apply(value))));
     }
-    fields.next(tasksIn(Role.STANDBY).codec(false, unknown), value -> Map.of());
     return tasks;
   }
 

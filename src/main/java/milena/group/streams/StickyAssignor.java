@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,23 +12,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import milena.group.streams.Task.Role;
 import milena.group.streams.Topology.Subtopology;
 
 /**
  * Divides an application's tasks among its members, as Apache Kafka's assignor {@code sticky} does.
  * A task stays where it is as long as the members have about equally many. Then its state needs no
- * copying. Standby tasks are for other processes than the active one, so that one crash doesn't end
+ * copying. Otherwise it goes to a member with its standby, or else to one that reports its state on
+ * disk. Standby tasks are for other processes than the active one, so that one crash doesn't end
  * both.
  */
 final class StickyAssignor {
   private static final Comparator<Task> BY_PARTITION =
       Comparator.comparingInt(Task::partition).thenComparing(Task::subtopology);
 
+  /** First the process with the fewest tasks for each of its members, then the member. */
+  private static final Comparator<Seat> BY_LOAD =
+      Comparator.comparingDouble((Seat seat) -> seat.process.load()).thenComparing(Seat::load);
+
+  private final Map<String, Candidate> members;
   private final SortedMap<String, Process> processes = new TreeMap<>();
 
   /** The members that had a task in this role. */
   private final Map<Task, List<Seat>> former = new HashMap<>();
+
+  /** The members that report the state of a task on their disks. */
+  private final Map<Task, List<Seat>> onDisk = new HashMap<>();
 
   private final Quota activeQuota;
   private final Quota totalQuota;
@@ -37,8 +48,9 @@ final class StickyAssignor {
    *
    * @param processId members of one process share its state directory
    * @param former what the last target gave it
+   * @param offsets how far it has the state of tasks on its disk: {@link TaskOffsets#offsets}
    */
-  record Candidate(String processId, Set<Task> former) {}
+  record Candidate(String processId, Set<Task> former, Map<Task, Long> offsets) {}
 
   /** A member within its process. */
   private record Seat(Process process, String memberId) {
@@ -48,6 +60,7 @@ final class StickyAssignor {
   }
 
   private StickyAssignor(SortedMap<String, Candidate> members, int active, int standbys) {
+    this.members = members;
     activeQuota = new Quota(active, members.size());
     totalQuota = new Quota(active + standbys, members.size());
     members.forEach(
@@ -59,6 +72,9 @@ final class StickyAssignor {
           candidate
               .former()
               .forEach(task -> former.computeIfAbsent(task, t -> new ArrayList<>(1)).add(seat));
+          for (Task task : candidate.offsets().keySet()) {
+            onDisk.computeIfAbsent(task, t -> new ArrayList<>(1)).add(seat);
+          }
         });
   }
 
@@ -99,22 +115,41 @@ final class StickyAssignor {
   }
 
   private void assignActive(List<Task> tasks) {
-    Set<Task> open = new TreeSet<>(BY_PARTITION);
-    open.addAll(tasks);
-    open.removeIf(task -> keep(task, task, activeQuota));
-    open.removeIf(task -> keep(task, task.as(Role.STANDBY), activeQuota));
+    // A member with too many gives up those whose state another process has.
+    Set<Task> open = new LinkedHashSet<>();
+    List<Task> sorted = tasks.stream().sorted(BY_PARTITION).toList();
+    sorted.stream().filter(task -> !isOnOtherDisk(task)).forEach(open::add);
+    open.addAll(sorted);
+    open.removeIf(task -> keep(task, former.get(task), activeQuota));
+    open.removeIf(task -> keep(task, former.get(task.as(Role.STANDBY)), activeQuota));
+    open.removeIf(task -> keep(task, onDisk.get(task), activeQuota));
     for (Task task : new TreeSet<>(open)) { // by subtopology, so that each is spread widely
       give(task, leastLoaded(seats(task)));
     }
   }
 
-  /** Gives a task to a member that had it in a certain role before, if one has room. */
-  private boolean keep(Task task, Task before, Quota quota) {
+  private boolean isOnOtherDisk(Task task) {
+    List<Seat> owners = former.getOrDefault(task, List.of());
+    return onDisk.getOrDefault(task, List.of()).stream()
+        .anyMatch(seat -> owners.stream().noneMatch(owner -> owner.process == seat.process));
+  }
+
+  /**
+   * Gives a task to the most caught-up of these members that has room.
+   *
+   * @param seats null for none
+   */
+  private boolean keep(Task task, List<Seat> seats, Quota quota) {
+    Task state = task.as(Role.ACTIVE);
+    Comparator<Seat> byOffset =
+        Comparator.comparingLong(
+            each -> members.get(each.memberId).offsets().getOrDefault(state, 0L));
     Seat seat =
-        leastLoaded(
-            former.getOrDefault(before, List.of()).stream()
-                .filter(each -> each.load() < quota.each && !each.process.has(task))
-                .toList());
+        Stream.ofNullable(seats)
+            .flatMap(List::stream)
+            .filter(each -> each.load() < quota.each && !each.process.has(task))
+            .min(byOffset.reversed().thenComparing(BY_LOAD))
+            .orElse(null);
     if (seat != null) {
       give(task, seat);
     }
@@ -127,7 +162,9 @@ final class StickyAssignor {
       Task standby = task.as(Role.STANDBY);
       int given = 0;
       while (given < standbys
-          && (keep(standby, task, totalQuota) || keep(standby, standby, totalQuota))) {
+          && (keep(standby, former.get(task), totalQuota)
+              || keep(standby, former.get(standby), totalQuota)
+              || keep(standby, onDisk.get(task), totalQuota))) {
         given++;
       }
       open.put(standby, standbys - given);
@@ -152,13 +189,8 @@ final class StickyAssignor {
         .toList();
   }
 
-  /** The member in the process with the fewest tasks for each of its members. */
   private static Seat leastLoaded(List<Seat> seats) {
-    return seats.stream()
-        .min(
-            Comparator.comparingDouble((Seat seat) -> seat.process.load())
-                .thenComparing(Seat::load))
-        .orElse(null);
+    return seats.stream().min(BY_LOAD).orElse(null);
   }
 
   private void give(Task task, Seat seat) {

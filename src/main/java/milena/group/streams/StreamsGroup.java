@@ -1,11 +1,14 @@
 package milena.group.streams;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import milena.common.config.GroupDefaults;
+import milena.group.message.GroupMembers;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.Describe;
@@ -13,12 +16,12 @@ import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
+import milena.group.modern.Assignment;
 import milena.group.modern.Description;
 import milena.group.modern.Draft;
 import milena.group.modern.ModernGroup;
 import milena.group.streams.StickyAssignor.Candidate;
 import milena.group.streams.StreamsRequest.Heartbeat;
-import milena.group.streams.StreamsRequest.Leave;
 import milena.group.streams.StreamsResponse.Described;
 import milena.group.streams.TopologyView.Endpoints;
 import org.apache.kafka.common.protocol.Errors;
@@ -54,29 +57,32 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
 
   @Override
   protected GroupResponse answer(GroupRequest request, Draft<StreamsMember, Task> draft) {
-    if (request instanceof Heartbeat heartbeat) {
-      // An application that was stopped may come back with another topology.
-      Topology topology = isEmpty() ? heartbeat.topology() : state.topology();
-      Refused refused = check(heartbeat, topology, draft.topics());
-      return refused == null ? heartbeat(heartbeat, topology, draft) : refused;
-    } else if (request instanceof Leave leave) {
-      return leave(leave, draft);
+    if (!(request instanceof Heartbeat heartbeat)) {
+      return Refused.by(type(), request);
     }
-    return Refused.by(type(), request);
-  }
-
-  // Heartbeats ------------------------------------------------------------------------------
-
-  /** Why a heartbeat changes nothing; null if it is right. */
-  private Refused check(Heartbeat request, Topology topology, GroupTopics topics) {
-    if (topology == null) {
-      return new Refused(Errors.UNKNOWN_MEMBER_ID); // it joins again, and brings its topology
-    }
-    Errors error = admission.check(request);
+    Errors error = admission.check(heartbeat);
     if (error == Errors.GROUP_MAX_SIZE_REACHED) {
       return new Refused(error, "The group has " + admission.maxSize() + " members already.");
     } else if (error != Errors.NONE) {
       return new Refused(error);
+    } else if (heartbeat.isLeaving()) {
+      noteEnd(heartbeat);
+      leave(heartbeat, draft);
+      return new StreamsResponse.Heartbeat(
+          heartbeat.epoch(), 0, List.of(), null, 0, null, List.of());
+    }
+    // An application that was stopped may come back with another topology.
+    Topology topology = isEmpty() ? heartbeat.topology() : state.topology();
+    Refused refused = check(heartbeat, topology, draft.topics());
+    return refused == null ? heartbeat(heartbeat, topology, draft) : refused;
+  }
+
+  // Heartbeats ------------------------------------------------------------------------------
+
+  /** Why a heartbeat doesn't fit the topology; null if it does. */
+  private Refused check(Heartbeat request, Topology topology, GroupTopics topics) {
+    if (topology == null) {
+      return new Refused(Errors.UNKNOWN_MEMBER_ID); // it joins again, and brings its topology
     }
     Topology its = request.topology();
     if (its != null && its.epoch() >= topology.epoch() && !its.equals(topology)) {
@@ -94,28 +100,52 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
       Heartbeat request, Topology topology, Draft<StreamsMember, Task> draft) {
     String id = request.memberId();
     GroupTurn<?> turn = draft.turn();
-    Endpoints endpoints = view.endpoints(turn.topics());
     if (isEmpty()) {
       delayFirstTarget(turn);
     }
     if (!topology.equals(state.topology())) {
       draft.write(new TopologyStored(topology));
     }
-    if (request.endsApplication() && endedBy == null) {
-      endedBy = id;
-    }
+    noteEnd(request);
+    releaseIfMoved(request, draft);
+    state.setOffsets(id, state.offsets(id).with(request.offsets(), topology));
     Set<Task> news = beat(request, draft);
+    if (!turn.events().isEmpty()) {
+      view.membersChanged();
+    }
+    Endpoints endpoints = view.endpoints(turn.topics());
     return new StreamsResponse.Heartbeat(
         state.assignment(id).epoch(),
         heartbeatIntervalMs(turn),
-        statuses(state.member(id), turn),
+        statuses(request, turn),
         news,
         endpoints.epoch(),
         endpoints.epoch() == request.endpointEpoch() ? null : endpoints.all(),
         configured(turn.topics()).missing());
   }
 
-  private List<GroupStatus> statuses(StreamsMember member, GroupTurn<?> turn) {
+  private void noteEnd(Heartbeat request) {
+    if (request.endsApplication() && endedBy == null) {
+      endedBy = request.memberId();
+    }
+  }
+
+  /**
+   * A static member that returns in another process gets its tasks anew, from its target. That
+   * process may have some of them in another role by now.
+   */
+  private void releaseIfMoved(Heartbeat request, Draft<StreamsMember, Task> draft) {
+    String former = request.isJoining() ? state.idOf(request.instanceId()) : null;
+    if (former != null) {
+      StreamsMember known = state.member(former);
+      if (!request.member(known).processId().equals(known.processId())) {
+        draft.setAssignment(former, Assignment.none());
+      }
+    }
+  }
+
+  private List<GroupStatus> statuses(Heartbeat request, GroupTurn<?> turn) {
+    StreamsMember member = state.member(request.memberId());
     List<GroupStatus> statuses = new ArrayList<>();
     if (member.topologyEpoch() < state.topology().epoch()) {
       statuses.add(
@@ -143,18 +173,18 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
               Status.SHUTDOWN_APPLICATION,
               "Member " + endedBy + " has failed and asked to end the whole application."));
     }
+    List<String> missing = new ArrayList<>(turn.list(GroupDefaults.STREAMS_TAGS));
+    missing.removeAll(member.clientTags().keySet());
+    if (request.version() >= 1 && !missing.isEmpty()) {
+      statuses.add(missingTags(missing));
+    }
     return statuses;
   }
 
-  private GroupResponse leave(Leave leave, Draft<StreamsMember, Task> draft) {
-    if (state.member(leave.memberId()) == null) {
-      return new Refused(Errors.UNKNOWN_MEMBER_ID);
-    }
-    if (leave.endsApplication() && endedBy == null) {
-      endedBy = leave.memberId();
-    }
-    remove(List.of(leave.memberId()), draft);
-    return new StreamsResponse.Heartbeat(Heartbeat.LEAVES, 0, List.of(), null, 0, null, List.of());
+  private static GroupStatus missingTags(List<String> tags) {
+    return new GroupStatus(
+        Status.MISSING_CLIENT_TAGS,
+        "The member lacks client tags that the group asks for: " + String.join(", ", tags) + ".");
   }
 
   // Rebalances ------------------------------------------------------------------------------
@@ -166,10 +196,19 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   @Override
   protected void updateEpoch(boolean isChanged, Draft<StreamsMember, Task> draft) {
     ConfiguredTopology topology = configured(draft.topics());
-    SortedMap<String, String> settings =
-        new TreeMap<>(Map.of("num.standby.replicas", Integer.toString(standbys(draft.turn()))));
-    draft.raiseEpoch(
-        isChanged, topology.metadataHash(), new StreamsInputs(topology.validEpoch(), settings));
+    StreamsInputs inputs = new StreamsInputs(topology.validEpoch(), settings(draft.turn()));
+    draft.raiseEpoch(isChanged, topology.metadataHash(), inputs);
+  }
+
+  /** The settings that assignors follow, as Kafka stores them. */
+  private static SortedMap<String, String> settings(GroupTurn<?> turn) {
+    SortedMap<String, String> settings = new TreeMap<>();
+    settings.put("num.standby.replicas", Integer.toString(standbys(turn)));
+    List<String> tags = turn.list(GroupDefaults.STREAMS_TAGS);
+    if (!tags.isEmpty()) {
+      settings.put("rack.aware.assignment.tags", String.join(",", tags));
+    }
+    return settings;
   }
 
   /** The next heartbeat looks at topics and settings. */
@@ -183,7 +222,10 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   protected Map<String, Set<Task>> assign(GroupTurn<?> turn) {
     SortedMap<String, Candidate> members = new TreeMap<>();
     for (String id : state.members().keySet()) {
-      members.put(id, new Candidate(state.member(id).processId(), state.target(id)));
+      members.put(
+          id,
+          new Candidate(
+              state.member(id).processId(), state.target(id), state.offsets(id).offsets()));
     }
     ConfiguredTopology topology = configured(turn.topics());
     return topology.isReady() ? StickyAssignor.assign(members, topology, standbys(turn)) : Map.of();
@@ -240,9 +282,11 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   @Override
   protected GroupResponse describe(
       Description<StreamsMember, Task> description, GroupTopics topics) {
+    Map<String, TaskOffsets> offsets = new HashMap<>();
+    state.members().keySet().forEach(id -> offsets.put(id, state.offsets(id)));
     return state.topology() == null
         ? Refused.by(type(), new Describe(type()))
-        : new Described(description, configured(topics).topology());
+        : new Described(description, configured(topics).topology(), offsets);
   }
 
   @Override
@@ -259,8 +303,17 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   }
 
   @Override
+  public void inherit(GroupMembers<A> former) {
+    if (former instanceof StreamsGroup<A> same) {
+      state.members().keySet().forEach(id -> state.setOffsets(id, same.state.offsets(id)));
+    }
+  }
+
+  @Override
   protected void stateChanged() {
     view.membersChanged();
-    endedBy = isEmpty() ? null : endedBy;
+    if (endedBy != null && state.members().keySet().stream().allMatch(state::isAway)) {
+      endedBy = null; // the application has ended, and may start again
+    }
   }
 }

@@ -1,5 +1,6 @@
 package milena.group.streams;
 
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -9,13 +10,15 @@ import milena.group.modern.ModernMember;
 /**
  * What a member has said about itself.
  *
+ * @param instanceId null for a dynamic member
  * @param rackId null when unknown
  * @param topologyEpoch of the topology with which it joined
  * @param processId its instance of the application; an instance has a member for each thread
  * @param endpoint null for none
- * @param clientTags for placing standby tasks; shown, and not used yet
+ * @param clientTags where it runs, for assignors that spread standby tasks
  */
 public record StreamsMember(
+    String instanceId,
     String rackId,
     String clientId,
     String clientHost,
@@ -27,7 +30,7 @@ public record StreamsMember(
     implements ModernMember {
 
   static final StreamsMember UNKNOWN =
-      new StreamsMember(null, "", "", -1, -1, "", null, Collections.emptySortedMap());
+      new StreamsMember(null, null, "", "", -1, -1, "", null, Collections.emptySortedMap());
 
   public StreamsMember {
     clientTags = Collections.unmodifiableSortedMap(new TreeMap<>(clientTags));
@@ -39,10 +42,10 @@ public record StreamsMember(
     return List.of();
   }
 
-  /** As in Kafka, any change of a member begins a new group epoch. */
+  /** As in Kafka, any change of a dynamic member counts. A static one may move to another host. */
   @Override
   public Object subscription() {
-    return this;
+    return instanceId == null ? this : Arrays.asList(topologyEpoch, rackId, clientTags, processId);
   }
 
   /** Where an instance answers the user's queries about its state ({@code application.server}). */

@@ -12,18 +12,21 @@ import milena.group.streams.StreamsMember.Endpoint;
 public sealed interface StreamsRequest extends GroupRequest {
 
   /**
-   * StreamsGroupHeartbeat: a member joins, or shows that it lives. Null and a negative time-out
-   * mean that nothing has changed.
+   * StreamsGroupHeartbeat: a member joins, shows that it lives, or leaves. Null and a negative
+   * time-out mean that nothing has changed.
    *
-   * @param epoch the member's; 0 when it joins
+   * @param version of the API; members with 0 don't understand all statuses
+   * @param instanceId null for a dynamic member
    * @param endpointEpoch of the endpoints that the member knows
    * @param topology only when it joins
    * @param owned the tasks that the member has now
    * @param endsApplication whether all members must stop
    */
   record Heartbeat(
+      int version,
       String memberId,
       int epoch,
+      String instanceId,
       int endpointEpoch,
       String rackId,
       String clientId,
@@ -31,6 +34,7 @@ public sealed interface StreamsRequest extends GroupRequest {
       int rebalanceTimeoutMs,
       Topology topology,
       Set<Task> owned,
+      TaskOffsets offsets,
       String processId,
       Endpoint endpoint,
       SortedMap<String, String> clientTags,
@@ -50,13 +54,14 @@ public sealed interface StreamsRequest extends GroupRequest {
     public StreamsMember member(StreamsMember known) {
       StreamsMember before = known == null ? StreamsMember.UNKNOWN : known;
       return new StreamsMember(
+          instanceId == null ? before.instanceId() : instanceId,
           rackId == null ? before.rackId() : rackId,
           clientId,
           clientHost,
           rebalanceTimeoutMs < 0 ? before.rebalanceTimeoutMs() : rebalanceTimeoutMs,
           topology == null ? before.topologyEpoch() : topology.epoch(),
           processId == null ? before.processId() : processId,
-          endpoint == null ? before.endpoint() : endpoint,
+          endpoint == null && !isJoining() ? before.endpoint() : endpoint,
           clientTags == null ? before.clientTags() : clientTags);
     }
 
@@ -65,7 +70,4 @@ public sealed interface StreamsRequest extends GroupRequest {
       return isJoining() ? GroupType.STREAMS : null;
     }
   }
-
-  /** StreamsGroupHeartbeat with epoch -1. */
-  record Leave(String memberId, boolean endsApplication) implements StreamsRequest {}
 }

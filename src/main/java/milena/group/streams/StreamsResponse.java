@@ -1,6 +1,7 @@
 package milena.group.streams;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import milena.group.message.GroupResponse;
 import milena.group.modern.Description;
@@ -10,10 +11,10 @@ import milena.group.streams.Topology.InternalTopic;
 public sealed interface StreamsResponse extends GroupResponse {
 
   /**
-   * @param epoch the member's; -1 when it has left
+   * @param epoch the member's; negative when it has left
    * @param statuses what the member must know about the group
    * @param assigned the member's tasks; null for no change
-   * @param endpointEpoch grows when the endpoints' partitions may have changed
+   * @param endpointEpoch is another when the endpoints or their partitions have changed
    * @param endpoints null if the member knows them
    * @param missing topics that must be created for the application
    */
@@ -34,7 +35,11 @@ public sealed interface StreamsResponse extends GroupResponse {
 
   /**
    * @param topology with the numbers of partitions if the topics are as they must be
+   * @param offsets what members have reported, by member id
    */
-  record Described(Description<StreamsMember, Task> description, Topology topology)
+  record Described(
+      Description<StreamsMember, Task> description,
+      Topology topology,
+      Map<String, TaskOffsets> offsets)
       implements StreamsResponse {}
 }

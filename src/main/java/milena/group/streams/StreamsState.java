@@ -1,21 +1,31 @@
 package milena.group.streams;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import milena.group.message.GroupType;
 import milena.group.modern.Assignment;
 import milena.group.modern.GroupState;
 import milena.group.modern.ModernEvent;
 import milena.group.modern.ModernEvent.EpochStored;
+import milena.group.modern.ModernEvent.MemberStored;
 import milena.group.modern.ModernEvent.TargetEpochStored;
 import milena.group.streams.Task.Role;
 
-/** What is stored of a streams group's members, with their topology. */
+/**
+ * What is stored of a streams group's members, with their topology and the offsets that they
+ * report.
+ */
 final class StreamsState extends GroupState<StreamsMember, Task> {
 
   /** The epoch of members that wait for the first target. With 0, they would have to join again. */
   private static final int BEFORE_TARGETS = 1;
 
   private Topology topology;
+
+  /** By member id. Only these aren't stored: members repeat them to a new coordinator. */
+  private final Map<String, TaskOffsets> offsets = new HashMap<>();
 
   StreamsState() {
     super(GroupType.STREAMS);
@@ -24,6 +34,14 @@ final class StreamsState extends GroupState<StreamsMember, Task> {
   /** Null before the first member has joined. */
   Topology topology() {
     return topology;
+  }
+
+  TaskOffsets offsets(String memberId) {
+    return offsets.getOrDefault(memberId, TaskOffsets.NONE);
+  }
+
+  void setOffsets(String memberId, TaskOffsets its) {
+    offsets.put(memberId, its);
   }
 
   @Override
@@ -58,10 +76,9 @@ final class StreamsState extends GroupState<StreamsMember, Task> {
         .noneMatch(
             other -> {
               Assignment<Task> its = assignment(other.getKey());
-              boolean isActive = its.holds(task.as(Role.ACTIVE));
-              return isActive && task.role() == Role.ACTIVE
+              return task.role() == Role.ACTIVE && its.holds(task)
                   || other.getValue().processId().equals(processId)
-                      && (isActive || its.holds(task.as(Role.STANDBY)));
+                      && Stream.of(Role.values()).map(task::as).anyMatch(its::holds);
             });
   }
 
@@ -86,6 +103,9 @@ final class StreamsState extends GroupState<StreamsMember, Task> {
       topology = stored.value();
     } else {
       super.apply(event);
+    }
+    if (event instanceof MemberStored<?> stored && stored.isRemoval()) {
+      offsets.remove(stored.memberId());
     }
   }
 

@@ -18,10 +18,11 @@ public record Task(Role role, String subtopology, int partition) implements Comp
           .thenComparing(Task::subtopology)
           .thenComparingInt(Task::partition);
 
-  /** What a member does with a task. Warm-up tasks are planned in KIP-1071 and don't exist yet. */
+  /** What a member does with a task. Members may name warm-up tasks, but get none. */
   public enum Role {
     ACTIVE,
-    STANDBY
+    STANDBY,
+    WARMUP
   }
 
   public static Task active(String subtopology, int partition) {

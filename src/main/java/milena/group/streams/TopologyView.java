@@ -39,7 +39,8 @@ final class TopologyView {
     see(topics);
     if (endpoints == null) {
       List<EndpointPartitions> all = EndpointPartitions.of(state, topics);
-      endpoints = new Endpoints(all.hashCode(), all);
+      // The hash of a set is a sum, which stays the same when a partition moves to another set.
+      endpoints = new Endpoints(all.toString().hashCode(), all);
     }
     return endpoints;
   }

@@ -47,6 +47,21 @@ public class StickyAssignorTest extends JUnitSuite {
   private final SortedMap<String, String> processes = new TreeMap<>();
   private SortedMap<String, Set<Task>> assigned = new TreeMap<>();
 
+  private final Map<String, Map<Task, Long>> onDisk = new HashMap<>();
+
+  private void report(String member, long offset, int... partitions) {
+    for (int partition : partitions) {
+      onDisk
+          .computeIfAbsent(member, id -> new HashMap<>())
+          .put(Task.active("1", partition), offset);
+    }
+  }
+
+  /** The partitions of the store that the member has in this role. */
+  private List<Integer> stores(String member, Role role) {
+    return Task.partitions(assigned.get(member), role).getOrDefault("1", List.of());
+  }
+
   private void join(String... members) {
     for (String member : members) {
       processes.put(member, member.substring(0, 1)); // a1 and a2 are threads of process a
@@ -57,7 +72,12 @@ public class StickyAssignorTest extends JUnitSuite {
     SortedMap<String, Candidate> members = new TreeMap<>();
     processes.forEach(
         (member, process) ->
-            members.put(member, new Candidate(process, assigned.getOrDefault(member, Set.of()))));
+            members.put(
+                member,
+                new Candidate(
+                    process,
+                    assigned.getOrDefault(member, Set.of()),
+                    onDisk.getOrDefault(member, Map.of()))));
     assigned = StickyAssignor.assign(members, TOPOLOGY, standbys);
     check(standbys);
   }
@@ -122,6 +142,41 @@ public class StickyAssignorTest extends JUnitSuite {
   }
 
   @Test
+  public void tasksGoToTheMostCaughtUpStateAndStandbysToTheNext() {
+    join("a1", "b1", "c1");
+    report("a1", 9, 4, 5);
+    report("b1", 9, 0, 1);
+    report("c1", 9, 2, 3);
+    report("a1", 3, 2, 3);
+    report("b1", 3, 4, 5);
+    report("c1", 3, 0, 1, PARTITIONS);
+    assign(1);
+    assertEquals(List.of(4, 5), stores("a1", Role.ACTIVE));
+    assertEquals(List.of(0, 1), stores("b1", Role.ACTIVE));
+    assertEquals(List.of(2, 3), stores("a1", Role.STANDBY));
+    assertEquals(List.of(4, 5), stores("b1", Role.STANDBY));
+  }
+
+  @Test
+  public void stateOnDiskCountsLessThanATaskOrItsStandby() {
+    join("a1", "b1", "c1");
+    assigned.put("a1", Set.of(Task.active("1", 0), Task.standby("1", 1)));
+    report("b1", 9, 0, 1);
+    assign(0);
+    assertTrue(stores("a1", Role.ACTIVE).containsAll(List.of(0, 1)));
+  }
+
+  @Test
+  public void aMemberThatReturnsLateGetsTheTasksOfItsState() {
+    join("a1");
+    assign(0);
+    join("b1");
+    report("b1", 9, 0, 1, 2);
+    assign(0);
+    assertTrue(stores("b1", Role.ACTIVE).containsAll(List.of(0, 1, 2)));
+  }
+
+  @Test
   public void anyHistoryEndsInASoundAndBalancedAssignment() {
     Random random = seed.random();
     for (int i = 0; i < 300; i++) {
@@ -129,6 +184,7 @@ public class StickyAssignorTest extends JUnitSuite {
       if (processes.remove(member) == null || processes.isEmpty()) {
         join(member);
       }
+      report(member, random.nextInt(3), random.nextInt(PARTITIONS));
       assign(random.nextInt(3));
       int most = assigned.values().stream().mapToInt(StickyAssignorTest::active).max().orElse(0);
       int share = (2 * PARTITIONS + processes.size() - 1) / processes.size();

@@ -3,7 +3,6 @@ package milena.kafka.api.streams;
 import static milena.group.modern.MemberHeartbeat.require;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,8 +13,9 @@ import java.util.stream.Stream;
 import milena.group.streams.StreamsMember.Endpoint;
 import milena.group.streams.StreamsRequest;
 import milena.group.streams.StreamsRequest.Heartbeat;
-import milena.group.streams.StreamsRequest.Leave;
 import milena.group.streams.Task;
+import milena.group.streams.Task.Role;
+import milena.group.streams.TaskOffsets;
 import milena.group.streams.Topology;
 import milena.group.streams.Topology.InternalTopic;
 import milena.group.streams.Topology.Subtopology;
@@ -26,6 +26,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 
 /** Turns StreamsGroupHeartbeat requests into those of groups, if their form is right. */
@@ -38,14 +39,12 @@ final class HeartbeatRequests {
    * @throws StreamsInvalidTopologyException when no topics can satisfy the topology
    */
   static StreamsRequest read(RequestContext context, StreamsGroupHeartbeatRequestData request) {
-    checkSupport(request);
     checkForm(request);
-    if (request.memberEpoch() == Heartbeat.LEAVES) {
-      return new Leave(request.memberId(), request.shutdownApplication());
-    }
     return new Heartbeat(
+        context.apiVersion(),
         request.memberId(),
         request.memberEpoch(),
+        request.instanceId(),
         request.endpointInformationEpoch(),
         request.rackId(),
         context.clientId() == null ? "" : context.clientId(),
@@ -53,6 +52,7 @@ final class HeartbeatRequests {
         request.rebalanceTimeoutMs(),
         request.topology() == null ? null : topology(request.topology()),
         tasks(request),
+        new TaskOffsets(offsets(request.taskOffsets()), offsets(request.taskEndOffsets())),
         request.processId(),
         request.userEndpoint() == null
             ? null
@@ -61,24 +61,20 @@ final class HeartbeatRequests {
         request.shutdownApplication());
   }
 
-  private static void checkSupport(StreamsGroupHeartbeatRequestData request) {
-    require(request.instanceId() == null, "Static members aren't supported yet.");
-    require(
-        request.taskOffsets() == null && request.taskEndOffsets() == null,
-        "Task offsets aren't supported yet.");
-    require(isEmpty(request.warmupTasks()), "Warm-up tasks aren't supported yet.");
+  private static void checkForm(StreamsGroupHeartbeatRequestData request) {
     require(
         request.topology() == null
             || request.topology().subtopologies().stream()
-                .allMatch(subtopology -> isEmpty(subtopology.sourceTopicRegex())),
+                .allMatch(subtopology -> subtopology.sourceTopicRegex().isEmpty()),
         "Patterns for source topics aren't supported yet.");
-  }
-
-  private static void checkForm(StreamsGroupHeartbeatRequestData request) {
     require(!request.groupId().isEmpty(), "The group id is missing.");
     require(!request.memberId().isEmpty(), "The member id is missing.");
-    require(request.rackId() == null || !request.rackId().isEmpty(), "The rack id is empty.");
-    require(request.memberEpoch() >= Heartbeat.LEAVES, "The member epoch is wrong.");
+    require(!"".equals(request.rackId()), "The rack id is empty.");
+    require(!"".equals(request.instanceId()), "The instance id is empty.");
+    require(request.memberEpoch() >= Heartbeat.LEAVES_FOR_A_WHILE, "The member epoch is wrong.");
+    require(
+        request.memberEpoch() != Heartbeat.LEAVES_FOR_A_WHILE || request.instanceId() != null,
+        "Only a member with an instance id can leave for a while.");
     long given =
         Stream.of(request.activeTasks(), request.standbyTasks(), request.warmupTasks())
             .filter(tasks -> tasks != null)
@@ -88,15 +84,11 @@ final class HeartbeatRequests {
       require(request.rebalanceTimeoutMs() >= 0, "A member that joins needs a rebalance time-out.");
       require(request.topology() != null, "A member that joins needs a topology.");
       require(
-          given == 3 && isEmpty(request.activeTasks()) && isEmpty(request.standbyTasks()),
+          given == 3 && tasks(request).isEmpty(),
           "A member that joins must say that it has no tasks.");
     } else {
       require(request.topology() == null, "Only a member that joins may have a topology.");
     }
-  }
-
-  private static boolean isEmpty(Collection<?> elements) {
-    return elements == null || elements.isEmpty();
   }
 
   private static Set<Task> tasks(StreamsGroupHeartbeatRequestData request) {
@@ -104,13 +96,28 @@ final class HeartbeatRequests {
       return null;
     }
     Set<Task> tasks = new HashSet<>();
-    for (TaskIds ids : request.activeTasks()) {
-      ids.partitions().forEach(each -> tasks.add(Task.active(ids.subtopologyId(), each)));
-    }
-    for (TaskIds ids : request.standbyTasks()) {
-      ids.partitions().forEach(each -> tasks.add(Task.standby(ids.subtopologyId(), each)));
-    }
+    add(request.activeTasks(), Role.ACTIVE, tasks);
+    add(request.standbyTasks(), Role.STANDBY, tasks);
+    add(request.warmupTasks(), Role.WARMUP, tasks);
     return tasks;
+  }
+
+  private static void add(List<TaskIds> from, Role role, Set<Task> tasks) {
+    for (TaskIds ids : from) {
+      ids.partitions().forEach(each -> tasks.add(new Task(role, ids.subtopologyId(), each)));
+    }
+  }
+
+  private static SortedMap<Task, Long> offsets(List<TaskOffset> from) {
+    if (from == null) {
+      return null;
+    }
+    SortedMap<Task, Long> offsets = new TreeMap<>();
+    for (TaskOffset each : from) {
+      Long other = offsets.put(Task.active(each.subtopologyId(), each.partition()), each.offset());
+      require(other == null, "A task is twice in a list of offsets.");
+    }
+    return offsets;
   }
 
   private static Topology topology(StreamsGroupHeartbeatRequestData.Topology from) {

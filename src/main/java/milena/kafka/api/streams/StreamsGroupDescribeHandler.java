@@ -12,6 +12,7 @@ import milena.group.streams.StreamsMember;
 import milena.group.streams.StreamsResponse.Described;
 import milena.group.streams.Task;
 import milena.group.streams.Task.Role;
+import milena.group.streams.TaskOffsets;
 import milena.group.streams.Topology;
 import milena.group.streams.Topology.InternalTopic;
 import milena.kafka.api.Answers;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.KeyValue
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskIds;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
 
 /** StreamsGroupDescribe: the members of applications, their tasks and topologies. */
@@ -65,7 +67,7 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
         .setTopology(topology(group.topology()))
         .setMembers(
             group.description().members().stream()
-                .map(StreamsGroupDescribeHandler::member)
+                .map(each -> member(each, group.offsets().get(each.memberId())))
                 .toList());
   }
 
@@ -103,11 +105,12 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
         .toList();
   }
 
-  private static Member member(DescribedMember<StreamsMember, Task> from) {
+  private static Member member(DescribedMember<StreamsMember, Task> from, TaskOffsets reported) {
     StreamsMember member = from.said();
     return new Member()
         .setMemberId(from.memberId())
         .setMemberEpoch(from.assignment().epoch())
+        .setInstanceId(member.instanceId())
         .setRackId(member.rackId())
         .setClientId(member.clientId())
         .setClientHost(member.clientHost())
@@ -120,14 +123,28 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
                     .setHost(member.endpoint().host())
                     .setPort(member.endpoint().port()))
         .setClientTags(pairs(member.clientTags()))
+        .setTaskOffsets(offsets(reported.offsets()))
+        .setTaskEndOffsets(offsets(reported.endOffsets()))
         .setAssignment(assignment(from.assignment().assigned().keySet()))
         .setTargetAssignment(assignment(from.target()));
+  }
+
+  private static List<TaskOffset> offsets(SortedMap<Task, Long> from) {
+    return from.entrySet().stream()
+        .map(
+            each ->
+                new TaskOffset()
+                    .setSubtopologyId(each.getKey().subtopology())
+                    .setPartition(each.getKey().partition())
+                    .setOffset(each.getValue()))
+        .toList();
   }
 
   private static Assignment assignment(Set<Task> tasks) {
     return new Assignment()
         .setActiveTasks(tasks(tasks, Role.ACTIVE))
-        .setStandbyTasks(tasks(tasks, Role.STANDBY));
+        .setStandbyTasks(tasks(tasks, Role.STANDBY))
+        .setWarmupTasks(tasks(tasks, Role.WARMUP));
   }
 
   private static List<TaskIds> tasks(Set<Task> tasks, Role role) {

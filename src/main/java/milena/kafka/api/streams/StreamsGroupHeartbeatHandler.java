@@ -37,6 +37,12 @@ record StreamsGroupHeartbeatHandler(
   /** After a failure, the members' next heartbeat but one tries again. */
   private static final int PAUSED_INTERVALS = 2;
 
+  /** How often members report their task offsets. */
+  private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
+
+  /** The records that a warm-up task may lack when it counts as caught up. */
+  private static final long ACCEPTABLE_RECOVERY_LAG = 10_000;
+
   @Override
   public CompletionStage<StreamsGroupHeartbeatResponseData> handle(
       RequestContext context, StreamsGroupHeartbeatRequestData request) {
@@ -49,7 +55,10 @@ record StreamsGroupHeartbeatHandler(
               Heartbeat.class,
               heartbeat ->
                   createTopics(context, heartbeat)
-                      .thenApply(failures -> answer(request.memberId(), heartbeat, failures)),
+                      .thenApply(
+                          failures ->
+                              answer(
+                                  context.apiVersion(), request.memberId(), heartbeat, failures)),
               refused -> refusal(refused.error(), refused.why()))
           .thenCompose(answer -> answer);
     } catch (ApiException e) {
@@ -65,7 +74,7 @@ record StreamsGroupHeartbeatHandler(
   }
 
   private static StreamsGroupHeartbeatResponseData answer(
-      String memberId, Heartbeat heartbeat, SortedMap<String, String> failures) {
+      short version, String memberId, Heartbeat heartbeat, SortedMap<String, String> failures) {
     StreamsGroupHeartbeatResponseData answer =
         new StreamsGroupHeartbeatResponseData()
             .setMemberId(memberId)
@@ -73,17 +82,29 @@ record StreamsGroupHeartbeatHandler(
             .setHeartbeatIntervalMs(heartbeat.intervalMs())
             .setStatus(heartbeat.statuses().stream().map(each -> status(each, failures)).toList())
             .setEndpointInformationEpoch(heartbeat.endpointEpoch());
+    if (heartbeat.epoch() > 0) {
+      answer.setTaskOffsetIntervalMs(TASK_OFFSET_INTERVAL_MS);
+      if (version >= 1) {
+        addVersion1(answer);
+      }
+    }
     if (heartbeat.assigned() != null) {
       answer
           .setActiveTasks(tasks(heartbeat.assigned(), Role.ACTIVE))
           .setStandbyTasks(tasks(heartbeat.assigned(), Role.STANDBY))
-          .setWarmupTasks(List.of());
+          .setWarmupTasks(tasks(heartbeat.assigned(), Role.WARMUP));
     }
     if (heartbeat.endpoints() != null) {
+      List<EndpointPartitions> endpoints =
+          version >= 1 ? heartbeat.endpoints() : EndpointPartitions.joined(heartbeat.endpoints());
       answer.setPartitionsByUserEndpoint(
-          heartbeat.endpoints().stream().map(StreamsGroupHeartbeatHandler::endpoint).toList());
+          endpoints.stream().map(StreamsGroupHeartbeatHandler::endpoint).toList());
     }
     return answer;
+  }
+
+  private static void addVersion1(StreamsGroupHeartbeatResponseData answer) {
+    answer.setAcceptableRecoveryLag(ACCEPTABLE_RECOVERY_LAG);
   }
 
   private static CompletionStage<StreamsGroupHeartbeatResponseData> refusal(
