@@ -9,6 +9,7 @@ import milena.common.config.LogConfig;
 import milena.log.compaction.Compaction;
 import milena.log.producer.ProducerSnapshots;
 import milena.log.producer.ProducerStates;
+import milena.log.segment.LogCipher;
 import milena.log.segment.Segment;
 
 /**
@@ -16,11 +17,12 @@ import milena.log.segment.Segment;
  * rewrites them. Owned by the log's writer; the returned objects may be used on other threads.
  *
  * <p>A compaction is cancelled before anything else changes the segments that it reads: a deletion,
- * a truncation, or the closing of the log.
+ * a truncation, or the closing of the log. So it is when the topic's key changes.
  */
 public final class LogCleanup {
   private final Path directory;
   private final Supplier<LogConfig> config;
+  private final Supplier<LogCipher> cipher;
   private final LogSegments segments;
   private final LogTail tail;
   private final ProducerStates producers;
@@ -34,6 +36,7 @@ public final class LogCleanup {
   LogCleanup(
       Path directory,
       Supplier<LogConfig> config,
+      Supplier<LogCipher> cipher,
       LogSegments segments,
       LogTail tail,
       ProducerStates producers,
@@ -42,6 +45,7 @@ public final class LogCleanup {
       long cleanedUpTo) {
     this.directory = directory;
     this.config = config;
+    this.cipher = cipher;
     this.segments = segments;
     this.tail = tail;
     this.producers = producers;
@@ -100,7 +104,14 @@ public final class LogCleanup {
     status.ensureOpen();
     Optional<Compaction> planned =
         Compaction.plan(
-            directory, config.get(), segments.all(), producers, cleanedUpTo, stableOffset, nowMs);
+            directory,
+            config.get(),
+            cipher.get(),
+            segments.all(),
+            producers,
+            cleanedUpTo,
+            stableOffset,
+            nowMs);
     compaction = planned.orElse(null);
     return planned;
   }

@@ -4,12 +4,18 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import milena.log.segment.DamagedLogException;
+import milena.log.segment.MissingKeyException;
 
 /**
  * A range of a segment file, to be sent by the kernel or read. It keeps the file open: call {@link
  * #close} exactly once.
+ *
+ * <p>Its bytes are as they are stored, which is what followers need. All other readers must take
+ * {@link #decrypted} or {@link #readBatches}.
  */
 public interface LogSlice extends AutoCloseable {
+  /** The file; null if the slice {@link #isInMemory}. */
   FileChannel channel();
 
   long position();
@@ -32,6 +38,46 @@ public interface LogSlice extends AutoCloseable {
       }
       at += read;
     }
+  }
+
+  /** Whether its batches may be encrypted. */
+  default boolean isEncrypted() {
+    return false;
+  }
+
+  /** Whether it is a decrypted copy, which the kernel can't send from a file. */
+  default boolean isInMemory() {
+    return false;
+  }
+
+  /**
+   * Checks that the node has the key of the first batch, without decrypting it.
+   *
+   * @throws MissingKeyException if it hasn't
+   */
+  default void requireKey() throws IOException {}
+
+  /**
+   * The batches as consumers read them: this slice if it is plain. An encrypted one closes, also on
+   * failure, and returns a copy that ends before the first batch that it can't decrypt. Batches
+   * whose key is erased have no records there.
+   *
+   * @param maxBytes bounds the copy, except for its first batch
+   * @throws MissingKeyException if the node lacks the key of the first batch
+   * @throws DamagedLogException if the first batch doesn't decrypt
+   */
+  default LogSlice decrypted(int maxBytes) throws IOException {
+    return this;
+  }
+
+  /** Reads what {@link #decrypted} gives into the heap; it may end before {@link #nextOffset}. */
+  default ByteBuffer readBatches() throws IOException {
+    if (isEncrypted()) {
+      return decrypted(sizeInBytes()).readBatches();
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(sizeInBytes());
+    read(0, bytes);
+    return bytes.flip();
   }
 
   /** Loads the range into the page cache; blocks. */

@@ -15,11 +15,13 @@ import milena.log.producer.ProducerStates;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LeaderEpochs;
+import milena.log.segment.LogCipher;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.log.segment.Segment;
 import milena.log.segment.SegmentFile;
 import milena.log.segment.SegmentIndexes;
 import milena.log.segment.TransactionIndex;
+import milena.record.RecordBatch;
 import milena.record.VerificationGuard;
 
 /**
@@ -41,7 +43,8 @@ record LogSnapshot(
     long sealedBytes,
     LeaderEpochs epochs,
     ProducerStates producers,
-    RecentWrites recent)
+    RecentWrites recent,
+    LogCipher cipher)
     implements LogView {
 
   @Override
@@ -104,6 +107,8 @@ record LogSnapshot(
       int start = headers.position();
       int firstSize = headers.header().sizeInBytes();
       long firstNext = headers.header().nextOffset();
+      RecordBatch first = headers.header();
+      boolean encrypted = first.hasData() ? first.isEncrypted() : segment.isEncrypted();
       BatchHeaders after =
           firstSize > maxBytes ? headers : endWithin(i, headers, start, end, maxBytes);
       int stop = after == null ? limit : after.position();
@@ -116,7 +121,9 @@ record LogSnapshot(
         return SegmentSlice.empty(from);
       }
       handedOver = true;
-      return new SegmentSlice(file, file.channel(), start, stop - start, next, new AtomicBoolean());
+      LogSlice slice =
+          new SegmentSlice(file, file.channel(), start, stop - start, next, new AtomicBoolean());
+      return encrypted ? new EncryptedSlice(slice, cipher) : slice;
     } finally {
       if (!handedOver) {
         file.close();

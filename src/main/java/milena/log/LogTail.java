@@ -13,8 +13,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The active end of a log. Stages batches in the order of their offsets, writes them with one
- * gathering write per segment, and rolls segments that are full or old. Epochs, producer states and
- * indexes are updated when a batch is staged. Owned by the log's writer.
+ * gathering write per segment, and rolls segments that are full or old, or when encryption begins
+ * or ends. Epochs, producer states and indexes are updated when a batch is staged. Owned by the
+ * log's writer.
  */
 final class LogTail {
   private final TopicPartition name;
@@ -103,7 +104,8 @@ final class LogTail {
             batch.lastOffset(),
             config.segments().bytes(),
             config.segments().indexBytes())
-        && !isTooOld(config, batch.maxTimestamp(), nowMs);
+        && !isTooOld(config, batch.maxTimestamp(), nowMs)
+        && active.hasKindOf(batch);
   }
 
   /**

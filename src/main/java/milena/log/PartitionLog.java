@@ -4,6 +4,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
 import milena.log.disk.LogFiles;
@@ -12,9 +14,12 @@ import milena.log.producer.AppendOutcome;
 import milena.log.producer.ProducerSnapshots;
 import milena.log.producer.ProducerStates;
 import milena.log.segment.LeaderEpochs;
+import milena.log.segment.LogCipher;
+import milena.log.segment.MissingKeyException;
 import milena.log.segment.Segment;
 import milena.log.segment.SegmentIndexes;
 import milena.record.AppendOrigin;
+import milena.record.KeySource;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import org.apache.kafka.common.TopicPartition;
@@ -59,7 +64,8 @@ public final class PartitionLog implements Closeable {
           0,
           LeaderEpochs.EMPTY,
           new ProducerStates(),
-          new RecentWrites());
+          new RecentWrites(),
+          null);
 
   private final Path directory;
   private final TopicPartition name;
@@ -75,6 +81,7 @@ public final class PartitionLog implements Closeable {
   private final LogTruncation truncation;
   private final RecordBatches batches = new RecordBatches();
   private LogConfig config;
+  private LogCipher cipher;
 
   private PartitionLog(
       Path directory,
@@ -88,6 +95,7 @@ public final class PartitionLog implements Closeable {
     this.name = name;
     this.topicId = topicId;
     this.config = config;
+    this.cipher = LogCipher.withoutKeys(name.topic(), topicId);
     this.segments = new LogSegments(directory, recovered.segments);
     this.epochs =
         new LeaderEpochCheckpoint(
@@ -109,6 +117,7 @@ public final class PartitionLog implements Closeable {
         new LogCleanup(
             directory,
             this::config,
+            () -> cipher,
             segments,
             tail,
             producers,
@@ -160,7 +169,29 @@ public final class PartitionLog implements Closeable {
 
   /** Changes the settings, from the next append or check on. */
   public void reconfigure(LogConfig newConfig) {
+    if (!newConfig.encryptionKey().equals(config.encryptionKey())) {
+      cleanup.cancelCompaction(); // it would go on writing by the old setting, maybe in clear
+    }
     config = newConfig;
+  }
+
+  /**
+   * Gives the log the node's keys. Until then every key is missing.
+   *
+   * @param nonces fills an array with fresh random bytes, on any thread
+   */
+  public void useKeys(KeySource keys, Consumer<byte[]> nonces) {
+    cipher = new LogCipher(name.topic(), topicId, keys, nonces);
+  }
+
+  /**
+   * Validated batches as {@link #append} must get them: an encrypted copy if the topic names a key.
+   *
+   * @throws MissingKeyException if that key is missing or erased; the log stays usable
+   */
+  public ByteBuffer toStored(ByteBuffer records) throws MissingKeyException {
+    Optional<String> keyName = config.encryptionKey();
+    return keyName.isEmpty() ? records : cipher.encrypt(records, keyName.get());
   }
 
   /** An immutable view of the written batches, without staged ones. */
@@ -175,7 +206,8 @@ public final class PartitionLog implements Closeable {
         segments.sealedBytes(),
         epochs.current(),
         producers,
-        tail.recent());
+        tail.recent(),
+        cipher);
   }
 
   public long logStartOffset() {
@@ -234,7 +266,7 @@ public final class PartitionLog implements Closeable {
    * epoch in place, and stages the batches. The log owns the buffer's bytes until {@link
    * #writeStaged} returns; nothing is visible before.
    *
-   * @param records one or more whole, validated record batches
+   * @param records one or more whole batches, from {@link #toStored}
    */
   public AppendOutcome append(ByteBuffer records, int leaderEpoch, AppendOrigin origin, long nowMs)
       throws IOException {

@@ -105,7 +105,7 @@ final class TimestampSearch {
         long largestMs =
             batch.baseOffset() >= fromOffset
                 ? batch.maxTimestamp()
-                : largestIn(headers.readWhole(), fromOffset);
+                : largestIn(log.cipher().decrypt(headers.readWhole()), fromOffset);
         if (largestMs > timestampMs) {
           timestampMs = largestMs;
           offset = batch.lastOffset();
@@ -147,7 +147,7 @@ final class TimestampSearch {
           continue;
         }
         int epoch = header.partitionLeaderEpoch();
-        try (RecordScanner records = RecordScanner.of(headers.readWhole())) {
+        try (RecordScanner records = RecordScanner.of(log.cipher().decrypt(headers.readWhole()))) {
           while (records.next()) {
             if (records.timestampMs() >= timestampMs && records.offset() >= fromOffset) {
               return Optional.of(

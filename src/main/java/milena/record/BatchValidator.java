@@ -186,6 +186,9 @@ public final class BatchValidator implements AutoCloseable {
           Errors.CORRUPT_MESSAGE,
           "The batch's checksum is " + batch.computeCrc() + ", not " + batch.crc());
     }
+    if (batch.isEncrypted()) {
+      return Outcome.refused(Errors.INVALID_RECORD, "Attribute bit 15 is reserved for the broker");
+    }
     if (batch.compressionId() > CompressionType.ZSTD.id) {
       return Outcome.refused(
           Errors.UNSUPPORTED_COMPRESSION_TYPE,

@@ -33,12 +33,15 @@ public final class EncryptedBatch {
   private static final int NONCE = KEY_ID + Long.BYTES;
   private static final int RECORDS = NONCE + EncryptionKey.NONCE_BYTES;
 
+  /** Bytes up to the end of the key's id. */
+  public static final int HEAD_SIZE = NONCE;
+
   /** Bytes that a batch grows by when it is encrypted. */
   public static final int OVERHEAD = RECORDS - HEADER_SIZE + EncryptionKey.TAG_BYTES;
 
   private EncryptedBatch() {}
 
-  /** The id of an encrypted batch's key; the buffer must have more than the header. */
+  /** The id of an encrypted batch's key; needs only {@link #HEAD_SIZE} bytes. */
   public static KeyId keyId(RecordBatch encrypted) {
     return new KeyId(encrypted.bytes().getLong(encrypted.position() + KEY_ID));
   }

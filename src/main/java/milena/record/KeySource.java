@@ -11,9 +11,6 @@ public interface KeySource {
   /** The keys as they are now. */
   Keys keys();
 
-  /** A write or a compaction was refused: the key that the topic names is missing or erased. */
-  default void onMissing(String topic, String name) {}
-
   /** A read or a compaction was refused: the key of a stored batch is missing. */
   default void onMissing(String topic, KeyId id) {}
 }

@@ -65,6 +65,16 @@ public final class Keys {
     return erasedIds.contains(id);
   }
 
+  /** The id, with the name of the key if it is there; for messages. */
+  public String describe(KeyId id) {
+    return present.keySet().stream()
+        .filter(name -> present.get(name).id().equals(id))
+        .sorted()
+        .findFirst()
+        .map(name -> name + " (" + id + ")")
+        .orElse(id.toString());
+  }
+
   @Override
   public boolean equals(Object other) {
     return other instanceof Keys keys && present.equals(keys.present) && erased.equals(keys.erased);

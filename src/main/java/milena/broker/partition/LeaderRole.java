@@ -13,6 +13,7 @@ import milena.log.producer.AppendOutcome;
 import milena.log.producer.AppendOutcome.Appended;
 import milena.log.producer.AppendOutcome.Duplicate;
 import milena.log.producer.AppendOutcome.Refused;
+import milena.log.segment.MissingKeyException;
 import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCount;
 import milena.metrics.ReplicaCounter;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * appends that have reached it:
  *
  * <ol>
- *   <li>{@link #append} validates and stages them;
+ *   <li>{@link #append} validates, encrypts and stages them;
  *   <li>{@link #write} writes the staged ones; where {@code flush.messages} asks for a flush, they
  *       count as written only after it;
  *   <li>{@link #publish} shows them to readers, and then answers: acks=1 when they are written,
@@ -165,7 +166,10 @@ final class LeaderRole extends ReplicaRole {
       refuse(append, valid.error(), valid.message(), valid.invalidRecords());
       return;
     }
-    ByteBuffer records = valid.records();
+    ByteBuffer records = toStored(append, valid.records());
+    if (records == null) {
+      return;
+    }
     if (records.remaining() > log.get().config().segments().bytes()) {
       refuse(append, Errors.RECORD_LIST_TOO_LARGE, null);
       return;
@@ -207,6 +211,19 @@ final class LeaderRole extends ReplicaRole {
       LOG.error("Could not validate an append to {}.", log.get().name(), e);
       return null;
     }
+  }
+
+  /** Encrypts the records if the topic names a key; null if the append had to be refused. */
+  private ByteBuffer toStored(Append append, ByteBuffer records) {
+    try {
+      return log.get().toStored(records);
+    } catch (MissingKeyException e) {
+      refuse(append, Errors.KAFKA_STORAGE_ERROR, e.getMessage());
+    } catch (RuntimeException | Error e) {
+      LOG.error("Could not encrypt an append to {}.", log.get().name(), e);
+      refuse(append, Errors.UNKNOWN_SERVER_ERROR, null);
+    }
+    return null;
   }
 
   private AppendOutcome stageInLog(Append append, ByteBuffer records, long nowMs)

@@ -14,6 +14,7 @@ import milena.log.compaction.Compaction;
 import milena.log.compaction.CompactionLimits;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.segment.DamagedLogException;
+import milena.log.segment.MissingKeyException;
 import org.slf4j.Logger;
 
 /**
@@ -146,6 +147,9 @@ final class ReplicaCleanup {
   /** A compaction that fails has changed nothing, so the replica goes on unless its disk failed. */
   private void onCompactionFailed(Throwable failure) throws IOException {
     Logger logger = context.getLog();
+    if (failure instanceof MissingKeyException) {
+      return; // the keys' source reports it, and the next turn tries again
+    }
     if (!(failure instanceof IOException error)) {
       handle.uncompactable = true;
       logger.error("Stopped compacting {} after an unexpected error.", handle, failure);

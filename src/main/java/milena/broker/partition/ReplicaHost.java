@@ -1,6 +1,7 @@
 package milena.broker.partition;
 
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * @param retention counts deleted segments for the log line
  * @param replication connects replicas to the fetchers and the controller
  * @param keys for encrypted topics
+ * @param nonces gives each encryption its own random bytes
  * @param counters what the replicas count
  * @param validators one per thread, since each keeps its codecs' buffers
  */
@@ -46,6 +48,7 @@ public record ReplicaHost(
     RetentionTally retention,
     ReplicationServices replication,
     KeySource keys,
+    SecureRandom nonces,
     ReplicaCounters counters,
     ThreadLocal<BatchValidator> validators) {
 
@@ -82,6 +85,7 @@ public record ReplicaHost(
         new RetentionTally(),
         replication,
         keys,
+        new SecureRandom(),
         new ReplicaCounters(),
         ThreadLocal.withInitial(BatchValidator::new));
   }

@@ -128,6 +128,7 @@ final class ReplicaLog {
   /** Goes on with this log, and ignores the results of work on earlier ones. */
   private void use(PartitionLog opened) {
     log = opened;
+    log.useKeys(host.keys(), host.nonces()::nextBytes);
     flush = null;
     cleanup.use(opened);
     savedStart = log.logStartOffset();

@@ -30,6 +30,11 @@ public interface Connection {
   /** Runs {@code action} on the event loop when the client has disconnected. */
   default void onClose(Runnable action) {}
 
+  /** The memory of large responses that the node's clients haven't read yet. */
+  default long unsentBytesOfNode() {
+    return 0;
+  }
+
   /** The thread that runs this connection's handlers; also for timeouts. */
   ScheduledExecutorService eventLoop();
 }

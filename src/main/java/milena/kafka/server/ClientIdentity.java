@@ -99,6 +99,11 @@ final class ClientIdentity implements Connection {
   }
 
   @Override
+  public long unsentBytesOfNode() {
+    return server.unread().heldBytes();
+  }
+
+  @Override
   public String listenerName() {
     return listenerName;
   }

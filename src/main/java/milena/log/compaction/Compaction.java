@@ -16,6 +16,8 @@ import milena.log.producer.ProducerState;
 import milena.log.producer.ProducerStates;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
+import milena.log.segment.LogCipher;
+import milena.log.segment.MissingKeyException;
 import milena.log.segment.Segment;
 import milena.log.segment.TransactionIndex;
 import milena.record.RecordBatch;
@@ -25,7 +27,8 @@ import org.apache.kafka.common.InvalidRecordException;
 /**
  * Compacts a log's oldest segments, planned by {@code LogCleanup.planCompaction}. {@link #run}
  * writes new segments on any thread while the log is in use; {@code LogCleanup.finishCompaction}
- * replaces the old ones.
+ * replaces the old ones. They are encrypted as the topic's setting says now, whatever the old ones
+ * were.
  */
 public final class Compaction {
   private static final int WRITE_BYTES = 1 << 20;
@@ -35,6 +38,7 @@ public final class Compaction {
 
   private final Path directory;
   private final LogConfig config;
+  private final LogCipher cipher;
   private final List<Segment> segments;
   private final long dirtyFrom;
   private final List<TransactionIndex.Entry> aborted;
@@ -56,6 +60,7 @@ public final class Compaction {
   Compaction(
       Path directory,
       LogConfig config,
+      LogCipher cipher,
       List<Segment> segments,
       long dirtyFrom,
       long upTo,
@@ -64,6 +69,7 @@ public final class Compaction {
       long nowMs) {
     this.directory = directory;
     this.config = config;
+    this.cipher = cipher;
     this.segments = segments;
     this.dirtyFrom = dirtyFrom;
     this.cleanedUpTo = upTo;
@@ -100,6 +106,7 @@ public final class Compaction {
    * files are deleted. So they are if it is cancelled meanwhile, which is no error.
    *
    * @throws DamagedLogException when a source is damaged, which then stays unchanged
+   * @throws MissingKeyException when the node lacks a key; a later compaction may have it
    */
   public void run(CompactionLimits limits) throws IOException {
     pace = limits.pace();
@@ -177,7 +184,7 @@ public final class Compaction {
             continue;
           }
           if (!transactions.isAborted(batch)
-              && !readKeys(records.start(headers.readWhole()), lastOffsets)) {
+              && !readKeys(records.start(cipher.decrypt(headers.readWhole())), lastOffsets)) {
             cleanedUpTo = batch.baseOffset();
             return;
           }
@@ -260,9 +267,12 @@ public final class Compaction {
       if (!batch.isCrcValid()) {
         throw DamagedLogException.at(source, headers.position(), source.size());
       }
-      ByteBuffer kept = compactor.compact(batch);
+      ByteBuffer kept = compact(batch, compactor);
       moved(batch.sizeInBytes() + (kept == null ? 0 : kept.remaining()));
       if (kept != null) {
+        if (target.stagedSize() > Integer.MAX_VALUE - kept.remaining()) {
+          throw new IllegalStateException("Encrypted, " + source + " would grow beyond 2 GiB");
+        }
         target.stage(RecordBatch.at(kept, 0), kept, config.segments().indexIntervalBytes());
         if (target.stagedSize() - target.size() >= WRITE_BYTES) {
           target.write();
@@ -273,10 +283,23 @@ public final class Compaction {
     target.write();
   }
 
+  /** What stays of a batch, as it is to be stored; null for nothing. */
+  private ByteBuffer compact(RecordBatch stored, BatchCompactor compactor) throws IOException {
+    RecordBatch plain = cipher.decrypt(stored);
+    ByteBuffer kept = compactor.compact(plain);
+    if (kept == null || config.encryptionKey().isEmpty()) {
+      return kept;
+    }
+    String keyName = config.encryptionKey().get();
+    boolean isUnchanged = cipher.isEncryptedWith(stored, keyName) && kept.equals(plain.slice());
+    return isUnchanged ? stored.slice() : cipher.encrypt(kept, keyName);
+  }
+
   /** Plans as {@code LogCleanup.planCompaction} says. */
   public static Optional<Compaction> plan(
       Path directory,
       LogConfig config,
+      LogCipher cipher,
       List<Segment> all,
       ProducerStates producers,
       long cleanedUpTo,
@@ -302,7 +325,8 @@ public final class Compaction {
     }
     long upTo = all.get(cleanable.size()).baseOffset();
     return Optional.of(
-        new Compaction(directory, config, cleanable, dirtyFrom, upTo, aborted, lasts, nowMs));
+        new Compaction(
+            directory, config, cipher, cleanable, dirtyFrom, upTo, aborted, lasts, nowMs));
   }
 
   /** The sealed segments below the last stable offset whose dirty part is old enough. */

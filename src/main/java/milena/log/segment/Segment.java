@@ -20,6 +20,17 @@ public final class Segment {
   /** Room for more staged batches than this is given up after a write. */
   private static final int KEPT_ROOM = 1024;
 
+  /** What the batches with data are. A segment never has both kinds, so the first one tells. */
+  private enum Kind {
+    NO_DATA,
+    PLAIN,
+    ENCRYPTED;
+
+    static Kind of(RecordBatch batch) {
+      return !batch.hasData() ? NO_DATA : batch.isEncrypted() ? ENCRYPTED : PLAIN;
+    }
+  }
+
   private final long baseOffset;
   private final SegmentFile file;
   private final SegmentIndexes indexes;
@@ -27,6 +38,10 @@ public final class Segment {
   private volatile int size;
   private volatile boolean sealed;
   private volatile boolean cutUnforced;
+
+  /** Null until it is needed and read from the file. */
+  private volatile Kind kind;
+
   private ByteBuffer[] staged = NONE;
   private int stagedCount;
   private int stagedSize;
@@ -50,6 +65,7 @@ public final class Segment {
             path(directory, baseOffset, LogFiles.TRANSACTION_INDEX, suffix), hasAborted);
     this.size = size;
     this.stagedSize = size;
+    this.kind = size == 0 ? Kind.NO_DATA : null;
   }
 
   /** Creates an empty active segment. */
@@ -73,8 +89,8 @@ public final class Segment {
     return cutUnforced;
   }
 
-  private static Path path(Path directory, long baseOffset, String kind, String suffix) {
-    return LogFiles.path(directory, baseOffset, kind + suffix);
+  private static Path path(Path directory, long baseOffset, String ending, String suffix) {
+    return LogFiles.path(directory, baseOffset, ending + suffix);
   }
 
   public long baseOffset() {
@@ -117,6 +133,38 @@ public final class Segment {
     return firstTimestampMs;
   }
 
+  /** Whether the batches with data are encrypted. */
+  public boolean isEncrypted() throws IOException {
+    return kind() == Kind.ENCRYPTED;
+  }
+
+  /** Whether the batch may be staged here, since it is of the same kind as the others. */
+  public boolean hasKindOf(RecordBatch batch) throws IOException {
+    return !batch.hasData() || kind() == Kind.of(batch) || kind() == Kind.NO_DATA;
+  }
+
+  private Kind kind() throws IOException {
+    Kind known = kind;
+    return known != null ? known : readKind();
+  }
+
+  /** Has a lock, so that a slow reader can't overwrite what the writer has staged meanwhile. */
+  private synchronized Kind readKind() throws IOException {
+    if (kind == null) {
+      int limit = size;
+      try (SegmentFile used = file.retain()) {
+        BatchHeaders headers = new BatchHeaders(used.channel(), 0, limit);
+        Kind first = Kind.NO_DATA;
+        while (first == Kind.NO_DATA && headers.next()) {
+          first = Kind.of(headers.header());
+        }
+        // Damage hides the kind. Readers of encrypted segments cope with plain batches, too.
+        kind = first == Kind.NO_DATA && headers.position() < limit ? Kind.ENCRYPTED : first;
+      }
+    }
+    return kind;
+  }
+
   /** Whether the batch doesn't fit, whatever {@code segment.ms} says. */
   public boolean isFullFor(int batchSize, long lastOffset, int segmentBytes, int indexBytes) {
     // The offset range limits empty segments, too: compaction may leave large gaps.
@@ -134,6 +182,9 @@ public final class Segment {
     int batchSize = bytes.remaining();
     if (stagedSize == 0) {
       firstTimestampMs = timestampMs;
+    }
+    if (kind == Kind.NO_DATA) {
+      kind = Kind.of(batch);
     }
     indexes
         .indexer()
@@ -252,9 +303,9 @@ public final class Segment {
 
   /** Renames the files with another suffix. Readers find them under either name. */
   public void rename(Path directory, String suffix) throws IOException {
-    for (String kind : LogFiles.toRename(suffix)) {
-      Path to = path(directory, baseOffset, kind, suffix);
-      switch (kind) {
+    for (String ending : LogFiles.toRename(suffix)) {
+      Path to = path(directory, baseOffset, ending, suffix);
+      switch (ending) {
         case LogFiles.LOG -> file.rename(to);
         case LogFiles.OFFSET_INDEX -> indexes.offsets().rename(to);
         case LogFiles.TIME_INDEX -> indexes.times().rename(to);

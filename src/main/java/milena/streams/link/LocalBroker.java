@@ -27,7 +27,6 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * Serves streams on behalf of this node's broker. Reads use the published views, and wait for a
@@ -178,18 +177,12 @@ public record LocalBroker(
           request.committedOnly()
               ? view.log().abortedTransactions(request.offset(), end)
               : List.of();
-      return new ReadAnswer(Errors.NONE, view.highWatermark(), aborted, bytesOf(slice));
+      return new ReadAnswer(Errors.NONE, view.highWatermark(), aborted, slice.readBatches());
     } catch (OffsetOutOfLogException e) {
       return ReadAnswer.empty(Errors.OFFSET_OUT_OF_RANGE, view.highWatermark());
     } catch (IOException e) {
       return ReadAnswer.empty(errorOf(handle, view, e), view.highWatermark());
     }
-  }
-
-  private static ByteBuffer bytesOf(LogSlice slice) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
-    Utils.readFullyOrFail(slice.channel(), bytes, slice.position(), "batches");
-    return bytes.flip();
   }
 
   /**

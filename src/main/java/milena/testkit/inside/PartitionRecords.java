@@ -1,7 +1,6 @@
 package milena.testkit.inside;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -96,10 +95,9 @@ record PartitionRecords(PartitionView leader, long start) {
         if (slice.sizeInBytes() == 0) {
           return;
         }
-        ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
-        Utils.readFullyOrFail(slice.channel(), bytes, slice.position(), "batches");
-        MemoryRecords.readableRecords(bytes.flip()).batches().forEach(receiver);
-        offset = slice.nextOffset();
+        LogSlice plain = slice.decrypted(READ_BYTES);
+        MemoryRecords.readableRecords(plain.readBatches()).batches().forEach(receiver);
+        offset = plain.nextOffset();
       } catch (IOException e) { // as when compaction has replaced a segment
         throw new NotYet(leader.name() + " can't be read: " + e);
       }

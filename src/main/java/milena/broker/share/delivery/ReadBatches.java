@@ -35,7 +35,7 @@ final class ReadBatches {
       if (batch.baseOffset() > upTo) {
         return;
       }
-      boolean hidden = batch.isControl() || isAborted(batch, aborted);
+      boolean hidden = !batch.hasData() || isAborted(batch, aborted);
       batches.add(new LogBatch(batch.baseOffset(), batch.lastOffset(), hidden));
       positions.add(end);
       end += batch.sizeInBytes();
@@ -44,6 +44,10 @@ final class ReadBatches {
 
   List<LogBatch> batches() {
     return batches;
+  }
+
+  int sizeInBytes() {
+    return end;
   }
 
   private RecordBatch headerAt(int position) throws IOException {
@@ -89,6 +93,16 @@ final class ReadBatches {
     @Override
     public FileChannel channel() {
       return whole.channel();
+    }
+
+    @Override
+    public boolean isInMemory() {
+      return whole.isInMemory();
+    }
+
+    @Override
+    public void read(long from, ByteBuffer into) throws IOException {
+      whole.read(position - whole.position() + from, into);
     }
 
     @Override

@@ -56,9 +56,10 @@ public final class ShareHandle {
    * Acquires records. The caller closes what it gets.
    *
    * @param maxBytes only a single batch may be larger
+   * @param decryptedMax the same bound for records that must be decrypted
    */
-  public CompletableFuture<Delivery> fetch(Demand demand, int maxBytes) {
-    return ask(reply -> new ShareLeader.Fetch(demand, maxBytes, reply));
+  public CompletableFuture<Delivery> fetch(Demand demand, int maxBytes, int decryptedMax) {
+    return ask(reply -> new ShareLeader.Fetch(demand, maxBytes, decryptedMax, reply));
   }
 
   /** Takes acknowledgements, and answers when they are stored. */

@@ -48,7 +48,8 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   sealed interface Command {}
 
-  record Fetch(Demand demand, int maxBytes, CompletableFuture<Delivery> reply) implements Command {}
+  record Fetch(Demand demand, int maxBytes, int decryptedMax, CompletableFuture<Delivery> reply)
+      implements Command {}
 
   record Acknowledge(String member, List<Acknowledgement> all, CompletableFuture<Errors> reply)
       implements Command {}
@@ -243,7 +244,8 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       return readAhead(fetch);
     }
     try {
-      Delivery delivery = log.acquire(state, settings, fetch.demand(), fetch.maxBytes());
+      Delivery delivery =
+          log.acquire(state, settings, fetch.demand(), fetch.maxBytes(), fetch.decryptedMax());
       if (!fetch.reply().complete(delivery)) {
         delivery.close();
       }
@@ -257,7 +259,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private Behavior<Command> readAhead(Fetch fetch) {
     long from = state.nextOffset();
     int maxBytes = Math.min(fetch.maxBytes(), OLD_BYTES_MAX);
-    Fetch smaller = new Fetch(fetch.demand(), maxBytes, fetch.reply());
+    Fetch smaller = new Fetch(fetch.demand(), maxBytes, fetch.decryptedMax(), fetch.reply());
     try {
       setup
           .disk()

@@ -60,7 +60,8 @@ record ShareLog(PartitionHandle replica, Time time) {
   }
 
   /** Acquires the next records that a consumer may read, and reads their batches. */
-  Delivery acquire(SharePartition state, ShareSettings settings, Demand demand, int maxBytes)
+  Delivery acquire(
+      SharePartition state, ShareSettings settings, Demand demand, int maxBytes, int decryptedMax)
       throws IOException {
     PartitionView view = replica.view();
     state.logStartsAt(view.log().logStartOffset());
@@ -78,6 +79,11 @@ record ShareLog(PartitionHandle replica, Time time) {
               : List.of();
       long upTo = Math.max(from, state.endOffset()) + demand.recordsMax();
       ReadBatches read = new ReadBatches(slice, upTo, aborted);
+      if (slice.isEncrypted() && read.sizeInBytes() > 0) {
+        // Before acquiring: records that can't be delivered must not use up their deliveries.
+        slice = slice.decrypted(Math.min(read.sizeInBytes(), decryptedMax));
+        read = new ReadBatches(slice, upTo, aborted);
+      }
       List<Acquired> acquired = state.acquire(demand, from, read.batches(), time.hiResClockMs());
       isDelivered = !acquired.isEmpty();
       return isDelivered

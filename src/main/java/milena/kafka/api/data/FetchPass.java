@@ -13,6 +13,7 @@ import milena.common.Keyed;
 import milena.common.OffsetAndEpoch;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
+import milena.log.segment.MissingKeyException;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
@@ -40,8 +41,10 @@ final class FetchPass {
    * A partition in the answer.
    *
    * @param replica null if it isn't here
+   * @param view from which its records were read
    */
-  private record Listed(FetchPosition position, PartitionHandle replica, PartitionData data) {}
+  private record Listed(
+      FetchPosition position, PartitionHandle replica, PartitionView view, PartitionData data) {}
 
   private final FetchParams params;
   private final boolean changesOnly;
@@ -50,6 +53,7 @@ final class FetchPass {
   private final List<FetchPosition> served = new ArrayList<>();
   private final List<Listed> listed = new ArrayList<>();
   private PartitionHandle replica; // that is being read; null if it isn't here
+  private PartitionView replicaView;
   private FetchableTopicResponse topicResponse;
   private final Map<String, Boolean> readable = new HashMap<>();
   private final FetchedRecords records;
@@ -88,11 +92,14 @@ final class FetchPass {
             && bytes > 0
             && bytes < DELAYED_BYTES_MAX
             && !records.areAwaited();
-    boolean enough = now || (bytes >= params.minBytes() && !mayBeDelayed);
+    boolean enough = now || records.areFull() || (bytes >= params.minBytes() && !mayBeDelayed);
     if (urgent || existing == 0 || (enough && !records.areLoading())) {
       if (bytes > 0 && !params.context().quota().takeFetched(bytes, nowMs())) {
         tellMeters(false);
         return holdBack();
+      }
+      if (records.areEncrypted()) {
+        decrypt();
       }
       tellMeters(true);
       rememberSent();
@@ -101,6 +108,27 @@ final class FetchPass {
     }
     answer.close();
     return null;
+  }
+
+  /** Decrypts only now, when the answer is certain to leave: a fetch may read many times. */
+  private void decrypt() {
+    try {
+      listed.forEach(this::decrypt);
+    } catch (RuntimeException | Error e) {
+      answer.close();
+      throw e;
+    }
+  }
+
+  private void decrypt(Listed partition) {
+    PartitionData data = partition.data;
+    if (data.records() instanceof RecordsSlice stored) {
+      try {
+        data.setRecords(new RecordsSlice(stored.take().decrypted(stored.sizeInBytes())));
+      } catch (IOException e) {
+        setError(data, errorOf(partition.replica, partition.view, e));
+      }
+    }
   }
 
   /** Answers nothing, since the client has exceeded its quota. It gets the same later. */
@@ -175,6 +203,7 @@ final class FetchPass {
     replica = handle;
     existing++;
     PartitionView view = handle.view();
+    replicaView = view;
     Errors error = params.check(handle, view, position.currentLeaderEpoch());
     if (error != Errors.NONE) {
       fail(position, error);
@@ -186,13 +215,19 @@ final class FetchPass {
       }
     } catch (OffsetOutOfLogException e) {
       outOfRange(position, view);
+    } catch (MissingKeyException e) {
+      failLater(position, errorOf(handle, view, e));
     } catch (IOException e) {
-      Errors cause = params.partitions().readErrors().of(handle, view, e);
-      if (cause != Errors.KAFKA_STORAGE_ERROR) {
-        handle.counter().one(ReplicaCount.FETCH_FAILED);
-      }
-      fail(position, cause);
+      fail(position, errorOf(handle, view, e));
     }
+  }
+
+  private Errors errorOf(PartitionHandle handle, PartitionView view, IOException failure) {
+    Errors error = params.partitions().readErrors().of(handle, view, failure);
+    if (error != Errors.KAFKA_STORAGE_ERROR) {
+      handle.counter().one(ReplicaCount.FETCH_FAILED);
+    }
+    return error;
   }
 
   /** Asks once for each topic. A topic id that doesn't exist is no secret. */
@@ -301,33 +336,42 @@ final class FetchPass {
       existing++;
       fail(position, error);
     } else {
-      // Not urgent: Kafka's clients retry this error without a pause.
-      boolean wasUrgent = urgent;
-      fail(position, error);
-      urgent = wasUrgent;
+      failLater(position, error);
     }
   }
 
+  /** Lists an error that doesn't end the wait, since Kafka's clients retry it without a pause. */
+  private void failLater(FetchPosition position, Errors error) {
+    boolean wasUrgent = urgent;
+    fail(position, error);
+    urgent = wasUrgent;
+  }
+
   private PartitionData fail(FetchPosition position, Errors cause) {
-    boolean isUnknownToClient =
-        cause == Errors.KAFKA_STORAGE_ERROR
-            && params.context().apiVersion() < STORAGE_ERRORS_SINCE_VERSION;
-    Errors error = isUnknownToClient ? Errors.NOT_LEADER_OR_FOLLOWER : cause;
     urgent = true;
-    PartitionData data =
-        new PartitionData()
-            .setPartitionIndex(position.key.partition())
-            .setErrorCode(error.code())
-            .setHighWatermark(-1)
-            .setLogStartOffset(-1)
-            .setAbortedTransactions(null)
-            .setRecords(MemoryRecords.EMPTY);
+    PartitionData data = new PartitionData().setPartitionIndex(position.key.partition());
+    Errors error = setError(data, cause);
     boolean moved = error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH;
     if (moved && params.context().apiVersion() >= LEADER_HINTS_SINCE_VERSION) {
       hint(position, data);
     }
     add(position, data);
     return data;
+  }
+
+  /** Replaces all that a partition's data say by an error; returns it as the client knows it. */
+  private Errors setError(PartitionData data, Errors cause) {
+    boolean isUnknownToClient =
+        cause == Errors.KAFKA_STORAGE_ERROR
+            && params.context().apiVersion() < STORAGE_ERRORS_SINCE_VERSION;
+    Errors error = isUnknownToClient ? Errors.NOT_LEADER_OR_FOLLOWER : cause;
+    data.setErrorCode(error.code())
+        .setHighWatermark(-1)
+        .setLastStableOffset(-1)
+        .setLogStartOffset(-1)
+        .setAbortedTransactions(null)
+        .setRecords(MemoryRecords.EMPTY);
+    return error;
   }
 
   private void hint(FetchPosition position, PartitionData data) {
@@ -360,7 +404,7 @@ final class FetchPass {
       answer.responses().add(topicResponse);
     }
     topicResponse.partitions().add(data);
-    listed.add(new Listed(position, replica, data));
+    listed.add(new Listed(position, replica, replicaView, data));
   }
 
   /** Remembers what the client knows from this answer. */

@@ -20,6 +20,8 @@ final class FetchedRecords {
   private long bytes;
   private long throttledBytes;
   private long loadingBytes;
+  private long encryptedBytes; // of a consumer, who gets them decrypted
+  private boolean full;
   private boolean loading;
   private boolean awaited;
 
@@ -33,6 +35,16 @@ final class FetchedRecords {
 
   long bytes() {
     return bytes;
+  }
+
+  /** Whether some of the records must be decrypted before they are sent. */
+  boolean areEncrypted() {
+    return encryptedBytes > 0;
+  }
+
+  /** Whether no more records can be decrypted for this response, so waiting would add none. */
+  boolean areFull() {
+    return full;
   }
 
   /** Whether all records of the fetch are still being loaded. */
@@ -51,6 +63,7 @@ final class FetchedRecords {
     long left = Math.max(0, params.maxBytes() - bytes);
     int room = (int) Math.min(position.maxBytes(), left);
     if (offset >= end
+        || full
         || room <= 0 && bytes > 0
         || params.client().isDelayed(params.partitions(), view)) {
       return null;
@@ -70,6 +83,9 @@ final class FetchedRecords {
       room = Math.min(room, piece.bytes());
     }
     LogSlice slice = view.log().read(offset, end, room, bytes == 0);
+    if (slice.isEncrypted() && !params.client().isFollower()) {
+      slice = toDecrypt(slice, view, offset, end);
+    }
     if (slice.sizeInBytes() == 0) {
       slice.close();
       return null;
@@ -81,6 +97,26 @@ final class FetchedRecords {
     awaited |= view.awaited();
     throttledBytes += params.client().isThrottled(view) ? slice.sizeInBytes() : 0;
     return slice;
+  }
+
+  /** As much of the slice as may be decrypted for this response; takes the slice over. */
+  private LogSlice toDecrypt(LogSlice slice, PartitionView view, long offset, long end)
+      throws IOException {
+    try {
+      slice.requireKey();
+    } catch (IOException | RuntimeException e) {
+      slice.close();
+      throw e;
+    }
+    int room = (int) Math.max(0, DecryptedBytes.max(params.context()) - encryptedBytes);
+    full = slice.sizeInBytes() >= room;
+    LogSlice taken = slice;
+    if (slice.sizeInBytes() > room) {
+      slice.close();
+      taken = view.log().read(offset, end, room, encryptedBytes == 0);
+    }
+    encryptedBytes += taken.sizeInBytes();
+    return taken;
   }
 
   private static boolean isRecent(PartitionView view, long offset) {

@@ -8,6 +8,7 @@ import milena.broker.partition.PartitionView;
 import milena.common.TopicIdPartition;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LogClosedException;
+import milena.log.segment.MissingKeyException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,9 @@ public final class ReadErrors {
     boolean changed = handle.view().leaderEpoch() != view.leaderEpoch();
     if (changed || cause instanceof LogClosedException) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
+    }
+    if (cause instanceof MissingKeyException) {
+      return Errors.KAFKA_STORAGE_ERROR; // the keys' source reports it
     }
     if (cause instanceof DamagedLogException) {
       report(view, "{} is damaged; fetches of the damaged records fail: {}", cause);

@@ -4,7 +4,10 @@ import milena.log.LogSlice;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
-/** Records of a Fetch response in their segment file, from which the kernel sends them. */
+/**
+ * Records of a Fetch response in their segment file, from which the kernel sends them, or decrypted
+ * in memory.
+ */
 public final class RecordsSlice implements BaseRecords, AutoCloseable {
   private final int sizeInBytes;
   private LogSlice slice;

@@ -17,7 +17,7 @@ public final class UnreadResponses {
   /** Each connection, as the action that closes it; the oldest first. */
   private final Map<Runnable, Long> byConnection = new LinkedHashMap<>();
 
-  private long heldBytes;
+  private volatile long heldBytes;
 
   /**
    * @param heapBytes the JVM's largest heap. Buffers may take as much beside it, and responses get
@@ -30,6 +30,11 @@ public final class UnreadResponses {
   /** The limit, for one response too. Records that the kernel sends from files don't count. */
   public long maxBytes() {
     return maxBytes;
+  }
+
+  /** The unread bytes of all connections that are counted. */
+  public long heldBytes() {
+    return heldBytes;
   }
 
   /**

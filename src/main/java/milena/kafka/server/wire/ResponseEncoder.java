@@ -21,7 +21,8 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 
 /**
  * Writes a response to the socket: one buffer, cut where the kernel sends a range of a segment
- * file. Short ranges are copied into the buffer, which is cheaper than a system call for each.
+ * file. Short ranges are copied into the buffer, which is cheaper than a system call for each. So
+ * are decrypted records.
  */
 public final class ResponseEncoder {
   public static final int COPIED_BYTES_MAX = 64 << 10;
@@ -105,11 +106,15 @@ public final class ResponseEncoder {
     int[] left = {bytes};
     answer.forEachRecords(
         records -> {
-          if (records instanceof RecordsSlice && records.sizeInBytes() > copiedBytesMax) {
+          if (records instanceof RecordsSlice ranged && !isCopied(ranged, copiedBytesMax)) {
             left[0] -= records.sizeInBytes();
           }
         });
     return left[0];
+  }
+
+  private static boolean isCopied(RecordsSlice records, int copiedBytesMax) {
+    return records.sizeInBytes() <= copiedBytesMax || records.slice().isInMemory();
   }
 
   /** Fills the buffer and remembers where the file ranges belong. */
@@ -129,7 +134,7 @@ public final class ResponseEncoder {
     public void writeRecords(BaseRecords records) {
       if (!(records instanceof RecordsSlice ranged)) {
         super.writeRecords(records);
-      } else if (ranged.sizeInBytes() <= copiedBytesMax) {
+      } else if (isCopied(ranged, copiedBytesMax)) {
         copy(ranged.slice());
       } else {
         cuts.add(buffer().position());

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.broker.share.delivery.Delivery;
 import milena.common.TopicIdPartition;
+import milena.kafka.api.data.DecryptedBytes;
 import milena.share.delivery.Demand;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -45,6 +46,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
   private final AtomicBoolean woken = new AtomicBoolean();
   private Future<?> timeout;
   private int bytes;
+  private int decryptedBytes;
   private int records;
   private boolean isAsking;
   private boolean hasChanged; // while it was asking
@@ -127,7 +129,9 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
   private void ask(List<ShareFetchSources.Source> ready, int next) {
     int left = params.maxBytes() - bytes;
     int wanted = params.recordsMax() - records;
-    if (next == ready.size() || left <= 0 || wanted <= 0 || session.hasEnded()) {
+    int decryptedLeft = DecryptedBytes.max(sources.context()) - decryptedBytes;
+    boolean isFull = decryptedBytes > 0 && decryptedLeft <= 0;
+    if (next == ready.size() || isFull || left <= 0 || wanted <= 0 || session.hasEnded()) {
       asked();
       return;
     }
@@ -136,7 +140,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
         new Demand(session.key.member(), wanted, params.wholeBatches(), params.batchSize());
     source
         .leader()
-        .fetch(demand, left / (ready.size() - next))
+        .fetch(demand, left / (ready.size() - next), decryptedLeft / (ready.size() - next))
         .whenComplete(
             (delivery, failure) -> {
               Runnable goOn =
@@ -169,6 +173,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
       results.put(source.id(), new Result(error, null));
     } else if (delivery.records() != null) {
       bytes += delivery.records().sizeInBytes();
+      decryptedBytes += delivery.records().isInMemory() ? delivery.records().sizeInBytes() : 0;
       delivery.acquired().forEach(each -> records += (int) (each.last() - each.first() + 1));
       sources.sent(source, delivery.records().sizeInBytes());
       results.put(source.id(), new Result(Errors.NONE, delivery));
