@@ -118,6 +118,30 @@ public class EveryVersionIT extends JUnitSuite {
   }
 
   @Test
+  public void aClientThatMeansAnotherBrokerIsSentBackToItsBootstrapServers() throws Exception {
+    String cluster = kafka.admin().describeCluster().clusterId().get();
+    int node = kafka.admin().describeCluster().nodes().get().iterator().next().id();
+    assertEquals(Errors.NONE, greet(cluster, node));
+    assertEquals(Errors.NONE, greet(null, -1));
+    assertEquals(Errors.REBOOTSTRAP_REQUIRED, greet("another", node));
+    assertEquals(Errors.REBOOTSTRAP_REQUIRED, greet(cluster, node + 1));
+    assertEquals(Errors.INVALID_REQUEST, greet(cluster, -1));
+    assertEquals(Errors.INVALID_REQUEST, greet(null, node));
+  }
+
+  private static Errors greet(String clusterId, int nodeId) throws Exception {
+    var request =
+        new ApiVersionsRequestData()
+            .setClientSoftwareName("wire")
+            .setClientSoftwareVersion("1")
+            .setClusterId(clusterId)
+            .setNodeId(nodeId);
+    try (WireClient client = new WireClient(kafka.broker().address())) {
+      return Errors.forCode(client.call(ApiVersionsResponseData.class, request, 5).errorCode());
+    }
+  }
+
+  @Test
   public void apisOfTheControllerAreNotAdvertisedToClients() throws Exception {
     Map<ApiKeys, int[]> advertised = advertised(kafka);
     for (ApiKeys api :

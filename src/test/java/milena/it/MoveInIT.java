@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import milena.node.KafkaImport;
+import milena.testing.WireClient;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -36,12 +38,18 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData.PartitionData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData.StateBatch;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData.WriteStateData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
@@ -99,6 +107,7 @@ public class MoveInIT extends JUnitSuite {
         before.forEach((what, was) -> assertEquals(what, was, after.get(what)));
         assertEquals(before.keySet(), after.keySet());
         goesOn(broker);
+        sendsTheDueLetters(broker);
       }
     }
   }
@@ -109,7 +118,7 @@ public class MoveInIT extends JUnitSuite {
     }
   }
 
-  /** They are as {@code kill} left them, one after another: each knows less than the next. */
+  /** Nodes of Kafka 4.3, killed one after another: each knows less than the next. */
   @Test
   public void ofThreeControllersTheOneThatKnowsMostFoundsTheCluster() throws Exception {
     Path directory = folder.getRoot().toPath();
@@ -172,11 +181,7 @@ public class MoveInIT extends JUnitSuite {
   }
 
   private static void share(Admin admin, TestBroker broker) {
-    try (var consumer =
-        new KafkaShareConsumer<>(
-            Map.of("bootstrap.servers", broker.bootstrapServers(), "group.id", "shared"),
-            new StringDeserializer(),
-            new StringDeserializer())) {
+    try (var consumer = shareConsumer(broker, "shared")) {
       consumer.subscribe(List.of("codecs"));
       Await.until(
           "the share group has all partitions",
@@ -187,6 +192,71 @@ public class MoveInIT extends JUnitSuite {
                 && shared(admin).size() == CODECS.size();
           });
     }
+  }
+
+  /** Stores state 3 for a partition's first two records, as a leader does before their letters. */
+  private static void leaveLettersDue(Admin admin, TestBroker broker) throws Exception {
+    NewTopic letters =
+        new NewTopic("dlq.rejected", 1, (short) 1)
+            .configs(Map.of("errors.deadletterqueue.group.enable", "true"));
+    Uuid topicId =
+        admin
+            .createTopics(List.of(letters, new NewTopic("rejected", 1, (short) 1)))
+            .topicId("rejected")
+            .get();
+    try (var producer = producer(broker, Map.of())) {
+      List.of("a", "b", "c")
+          .forEach(value -> producer.send(new ProducerRecord<>("rejected", value)));
+    }
+    ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "rejecting");
+    admin
+        .incrementalAlterConfigs(
+            Map.of(group, set("errors.deadletterqueue.topic.name", letters.name())))
+        .all()
+        .get();
+    admin
+        .alterShareGroupOffsets(group.name(), Map.of(new TopicPartition("rejected", 0), 0L))
+        .all()
+        .get();
+    var batch =
+        new StateBatch().setLastOffset(1).setDeliveryState((byte) 3).setDeliveryCount((short) 1);
+    var partition = new PartitionData().setStateEpoch(-1).setStateBatches(List.of(batch));
+    var request =
+        new WriteShareGroupStateRequestData()
+            .setGroupId(group.name())
+            .setTopics(
+                List.of(
+                    new WriteStateData().setTopicId(topicId).setPartitions(List.of(partition))));
+    try (WireClient client = new WireClient(broker.address())) {
+      var response = client.call(WriteShareGroupStateResponseData.class, request, 1);
+      assertEquals(
+          response.toString(), 0, response.results().get(0).partitions().get(0).errorCode());
+    }
+  }
+
+  private static void sendsTheDueLetters(TestBroker broker) {
+    try (var member = shareConsumer(broker, "rejecting");
+        var reader = consumer(broker.bootstrapServers(), Map.of())) {
+      member.subscribe(List.of("rejected"));
+      List<String> delivered = new ArrayList<>();
+      Await.until(
+          "the share group reads on",
+          () -> {
+            member.poll(Duration.ofMillis(100)).forEach(record -> delivered.add(record.value()));
+            return !delivered.isEmpty();
+          });
+      assertEquals(List.of("c"), delivered);
+      Await.until(
+          "both letters have arrived",
+          () -> Read.all(reader, new TopicPartition("dlq.rejected", 0)).size() == 2);
+    }
+  }
+
+  private static KafkaShareConsumer<String, String> shareConsumer(TestBroker broker, String group) {
+    return new KafkaShareConsumer<>(
+        Map.of("bootstrap.servers", broker.bootstrapServers(), "group.id", group),
+        new StringDeserializer(),
+        new StringDeserializer());
   }
 
   /** Where a share group goes on. */
@@ -244,6 +314,7 @@ public class MoveInIT extends JUnitSuite {
     configure(admin);
     commit(broker);
     share(admin, broker);
+    leaveLettersDue(admin, broker);
     var open = producer(broker, Map.of("transactional.id", "open"));
     open.initTransactions();
     open.beginTransaction();
@@ -270,7 +341,8 @@ public class MoveInIT extends JUnitSuite {
     AclBinding rule =
         new AclBinding(
             new ResourcePattern(ResourceType.TOPIC, "cod", PatternType.PREFIXED),
-            new AccessControlEntry("User:ann", "*", AclOperation.READ, AclPermissionType.ALLOW));
+            new AccessControlEntry(
+                "User:ann", "10.0.0.0/8", AclOperation.READ, AclPermissionType.ALLOW));
     admin.createAcls(List.of(rule)).all().get();
     admin
         .alterUserScramCredentials(

@@ -512,6 +512,14 @@ final class WireExamples {
           return new UnregisterBrokerResponseData();
         });
     examples.put(
+        ApiKeys.UNREGISTER_CONTROLLER,
+        (client, version) -> {
+          var request = new UnregisterControllerRequestData().setControllerId(77);
+          var response = client.call(UnregisterControllerResponseData.class, request, version);
+          assertEquals(Errors.CONTROLLER_ID_NOT_REGISTERED.code(), response.errorCode());
+          return new UnregisterControllerResponseData();
+        });
+    examples.put(
         ApiKeys.ADD_RAFT_VOTER,
         (client, version) -> {
           var request =

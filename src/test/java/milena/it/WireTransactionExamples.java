@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import milena.testing.WireClient;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection;
@@ -19,6 +20,7 @@ final class WireTransactionExamples {
   private static final int LAST_OF_CLIENTS = 3;
 
   private final String topic;
+  private final Uuid topicId;
   private final Map<ApiKeys, WireExamples.Example> examples = new EnumMap<>(ApiKeys.class);
 
   /** A producer that may begin a transaction. */
@@ -26,6 +28,8 @@ final class WireTransactionExamples {
 
   WireTransactionExamples(BrokerRule kafka) throws Exception {
     topic = kafka.topic("wire-transactions", 1);
+    topicId =
+        kafka.admin().describeTopics(List.of(topic)).allTopicNames().get().get(topic).topicId();
     examples.put(
         ApiKeys.ADD_PARTITIONS_TO_TXN,
         (client, version) -> addPartition(client, producer(client), version));
@@ -172,6 +176,7 @@ final class WireTransactionExamples {
                 List.of(
                     new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
                         .setName(topic)
+                        .setTopicId(topicId)
                         .setPartitions(List.of(partition))));
     return client.call(TxnOffsetCommitResponseData.class, request, version);
   }

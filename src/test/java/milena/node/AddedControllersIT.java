@@ -19,6 +19,7 @@ import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Rule;
@@ -108,6 +109,15 @@ public class AddedControllersIT extends JUnitSuite {
     }
   }
 
+  private static Errors unregister(Admin admin, int id) throws InterruptedException {
+    try {
+      admin.unregisterController(id).all().get();
+      return Errors.NONE;
+    } catch (ExecutionException e) {
+      return Errors.forException(e.getCause());
+    }
+  }
+
   /** The second may vote at once, but the first has begun without it. */
   @Test
   public void oneControllerBecomesTwo() throws Exception {
@@ -145,6 +155,13 @@ public class AddedControllersIT extends JUnitSuite {
       await(fourth);
       admin.removeRaftVoter(1, Uuid.ZERO_UUID).all().get();
       awaitVoters(admin, Set.of(2, 3, 4));
+
+      int active = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+      assertEquals(Errors.INVALID_REQUEST, unregister(admin, active));
+      assertEquals("another voter", Errors.NONE, unregister(admin, active == 2 ? 3 : 2));
+      assertEquals(Errors.NONE, unregister(admin, 1));
+      assertEquals(Errors.CONTROLLER_ID_NOT_REGISTERED, unregister(admin, 1));
+      assertEquals(Errors.CONTROLLER_ID_NOT_REGISTERED, unregister(admin, 77));
     }
     nodes.remove(3).kill();
     create(nodes.get(4), "atLast");

@@ -3,12 +3,15 @@ package milena.broker.controller;
 import akka.actor.typed.ActorRef;
 import java.util.Map;
 import java.util.function.Consumer;
+import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
+import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.ReadableMetadata;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The controller's commands about the cluster as a whole: its group protocols and its voters. Nodes
@@ -69,6 +72,45 @@ public final class ClusterCommands {
     }
   }
 
-  /** The result of {@link ChangeVoter}. */
+  /**
+   * Notes a controller that was removed from the voters, or forgets one.
+   *
+   * @param registered whether the metadata shall know the controller
+   */
+  public record ChangeRegistration(int nodeId, boolean registered, ActorRef<VoterChanged> replyTo)
+      implements DecidingCommand<VoterChanged> {
+    @Override
+    public void arrive(QuorumLeader quorum, Consumer<Controller.Command> controller) {
+      QuorumState state = quorum.describe();
+      if (nodeId == state.leader()) {
+        refuse(Outcome.of(Errors.INVALID_REQUEST, "The active controller can't be unregistered."));
+      } else if (!registered
+          && state.progress().stream().anyMatch(each -> each.nodeId() == nodeId)) {
+        replyTo.tell(new VoterChanged(Outcome.SUCCESS)); // it stays known for as long as it votes
+      } else {
+        controller.accept(this);
+      }
+    }
+
+    @Override
+    public Proposal<VoterChanged> decide(ClusterImage image, Deciders deciders) {
+      return (registered
+              ? ControllerRegistrations.register(image, nodeId)
+              : ControllerRegistrations.unregister(image, nodeId))
+          .map(VoterChanged::new);
+    }
+
+    @Override
+    public void refuse(Outcome outcome) {
+      replyTo.tell(new VoterChanged(outcome));
+    }
+
+    @Override
+    public int since() {
+      return ReadableMetadata.WITH_KAFKA_4_4;
+    }
+  }
+
+  /** The result of {@link ChangeVoter} and {@link ChangeRegistration}. */
   public record VoterChanged(Outcome outcome) implements CborSerializable {}
 }

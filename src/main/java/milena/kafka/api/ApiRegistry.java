@@ -24,9 +24,9 @@ public final class ApiRegistry {
   }
 
   /**
-   * Serves clients while a node starts. ApiVersions is answered at once, so clients can connect.
-   * Other requests wait, in order, until the node is up. If that takes long, the node closes their
-   * connections.
+   * Serves clients while a node starts. ApiVersions is answered at once, so clients can connect,
+   * unless it names a cluster, whose id may not be known yet. Other requests wait, in order, until
+   * the node is up. If that takes long, the node closes their connections.
    *
    * @param announced the APIs that the node will serve, without ApiVersions
    * @param open completed, on any thread, with their handlers
@@ -35,13 +35,25 @@ public final class ApiRegistry {
     WaitingHandler waiting = new WaitingHandler(open);
     Map<ApiKeys, WaitingHandler> handlers = new EnumMap<>(ApiKeys.class);
     announced.forEach(api -> handlers.put(api, waiting));
-    return new ApiRegistry(handlers).withApiVersions(ServedFeatures::ofStartingNode);
+    return new ApiRegistry(handlers)
+        .withApiVersions(ServedFeatures::ofStartingNode)
+        .as(
+            (clusterId, nodeId) ->
+                open.thenCompose(apis -> apis.versions().addressee().is(clusterId, nodeId)));
   }
 
   /** Adds the ApiVersions handler, which lists these APIs and itself. */
   public ApiRegistry withApiVersions(Supplier<ServedFeatures> features) {
     ApiRegistry all = new ApiRegistry(handlers);
-    all.handlers.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(handlers.keySet(), features));
+    all.handlers.put(
+        ApiKeys.API_VERSIONS, new ApiVersionsHandler(handlers.keySet(), features, Addressee.ANY));
+    return all;
+  }
+
+  /** Lets ApiVersions refuse the clients that mean another node. */
+  public ApiRegistry as(Addressee addressee) {
+    ApiRegistry all = new ApiRegistry(handlers);
+    all.handlers.put(ApiKeys.API_VERSIONS, versions().as(addressee));
     return all;
   }
 

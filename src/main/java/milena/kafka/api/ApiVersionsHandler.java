@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import milena.common.Keyed;
+import milena.common.SinceKafka;
 import milena.kafka.api.ServedFeatures.Feature;
 import org.apache.kafka.common.feature.Features;
 import org.apache.kafka.common.feature.SupportedVersionRange;
@@ -25,11 +26,15 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
  * ApiVersions: lists the APIs and versions that this node serves.
  *
  * @param others the served APIs but this one
+ * @param addressee checks the clients that say which node they mean
  */
-public record ApiVersionsHandler(Set<ApiKeys> others, Supplier<ServedFeatures> features)
+public record ApiVersionsHandler(
+    Set<ApiKeys> others, Supplier<ServedFeatures> features, Addressee addressee)
     implements ApiHandler<ApiVersionsRequestData> {
   /** The first version that names the client's software, and lists features. */
   private static final short WITH_FEATURES = 3;
+
+  private static final short WITH_ADDRESSEE = 5;
 
   @Override
   public CompletionStage<ApiVersionsResponseData> handle(
@@ -44,7 +49,28 @@ public record ApiVersionsHandler(Set<ApiKeys> others, Supplier<ServedFeatures> f
     context
         .connection()
         .clientSoftware(request.clientSoftwareName(), request.clientSoftwareVersion());
-    return CompletableFuture.completedFuture(withFeatures(version));
+    return version < WITH_ADDRESSEE
+        ? CompletableFuture.completedFuture(withFeatures(version))
+        : checkAddressee(request, version);
+  }
+
+  /** A valid request names both the cluster and the node, or neither. */
+  @SinceKafka("4.4")
+  private CompletionStage<ApiVersionsResponseData> checkAddressee(
+      ApiVersionsRequestData request, short version) {
+    return (request.clusterId() == null ? Addressee.ANY : addressee)
+        .is(request.clusterId(), request.nodeId())
+        .thenApply(
+            isMeant ->
+                isMeant
+                    ? withFeatures(version)
+                    : new ApiVersionsResponseData()
+                        .setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
+  }
+
+  /** The same handler for another addressee. */
+  public ApiVersionsHandler as(Addressee other) {
+    return new ApiVersionsHandler(others, features, other);
   }
 
   /** The response to an unsupported version, in version 0: every client reads it (KIP-511). */

@@ -60,7 +60,7 @@ public final class ServedVersions {
       case DESCRIBE_GROUPS -> 6;
       case LIST_GROUPS -> 5;
       case SASL_HANDSHAKE -> 1;
-      case API_VERSIONS -> 4;
+      case API_VERSIONS -> 5;
       case CREATE_TOPICS -> 7;
       case DELETE_TOPICS -> 6;
       case DELETE_RECORDS -> 2;
@@ -70,7 +70,7 @@ public final class ServedVersions {
       case ADD_OFFSETS_TO_TXN -> 4;
       case END_TXN -> 5;
       case WRITE_TXN_MARKERS -> 2;
-      case TXN_OFFSET_COMMIT -> 5;
+      case TXN_OFFSET_COMMIT -> 6;
       case DESCRIBE_ACLS -> 3;
       case CREATE_ACLS -> 3;
       case DELETE_ACLS -> 3;
@@ -99,6 +99,7 @@ public final class ServedVersions {
       case DESCRIBE_CLUSTER -> 2;
       case DESCRIBE_PRODUCERS -> 0;
       case UNREGISTER_BROKER -> 0;
+      case UNREGISTER_CONTROLLER -> 0;
       case DESCRIBE_TRANSACTIONS -> 0;
       case LIST_TRANSACTIONS -> 2;
       case CONSUMER_GROUP_HEARTBEAT -> 1;

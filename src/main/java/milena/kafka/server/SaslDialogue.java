@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import milena.kafka.api.Addressee;
 import milena.kafka.api.ApiVersionsHandler;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
@@ -86,8 +87,9 @@ final class SaslDialogue {
     }
   }
 
+  /** Strangers don't learn the cluster's id by trying. Clients ask again after their login. */
   private ApiVersionsHandler versions() {
-    return server.registry().versions();
+    return server.registry().versions().as(Addressee.ANY);
   }
 
   private void tellVersions(LoginRequest request, ApiVersionsRequestData asked) {

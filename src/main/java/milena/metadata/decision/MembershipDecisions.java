@@ -3,6 +3,7 @@ package milena.metadata.decision;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.TreeMap;
+import milena.common.AddressRange;
 import milena.common.Outcome;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -10,6 +11,9 @@ import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
 import milena.metadata.format.EventCodec;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -55,6 +59,14 @@ public final class MembershipDecisions {
               "node.id %d is in use: the node at %s has it. Give this node an id of its own."
                   .formatted(node.id(), addressOf(image, node.id()))));
     }
+    boolean isEarlierRelease = metadataVersion < ReadableMetadata.WITH_KAFKA_4_4;
+    if (isEarlierRelease && deniesAddressRanges(image)) {
+      return Proposal.reply(
+          Outcome.of(
+              Errors.DUPLICATE_BROKER_REGISTRATION, // the only answer at which such a node stops
+              "This release would ignore the cluster's access rules that deny address ranges."
+                  + " Upgrade the node, or delete those rules first."));
+    }
     MetadataDelta delta = new MetadataDelta(image);
     MemberNode known = image.membership().nodes().get(node.id());
     boolean knownAsMember = known != null && known.uid() == node.uid() && known.joined();
@@ -62,12 +74,22 @@ public final class MembershipDecisions {
     if (!now.equals(known)) {
       delta.add(new MemberEvent.NodePresent(now));
     }
-    if (metadataVersion < ReadableMetadata.WITH_KAFKA_4_4) {
+    if (isEarlierRelease) {
       FeatureLevels.admitEarlierRelease(delta);
     }
     ReadableMetadata.announced(delta, node, metadataVersion);
     nameSeed(delta);
     return delta.propose(Outcome.SUCCESS);
+  }
+
+  private static boolean deniesAddressRanges(ClusterImage image) {
+    return FeatureLevels.metadataVersion(image) >= FeatureLevels.WITH_ADDRESS_RANGES
+        && image.security().acls().find(AclBindingFilter.ANY).stream()
+            .map(AclBinding::entry)
+            .anyMatch(
+                rule ->
+                    rule.permissionType() == AclPermissionType.DENY
+                        && AddressRange.isMeant(rule.host()));
   }
 
   /** A process was found dead or has shut down. */

@@ -58,6 +58,10 @@ public final class ReadableMetadata {
     delta.replaceConfig(resource(node.id()), settings);
   }
 
+  static boolean hasAnnounced(ClusterImage image, int nodeId) {
+    return !image.config(resource(nodeId)).isEmpty();
+  }
+
   /** The node has left the cluster for good. */
   static void forget(MetadataDelta delta, int nodeId) {
     delta.replaceConfig(resource(nodeId), Map.of());

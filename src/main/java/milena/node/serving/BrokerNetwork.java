@@ -18,6 +18,7 @@ import milena.access.Requester;
 import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.kafka.api.Addressee;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.wiring.ApiTable;
@@ -161,7 +162,8 @@ public final class BrokerNetwork {
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
     apis = wiring.table(telemetry, new ServerCertificates(server()));
     wiring.startActors();
-    ApiRegistry forClients = filter.apply(apis.forClients(), parts);
+    ApiRegistry forClients =
+        filter.apply(apis.forClients().as(Addressee.broker(config.nodeId(), core.images())), parts);
     quotas.start(server(), core.images());
     server().show(core.metrics());
     server().serve(forClients);

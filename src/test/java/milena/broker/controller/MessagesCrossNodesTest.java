@@ -166,6 +166,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new Controller.UnregisterBroker(4, ref(Controller.BrokerGone.class)),
         new Controller.BrokerGone(FAILED),
         new ClusterCommands.ChangeVoter(4, true, ref(ClusterCommands.VoterChanged.class)),
+        new ClusterCommands.ChangeRegistration(4, true, ref(ClusterCommands.VoterChanged.class)),
         new ClusterCommands.VoterChanged(FAILED),
         new Controller.AllocateProducerIds(1, 5, ref(Controller.ProducerIdBlock.class)),
         new Controller.ChangeTransactionVersion(

@@ -208,6 +208,25 @@ public class SettingsRulesTest extends JUnitSuite {
   }
 
   @Test
+  public void groupsHaveTextsListsAndTruthValues() {
+    ConfigResource group = new ConfigResource(Type.GROUP, "g");
+    refuses(Errors.INVALID_CONFIG, "__", group, GroupDefaults.DEAD_LETTER_TOPIC, "__x");
+    refuses(Errors.INVALID_CONFIG, "true", group, GroupDefaults.DEAD_LETTER_COPIES, "yes");
+    refuses(Errors.INVALID_CONFIG, "twice", group, GroupDefaults.STREAMS_TAGS, "zone, zone");
+    refuses(Errors.INVALID_CONFIG, "at most 20", group, "streams.num.warmup.replicas", "21");
+    takes(group, GroupDefaults.DEAD_LETTER_TOPIC, "missing", GroupDefaults.STREAMS_TAGS, "a,b");
+    stored.put(group, pairs("of.a.later.release", "1"));
+    takes(group, "of.a.later.release", "1", GroupDefaults.DEAD_LETTER_COPIES, "true");
+
+    GroupDefaults defaults =
+        node("group." + GroupDefaults.STREAMS_TAGS, "zone").groups().defaults();
+    assertEquals(List.of("zone"), defaults.list(GroupDefaults.STREAMS_TAGS, Map.of()));
+    assertEquals(
+        List.of(),
+        defaults.list(GroupDefaults.STREAMS_TAGS, pairs(GroupDefaults.STREAMS_TAGS, "")));
+  }
+
+  @Test
   public void knowsListsAndDefaults() {
     SettingsRules rules = new SettingsRules(node("log.cleanup.policy", "compact"));
     assertTrue(rules.isList(Type.TOPIC, "cleanup.policy"));

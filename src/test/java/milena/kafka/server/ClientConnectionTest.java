@@ -352,7 +352,7 @@ public class ClientConnectionTest extends JUnitSuite {
     out.release();
     assertEquals(Errors.NONE.code(), answer.message().errorCode());
     assertEquals(4, answer.message().apiKeys().find(ApiKeys.HEARTBEAT.id).maxVersion());
-    assertEquals(4, answer.message().apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion());
+    assertEquals(5, answer.message().apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion());
     assertEquals(7, answer.message().finalizedFeaturesEpoch());
     assertEquals(
         30, answer.message().finalizedFeatures().find("metadata.version").maxVersionLevel());

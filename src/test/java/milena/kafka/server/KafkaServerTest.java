@@ -2,6 +2,7 @@ package milena.kafka.server;
 
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import io.netty.buffer.ByteBuf;
@@ -21,9 +22,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import milena.broker.partition.FilePartition;
+import milena.kafka.api.Addressee;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.ImageBox;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.RequestContexts;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.data.LocalTopics;
 import milena.kafka.server.wire.ResponseEncoder;
@@ -214,6 +218,7 @@ public class KafkaServerTest extends JUnitSuite {
         patient.send(echo(3));
         var greeted = patient.receive(ApiKeys.API_VERSIONS, 3, new ApiVersionsResponseData());
         assertEquals(-1, greeted.message().finalizedFeaturesEpoch());
+        assertEquals(0, greeted.message().finalizedFeatures().size());
         assertEquals(
             Set.of(ApiKeys.SYNC_GROUP.id, ApiKeys.API_VERSIONS.id),
             greeted.message().apiKeys().stream()
@@ -231,6 +236,29 @@ public class KafkaServerTest extends JUnitSuite {
         assertEquals(1, known.message().finalizedFeaturesEpoch());
       }
     }
+  }
+
+  /** A client may be trying the address of its old broker when another cluster's node takes it. */
+  @Test
+  public void aClientThatNamesItsBrokerIsCheckedWhenTheNodeIsUp() throws Exception {
+    CompletableFuture<ApiRegistry> open = new CompletableFuture<>();
+    var request =
+        new ApiVersionsRequestData()
+            .setClientSoftwareName("test")
+            .setClientSoftwareVersion("1")
+            .setClusterId("another")
+            .setNodeId(1);
+    var answer =
+        ApiRegistry.atStart(Set.of(), open)
+            .versions()
+            .handle(RequestContexts.of(ApiKeys.API_VERSIONS, 5), request)
+            .toCompletableFuture();
+    assertFalse(answer.isDone());
+    open.complete(
+        new ApiRegistry(Map.of())
+            .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY))
+            .as(Addressee.broker(1, new ImageBox())));
+    assertEquals(Errors.REBOOTSTRAP_REQUIRED.code(), answer.join().errorCode());
   }
 
   @Test

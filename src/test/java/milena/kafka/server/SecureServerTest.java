@@ -36,6 +36,7 @@ import javax.security.sasl.SaslClient;
 import milena.broker.partition.FilePartition;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
+import milena.kafka.api.Addressee;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ImageBox;
@@ -144,7 +145,8 @@ public class SecureServerTest extends JUnitSuite {
                     new SaslRenewalHandler(),
                     ApiKeys.SASL_AUTHENTICATE,
                     new SaslRenewalHandler()))
-            .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(1))));
+            .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(1)))
+            .as(Addressee.broker(1, users)));
   }
 
   private InetSocketAddress address() {
@@ -500,6 +502,24 @@ public class SecureServerTest extends JUnitSuite {
     var wrong = refusal("ann", "banana");
     assertEquals(Errors.SASL_AUTHENTICATION_FAILED.code(), wrong.errorCode());
     assertEquals(wrong, refusal("nobody", "banana"));
+  }
+
+  @Test
+  public void onlyWhoHasLoggedInHearsThatThisIsAnotherBroker() throws Exception {
+    start("SASL_PLAINTEXT");
+    var request =
+        new ApiVersionsRequestData()
+            .setClientSoftwareName("test")
+            .setClientSoftwareVersion("1")
+            .setClusterId("another")
+            .setNodeId(2);
+    try (WireClient ann = plain()) {
+      assertEquals(0, ann.call(ApiVersionsResponseData.class, request, 5).errorCode());
+      assertEquals(Errors.NONE.code(), login(ann, "ann", "apple").errorCode());
+      assertEquals(
+          Errors.REBOOTSTRAP_REQUIRED.code(),
+          ann.call(ApiVersionsResponseData.class, request, 5).errorCode());
+    }
   }
 
   private SaslAuthenticateResponseData refusal(String user, String password) throws IOException {

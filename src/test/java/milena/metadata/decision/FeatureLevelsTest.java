@@ -13,10 +13,18 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
+import milena.metadata.SecurityEvent.AclCreated;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -72,9 +80,27 @@ public class FeatureLevelsTest extends JUnitSuite {
     }
   }
 
+  @Test
+  public void aNodeThatWouldIgnoreADeniedRangeIsRefused() {
+    AclBinding rule =
+        new AclBinding(
+            new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
+            new AccessControlEntry(
+                "User:*", "10.0.0.0/8", AclOperation.ALL, AclPermissionType.DENY));
+    ClusterImage image =
+        ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols()).apply(new AclCreated(rule));
+    Proposal<Outcome> refused = announcement(image, 2, ReadableMetadata.WITH_GROUP_PROTOCOLS);
+    assertTrue(refused.reply().message().contains("deny address ranges"));
+    assertEquals(List.of(), refused.events());
+    assertTrue(announcement(image, 2, ReadableMetadata.LATEST).reply().ok());
+  }
+
   private static ClusterImage announce(ClusterImage image, int nodeId, int version) {
+    return image.applyAll(announcement(image, nodeId, version).events());
+  }
+
+  private static Proposal<Outcome> announcement(ClusterImage image, int nodeId, int version) {
     MemberNode node = new MemberNode(nodeId, "localhost", 9093, 10L * nodeId + version, false);
-    return image.applyAll(
-        MembershipDecisions.announce(image, node, version, NodeSessions.Claim.GRANTED).events());
+    return MembershipDecisions.announce(image, node, version, NodeSessions.Claim.GRANTED);
   }
 }

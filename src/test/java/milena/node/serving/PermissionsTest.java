@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.access.AclDecisions;
 import milena.access.Requester;
@@ -62,6 +63,10 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -131,6 +136,7 @@ public class PermissionsTest extends JUnitSuite {
       END_TXN               WRITE TRANSACTIONAL_ID transactional_id
       WRITE_TXN_MARKERS     CLUSTER_ACTION CLUSTER kafka-cluster
       TXN_OFFSET_COMMIT     WRITE TRANSACTIONAL_ID transactional_id, READ GROUP group_id, READ TOPIC name
+      TXN_OFFSET_COMMIT/5   WRITE TRANSACTIONAL_ID transactional_id, READ GROUP group_id, READ TOPIC name
       SHARE_GROUP_HEARTBEAT           READ GROUP group_id, DESCRIBE TOPIC subscribed_topic_names
       SHARE_GROUP_DESCRIBE            DESCRIBE GROUP group_ids
       DESCRIBE_SHARE_GROUP_OFFSETS    DESCRIBE GROUP group_id, DESCRIBE TOPIC topic_name
@@ -159,6 +165,7 @@ public class PermissionsTest extends JUnitSuite {
       DESCRIBE_QUORUM       DESCRIBE CLUSTER kafka-cluster
       UPDATE_FEATURES       ALTER CLUSTER kafka-cluster
       UNREGISTER_BROKER     ALTER CLUSTER kafka-cluster
+      UNREGISTER_CONTROLLER  ALTER CLUSTER kafka-cluster
       ADD_RAFT_VOTER        ALTER CLUSTER kafka-cluster
       REMOVE_RAFT_VOTER     ALTER CLUSTER kafka-cluster
       """;
@@ -425,12 +432,44 @@ public class PermissionsTest extends JUnitSuite {
             .filter(line -> !line.needs().toString().contains("CLUSTER_ACTION")) // for brokers
             .filter(line -> line.api() != ApiKeys.CONSUMER_GROUP_HEARTBEAT) // may own lost ones
             .toList();
-    assertEquals(byId.toString(), 5, byId.size());
+    assertEquals(byId.toString(), 6, byId.size());
     for (Line line : byId) {
       Map<Errors, Integer> errors = call(line, line.needs());
       assertTrue(line + ": " + errors, errors.containsKey(Errors.UNKNOWN_TOPIC_ID));
       assertFalse(line.toString(), seen.toString().contains(TOPIC_ID.toString()));
     }
+  }
+
+  @Test
+  public void eachTopicOfATransactionsOffsetsGetsItsOwnAnswer() {
+    Uuid unknown = new Uuid(7, 7);
+    Uuid forbidden = new Uuid(8, 8);
+    images.apply(
+        new TopicEvent.TopicCreated(
+            forbidden, "theirs", images.current().topic("name").partitions()),
+        new SecurityEvent.AclCreated(rule("WRITE", "TRANSACTIONAL_ID", "id")),
+        new SecurityEvent.AclCreated(rule("READ", "GROUP", "g")),
+        new SecurityEvent.AclCreated(rule("READ", "TOPIC", "name")));
+    var request = new TxnOffsetCommitRequestData().setTransactionalId("id").setGroupId("g");
+    for (Uuid id : List.of(unknown, forbidden, TOPIC_ID)) {
+      var partitions = List.of(new TxnOffsetCommitRequestPartition());
+      request
+          .topics()
+          .add(new TxnOffsetCommitRequestTopic().setTopicId(id).setPartitions(partitions));
+    }
+    var response = new TxnOffsetCommitResponseData();
+    serve(ApiKeys.TXN_OFFSET_COMMIT, (short) 6, request, response).toCompletableFuture().join();
+    assertEquals(
+        Map.of(unknown, Errors.UNKNOWN_TOPIC_ID, forbidden, Errors.TOPIC_AUTHORIZATION_FAILED),
+        response.topics().stream()
+            .collect(
+                Collectors.toMap(
+                    topic -> topic.topicId(),
+                    topic -> Errors.forCode(topic.partitions().get(0).errorCode()))));
+    assertEquals(
+        List.of(TOPIC_ID),
+        ((TxnOffsetCommitRequestData) seen)
+            .topics().stream().map(topic -> topic.topicId()).toList());
   }
 
   /** Version 0 of Metadata lists all topics where the request names none. */

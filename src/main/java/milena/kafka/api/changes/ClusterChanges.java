@@ -1,6 +1,7 @@
 package milena.kafka.api.changes;
 
 import java.util.Objects;
+import milena.common.SinceKafka;
 import milena.common.config.BrokerSettings;
 import milena.common.config.Setting;
 import milena.metadata.ConfigChange.Kind;
@@ -15,6 +16,8 @@ import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 
@@ -117,5 +120,13 @@ public final class ClusterChanges {
   public static void unregistered(
       UnregisterBrokerRequestData request, UnregisterBrokerResponseData response, Changes to) {
     to.add(response.errorCode(), "unregistered broker %d", request.brokerId());
+  }
+
+  @SinceKafka("4.4")
+  public static void controllerUnregistered(
+      UnregisterControllerRequestData request,
+      UnregisterControllerResponseData response,
+      Changes to) {
+    to.add(response.errorCode(), "unregistered controller %d", request.controllerId());
   }
 }

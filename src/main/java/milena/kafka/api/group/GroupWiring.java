@@ -102,7 +102,7 @@ public final class GroupWiring {
         Api.of(
             ApiKeys.TXN_OFFSET_COMMIT,
             new TxnOffsetCommitHandler(groups, images, parts.replicas(), patient),
-            TransactionPermissions::commitOffsets));
+            () -> TransactionPermissions.commitOffsets(images)));
   }
 
   /** An API for those who may read the group. */

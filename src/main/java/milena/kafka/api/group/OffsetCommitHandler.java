@@ -14,7 +14,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
-import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetCommit, by topic name or, from version 10, by topic id. */
 record OffsetCommitHandler(GroupCoordinators groups, ImageSource images)
@@ -27,7 +26,7 @@ record OffsetCommitHandler(GroupCoordinators groups, ImageSource images)
       RequestContext context, OffsetCommitRequestData request) {
     boolean byId = context.apiVersion() >= BY_TOPIC_ID;
     OffsetCommitResponseData response = new OffsetCommitResponseData();
-    OffsetsToCommit accepted = new OffsetsToCommit();
+    OffsetsToCommit accepted = new OffsetsToCommit(byId);
     for (OffsetCommitRequestTopic topic : request.topics()) {
       OffsetCommitResponseTopic answer =
           new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
@@ -38,19 +37,13 @@ record OffsetCommitHandler(GroupCoordinators groups, ImageSource images)
         OffsetCommitResponsePartition result =
             new OffsetCommitResponsePartition().setPartitionIndex(partition.partitionIndex());
         answer.partitions().add(result);
-        if (known == null || known.partition(partition.partitionIndex()) == null) {
-          boolean unknownId = byId && known == null;
-          result.setErrorCode(
-              (unknownId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION).code());
-        } else {
-          accepted.add(
-              known,
-              partition.partitionIndex(),
-              partition.committedOffset(),
-              partition.committedLeaderEpoch(),
-              partition.committedMetadata(),
-              error -> result.setErrorCode(error.code()));
-        }
+        accepted.add(
+            known,
+            partition.partitionIndex(),
+            partition.committedOffset(),
+            partition.committedLeaderEpoch(),
+            partition.committedMetadata(),
+            error -> result.setErrorCode(error.code()));
       }
     }
     if (accepted.isEmpty()) {

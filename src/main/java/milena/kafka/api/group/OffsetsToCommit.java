@@ -16,6 +16,14 @@ import org.apache.kafka.common.protocol.Errors;
 final class OffsetsToCommit {
   private final List<OffsetToCommit> offsets = new ArrayList<>();
   private final List<Consumer<Errors>> answers = new ArrayList<>();
+  private final boolean byTopicId;
+
+  /**
+   * @param byTopicId whether the request names topics by their ids
+   */
+  OffsetsToCommit(boolean byTopicId) {
+    this.byTopicId = byTopicId;
+  }
 
   boolean isEmpty() {
     return offsets.isEmpty();
@@ -25,6 +33,11 @@ final class OffsetsToCommit {
     return offsets;
   }
 
+  /**
+   * Adds an offset, or answers at once that its partition doesn't exist.
+   *
+   * @param topic null if it is unknown
+   */
   void add(
       TopicImage topic,
       int partition,
@@ -32,9 +45,15 @@ final class OffsetsToCommit {
       int leaderEpoch,
       String metadata,
       Consumer<Errors> answer) {
-    offsets.add(
-        new OffsetToCommit(topic.id(), topic.name(), partition, offset, leaderEpoch, metadata));
-    answers.add(answer);
+    if (topic == null && byTopicId) {
+      answer.accept(Errors.UNKNOWN_TOPIC_ID);
+    } else if (topic == null || topic.partition(partition) == null) {
+      answer.accept(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    } else {
+      offsets.add(
+          new OffsetToCommit(topic.id(), topic.name(), partition, offset, leaderEpoch, metadata));
+      answers.add(answer);
+    }
   }
 
   /** Sends the request with these offsets, and completes when each has its answer. */

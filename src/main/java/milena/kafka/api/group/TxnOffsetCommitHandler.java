@@ -9,6 +9,7 @@ import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.common.LibraryBridge;
 import milena.common.ProducerIdAndEpoch;
+import milena.common.SinceKafka;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest.CommitInTransaction;
 import milena.group.message.GroupRequest.CommitOffsets;
@@ -44,41 +45,49 @@ record TxnOffsetCommitHandler(
   private static final short WITH_ABORTABLE = 4;
   private static final short ADDS_PARTITION = 5;
 
+  /** From this version on, clients also understand GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH. */
+  private static final short BY_TOPIC_ID = 6;
+
   @Override
   public CompletionStage<TxnOffsetCommitResponseData> handle(
       RequestContext context, TxnOffsetCommitRequestData request) {
     short version = context.apiVersion();
     TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
-    OffsetsToCommit accepted = new OffsetsToCommit();
+    boolean byId = version >= BY_TOPIC_ID;
+    OffsetsToCommit accepted = new OffsetsToCommit(byId);
     for (TxnOffsetCommitRequestTopic topic : request.topics()) {
       TxnOffsetCommitResponseTopic answer =
           new TxnOffsetCommitResponseTopic().setName(topic.name());
       response.topics().add(answer);
-      TopicImage known = images.current().topic(topic.name());
+      TopicImage known = byId ? findById(topic, answer) : images.current().topic(topic.name());
       for (TxnOffsetCommitRequestPartition partition : topic.partitions()) {
         TxnOffsetCommitResponsePartition result =
             new TxnOffsetCommitResponsePartition().setPartitionIndex(partition.partitionIndex());
         answer.partitions().add(result);
-        if (known == null || known.partition(partition.partitionIndex()) == null) {
-          result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
-        } else {
-          accepted.add(
-              known,
-              partition.partitionIndex(),
-              partition.committedOffset(),
-              partition.committedLeaderEpoch(),
-              partition.committedMetadata(),
-              error -> result.setErrorCode(toClient(error, version).code()));
-        }
+        accepted.add(
+            known,
+            partition.partitionIndex(),
+            partition.committedOffset(),
+            partition.committedLeaderEpoch(),
+            partition.committedMetadata(),
+            error -> result.setErrorCode(toClient(error, version).code()));
       }
     }
     return accepted.isEmpty()
         ? CompletableFuture.completedFuture(response)
-        : commit(request, accepted, version >= ADDS_PARTITION).thenApply(done -> response);
+        : commit(request, accepted, version).thenApply(done -> response);
+  }
+
+  /** Repeats the topic's id in the answer. Returns null if the topic is unknown. */
+  @SinceKafka("4.4")
+  private TopicImage findById(
+      TxnOffsetCommitRequestTopic topic, TxnOffsetCommitResponseTopic answer) {
+    answer.setTopicId(topic.topicId());
+    return images.current().topic(topic.topicId());
   }
 
   private CompletionStage<Void> commit(
-      TxnOffsetCommitRequestData request, OffsetsToCommit accepted, boolean addsPartition) {
+      TxnOffsetCommitRequestData request, OffsetsToCommit accepted, short version) {
     if (request.groupId().isEmpty()) {
       return CompletableFuture.completedFuture(accepted.refuse(Errors.INVALID_GROUP_ID));
     }
@@ -91,6 +100,7 @@ record TxnOffsetCommitHandler(
     if (replica == null || !replica.view().leading()) {
       return CompletableFuture.completedFuture(accepted.refuse(Errors.NOT_COORDINATOR));
     }
+    boolean addsPartition = version >= ADDS_PARTITION;
     VerificationGuard guard =
         replica
             .view()
@@ -126,7 +136,7 @@ record TxnOffsetCommitHandler(
             LibraryBridge.generation(request),
             -1,
             accepted.offsets(),
-            false);
+            true);
     return accepted.sendTo(
         groups,
         request.groupId(),
@@ -141,7 +151,8 @@ record TxnOffsetCommitHandler(
           version >= WITH_LOADING
               ? Errors.COORDINATOR_LOAD_IN_PROGRESS
               : Errors.COORDINATOR_NOT_AVAILABLE;
-      case STALE_MEMBER_EPOCH -> Errors.ILLEGAL_GENERATION;
+      case STALE_MEMBER_EPOCH, GROUP_ID_NOT_FOUND ->
+          version >= BY_TOPIC_ID ? error : Errors.ILLEGAL_GENERATION;
       default -> error;
     };
   }

@@ -5,6 +5,8 @@ import static milena.kafka.api.permission.ItemRule.need;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import milena.common.SinceKafka;
+import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -33,6 +35,9 @@ import org.apache.kafka.common.resource.ResourceType;
 public final class TransactionPermissions {
   /** The first version of AddPartitionsToTxn that only brokers use. */
   private static final short FROM_BROKERS = 4;
+
+  /** The first version of TxnOffsetCommit that names topics by their ids. */
+  private static final short COMMITS_BY_TOPIC_ID = 6;
 
   private TransactionPermissions() {}
 
@@ -105,17 +110,31 @@ public final class TransactionPermissions {
   }
 
   public static PermissionCheck<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData>
-      commitOffsets() {
+      commitOffsets(ImageSource images) {
+    ItemRule<TxnOffsetCommitRequestTopic> byName =
+        need(AclOperation.READ, ResourceType.TOPIC, TxnOffsetCommitRequestTopic::name);
     return ItemList.plain(
             TxnOffsetCommitRequestData::topics,
             TxnOffsetCommitResponseData::topics,
             TxnOffsetCommitResponseData::setTopics)
-        .refuse(need(AclOperation.READ, ResourceType.TOPIC, TxnOffsetCommitRequestTopic::name))
+        .refuse(
+            (access, topics) ->
+                (access.context().apiVersion() < COMMITS_BY_TOPIC_ID ? byName : readsById(images))
+                    .take(access, topics))
         .after(AclOperation.READ, ResourceType.GROUP, TxnOffsetCommitRequestData::groupId)
         .after(
             AclOperation.WRITE,
             ResourceType.TRANSACTIONAL_ID,
             TxnOffsetCommitRequestData::transactionalId);
+  }
+
+  @SinceKafka("4.4")
+  private static ItemRule<TxnOffsetCommitRequestTopic> readsById(ImageSource images) {
+    return ItemRule.needOnTopic(
+        AclOperation.READ,
+        images,
+        TxnOffsetCommitRequestTopic::name,
+        TxnOffsetCommitRequestTopic::topicId);
   }
 
   public static PermissionCheck<DescribeTransactionsRequestData, DescribeTransactionsResponseData>

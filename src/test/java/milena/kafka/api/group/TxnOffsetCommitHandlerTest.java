@@ -19,6 +19,7 @@ import milena.kafka.api.transaction.TransactionVerifier;
 import milena.record.ControlRecord;
 import milena.record.VerificationGuard;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -45,6 +46,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
 
   private static CoordinatorWorld world;
   private static GroupCoordinators groups;
+  private static Uuid topicId;
 
   private final List<String> asked = new ArrayList<>();
   private Errors verified = Errors.NONE;
@@ -70,7 +72,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
   public static void start() {
     world = new CoordinatorWorld(GroupConfigs.DEFAULTS);
     world.lead(1, 1);
-    world.makeTopic("t");
+    topicId = world.makeTopic("t");
     groups = world.groups();
     CoordinatorWorld.await(() -> fetch("g", 9, false).error() == Errors.NONE);
   }
@@ -144,11 +146,35 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
     assertEquals("asks nobody", List.of(), asked);
   }
 
+  @Test
+  public void anUnknownTopicIsToldAsTheRequestNamesIt() {
+    TxnOffsetCommitRequestData request = request("g");
+    request.topics().get(0).setName("other").setTopicId(new Uuid(9, 9));
+    assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, commit(commit, request, 5).get(0));
+    assertEquals(Errors.UNKNOWN_TOPIC_ID, commit(commit, request, 6).get(0));
+    var answer = call(commit, 6, request, new TxnOffsetCommitResponseData());
+    assertEquals(new Uuid(9, 9), answer.topics().get(0).topicId());
+  }
+
+  @Test
+  public void version6TellsAMissingGroupFromAnOldEpoch() {
+    var missing = request("missing").setMemberId("m").setGenerationIdOrMemberEpoch(1);
+    assertEquals(Errors.ILLEGAL_GENERATION, commit(commit, missing, 5).get(0));
+    assertEquals(Errors.GROUP_ID_NOT_FOUND, commit(commit, missing, 6).get(0));
+    refused(Errors.STALE_MEMBER_EPOCH, 5, Errors.ILLEGAL_GENERATION);
+    refused(Errors.STALE_MEMBER_EPOCH, 6, Errors.STALE_MEMBER_EPOCH);
+  }
+
   /** Commits offset 42 of an existing partition, and one of an unknown partition. */
   private static List<Errors> commit(TxnOffsetCommitHandler handler, String group, int version) {
+    return commit(handler, request(group), version);
+  }
+
+  private static TxnOffsetCommitRequestData request(String group) {
     TxnOffsetCommitRequestTopic topic =
         new TxnOffsetCommitRequestTopic()
             .setName("t")
+            .setTopicId(topicId)
             .setPartitions(
                 List.of(
                     new TxnOffsetCommitRequestPartition()
@@ -158,13 +184,16 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
                     new TxnOffsetCommitRequestPartition()
                         .setPartitionIndex(9)
                         .setCommittedMetadata("")));
-    TxnOffsetCommitRequestData request =
-        new TxnOffsetCommitRequestData()
-            .setTransactionalId("id")
-            .setGroupId(group)
-            .setProducerId(PRODUCER.producerId())
-            .setProducerEpoch(PRODUCER.producerEpoch())
-            .setTopics(List.of(topic));
+    return new TxnOffsetCommitRequestData()
+        .setTransactionalId("id")
+        .setGroupId(group)
+        .setProducerId(PRODUCER.producerId())
+        .setProducerEpoch(PRODUCER.producerEpoch())
+        .setTopics(List.of(topic));
+  }
+
+  private static List<Errors> commit(
+      TxnOffsetCommitHandler handler, TxnOffsetCommitRequestData request, int version) {
     return call(handler, version, request, new TxnOffsetCommitResponseData())
         .topics()
         .get(0)

@@ -1,12 +1,16 @@
 package milena.kafka.api.admin.cluster;
 
 import akka.actor.typed.ActorRef;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.common.Problems;
+import milena.common.SinceKafka;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.changes.ClusterChanges;
@@ -21,17 +25,23 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The APIs for the cluster's voters, brokers and features, and for where replicas lie. */
 public final class ClusterWiring {
+  /** The key's number, since the libraries before 4.4 have no constant for it. */
+  private static final int UNREGISTER_CONTROLLER = 94;
+
   /** What a controller listener serves, too. */
   public static final Set<ApiKeys> OF_CONTROLLERS =
-      Set.of(
-          ApiKeys.DESCRIBE_CLUSTER,
-          ApiKeys.DESCRIBE_QUORUM,
-          ApiKeys.ADD_RAFT_VOTER,
-          ApiKeys.REMOVE_RAFT_VOTER,
-          ApiKeys.UNREGISTER_BROKER,
-          ApiKeys.UPDATE_FEATURES,
-          ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-          ApiKeys.LIST_PARTITION_REASSIGNMENTS);
+      Stream.concat(
+              Stream.of(
+                  ApiKeys.DESCRIBE_CLUSTER,
+                  ApiKeys.DESCRIBE_QUORUM,
+                  ApiKeys.ADD_RAFT_VOTER,
+                  ApiKeys.REMOVE_RAFT_VOTER,
+                  ApiKeys.UNREGISTER_BROKER,
+                  ApiKeys.UPDATE_FEATURES,
+                  ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                  ApiKeys.LIST_PARTITION_REASSIGNMENTS),
+              Stream.of(UNREGISTER_CONTROLLER).filter(ApiKeys::hasId).map(ApiKeys::forId))
+          .collect(Collectors.toUnmodifiableSet());
 
   private ClusterWiring() {}
 
@@ -45,36 +55,52 @@ public final class ClusterWiring {
     VoterHandlers voters = new VoterHandlers(controller, images);
     LongSupplier clockMs = System::currentTimeMillis;
     FollowerPositions followers = new FollowerPositions(images, parts.replicas(), clockMs);
-    return List.of(
-        Api.of(ApiKeys.DESCRIBE_CLUSTER, describeCluster, TopicPermissions::describeCluster),
-        Api.onCluster(
-            ApiKeys.DESCRIBE_QUORUM,
-            new DescribeQuorumHandler(
-                controller, parts.settings().broker(), images, followers, clockMs),
-            AclOperation.DESCRIBE),
-        Api.onCluster(ApiKeys.ADD_RAFT_VOTER, voters::add, AclOperation.ALTER)
-            .logged(ClusterChanges::voterAdded),
-        Api.onCluster(ApiKeys.REMOVE_RAFT_VOTER, voters::remove, AclOperation.ALTER)
-            .logged(ClusterChanges::voterRemoved),
-        Api.onCluster(
-                ApiKeys.UNREGISTER_BROKER,
-                new UnregisterBrokerHandler(controller),
-                AclOperation.ALTER)
-            .logged(ClusterChanges::unregistered),
-        Api.onCluster(
-                ApiKeys.UPDATE_FEATURES,
-                new UpdateFeaturesHandler(images, parts.waits(), controller),
-                AclOperation.ALTER)
-            .logged(ClusterChanges::featuresChanged),
-        Api.onCluster(
-                ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-                new AlterPartitionReassignmentsHandler(controller),
-                AclOperation.ALTER)
-            .logged(TopicChanges::reassigned),
-        Api.onCluster(
-            ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-            new ListPartitionReassignmentsHandler(images),
-            AclOperation.DESCRIBE));
+    List<Api<?>> apis =
+        new ArrayList<>(
+            List.of(
+                Api.of(
+                    ApiKeys.DESCRIBE_CLUSTER, describeCluster, TopicPermissions::describeCluster),
+                Api.onCluster(
+                    ApiKeys.DESCRIBE_QUORUM,
+                    new DescribeQuorumHandler(
+                        controller, parts.settings().broker(), images, followers, clockMs),
+                    AclOperation.DESCRIBE),
+                Api.onCluster(ApiKeys.ADD_RAFT_VOTER, voters::add, AclOperation.ALTER)
+                    .logged(ClusterChanges::voterAdded),
+                Api.onCluster(ApiKeys.REMOVE_RAFT_VOTER, voters::remove, AclOperation.ALTER)
+                    .logged(ClusterChanges::voterRemoved),
+                Api.onCluster(
+                        ApiKeys.UNREGISTER_BROKER,
+                        new UnregisterBrokerHandler(controller),
+                        AclOperation.ALTER)
+                    .logged(ClusterChanges::unregistered),
+                Api.onCluster(
+                        ApiKeys.UPDATE_FEATURES,
+                        new UpdateFeaturesHandler(images, parts.waits(), controller),
+                        AclOperation.ALTER)
+                    .logged(ClusterChanges::featuresChanged),
+                Api.onCluster(
+                        ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                        new AlterPartitionReassignmentsHandler(controller),
+                        AclOperation.ALTER)
+                    .logged(TopicChanges::reassigned),
+                Api.onCluster(
+                    ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                    new ListPartitionReassignmentsHandler(images),
+                    AclOperation.DESCRIBE)));
+    if (ApiKeys.hasId(UNREGISTER_CONTROLLER)) {
+      apis.add(unregisterController(parts));
+    }
+    return apis;
+  }
+
+  @SinceKafka("4.4")
+  private static Api<?> unregisterController(ApiParts parts) {
+    return Api.onCluster(
+            ApiKeys.UNREGISTER_CONTROLLER,
+            new UnregisterControllerHandler(parts.controller(), parts.images()),
+            AclOperation.ALTER)
+        .logged(ClusterChanges::controllerUnregistered);
   }
 
   /** The APIs for this broker's log directories. */

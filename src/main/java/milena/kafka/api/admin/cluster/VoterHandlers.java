@@ -2,6 +2,7 @@ package milena.kafka.api.admin.cluster;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.controller.ClusterCommands.ChangeRegistration;
 import milena.broker.controller.ClusterCommands.ChangeVoter;
 import milena.broker.controller.ClusterCommands.VoterChanged;
 import milena.common.Outcome;
@@ -37,11 +38,24 @@ record VoterHandlers(ControllerClient controller, ImageSource images) {
   CompletionStage<RemoveRaftVoterResponseData> remove(
       RequestContext context, RemoveRaftVoterRequestData request) {
     return change(request.clusterId(), request.voterId(), false, ControllerClient.TIMEOUT_MS)
+        .thenCompose(
+            outcome ->
+                outcome.ok()
+                    ? remember(request.voterId())
+                    : CompletableFuture.completedFuture(outcome))
         .thenApply(
             outcome ->
                 new RemoveRaftVoterResponseData()
                     .setErrorCode(outcome.errorCode())
                     .setErrorMessage(outcome.message()));
+  }
+
+  /** Lets UnregisterController find a removed voter. The removal counts even if this fails. */
+  private CompletionStage<Outcome> remember(int nodeId) {
+    return controller
+        .<VoterChanged>ask(
+            ControllerClient.TIMEOUT_MS, replyTo -> new ChangeRegistration(nodeId, true, replyTo))
+        .handle((reply, failure) -> Outcome.SUCCESS);
   }
 
   /**

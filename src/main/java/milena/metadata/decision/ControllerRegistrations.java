@@ -1,0 +1,52 @@
+package milena.metadata.decision;
+
+import java.util.HashMap;
+import java.util.Map;
+import milena.common.Outcome;
+import milena.metadata.ClusterImage;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Decides what UnregisterController finds of a controller that doesn't vote. Controllers don't
+ * register as in Kafka. The metadata knows those that are no brokers by their announcements, and
+ * former voters by a note, which is stored like the {@link FeatureLevels}.
+ */
+public final class ControllerRegistrations {
+  private static final ConfigResource FORMER_VOTERS =
+      new ConfigResource(ConfigResource.Type.UNKNOWN, "former-voters");
+
+  private ControllerRegistrations() {}
+
+  /** Notes a controller that was removed from the voters. */
+  public static Proposal<Outcome> register(ClusterImage image, int nodeId) {
+    Map<String, String> former = new HashMap<>(image.config(FORMER_VOTERS));
+    former.put(Integer.toString(nodeId), "");
+    MetadataDelta delta = new MetadataDelta(image);
+    delta.replaceConfig(FORMER_VOTERS, former);
+    return delta.propose(Outcome.SUCCESS);
+  }
+
+  /**
+   * Forgets a controller. Refuses an unknown one with BROKER_ID_NOT_REGISTERED, since older
+   * libraries lack the error for controllers.
+   */
+  public static Proposal<Outcome> unregister(ClusterImage image, int nodeId) {
+    Map<String, String> former = new HashMap<>(image.config(FORMER_VOTERS));
+    boolean hasVoted = former.remove(Integer.toString(nodeId)) != null;
+    boolean isOnlyController =
+        ReadableMetadata.hasAnnounced(image, nodeId) && !image.brokers().containsKey(nodeId);
+    if (!hasVoted && !isOnlyController) {
+      return Proposal.reply(
+          Outcome.of(
+              Errors.BROKER_ID_NOT_REGISTERED,
+              "Controller ID " + nodeId + " is not currently registered."));
+    }
+    MetadataDelta delta = new MetadataDelta(image);
+    delta.replaceConfig(FORMER_VOTERS, former);
+    if (isOnlyController && !image.membership().nodes().containsKey(nodeId)) {
+      ReadableMetadata.forget(delta, nodeId);
+    }
+    return delta.propose(Outcome.SUCCESS);
+  }
+}
