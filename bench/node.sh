@@ -3,7 +3,8 @@
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 home=$(cd "$here/.." && pwd)
 work=${BENCH_DIR:-/tmp/milena-bench}
-libs=${KAFKA_LIBS:-$work/kafka-libs}
+kafka_version=$(sed -n 's|.*<kafka.version>\(.*\)<.*|\1|p' "$here/kafka/pom.xml")
+libs=${KAFKA_LIBS:-$work/kafka-$kafka_version}
 heap=${HEAP:-1g}
 declare -A port=([milena]=${MILENA_PORT:-29092} [kafka]=${KAFKA_PORT:-29192} [nothing]=${NOTHING_PORT:-29292})
 declare -A pid=([milena]=${MILENA_PID:-} [kafka]=${KAFKA_PID:-} [nothing]=)

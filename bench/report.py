@@ -35,6 +35,7 @@ FIGURES = {
     "rss_middle_mib": ("RSS in the middle, MiB", False, {"": None}),
     "rss_end_mib": ("RSS at the end, MiB", False, {"": None}),
     "read_mib_per_s": ("old data read, MiB/s", True, {"": None}),
+    "compacted_mb_per_s": ("compacted, MB/s", True, {"": None}),
     "disk_mib_per_s": ("of it from the disk, MiB/s", True, {"": None}),
 }
 # Rows that have no figure of Kafka's to be ahead of, but one of their own.
@@ -124,7 +125,7 @@ def table(rows):
         f"| --- | --- | --- | --- | --- | --- | --- |{' --- |' if bound else ''}",
     ]
     for row, figures in rows.items():
-        for figure, systems in figures.items() if not row.startswith("sweep ") else ():
+        for figure, systems in figures.items() if not row.startswith(("sweep ", "rest: ")) else ():
             if figure not in FIGURES or not {"milena", "kafka"} <= systems.keys():
                 continue
             title, more, _ = FIGURES[figure]
@@ -160,6 +161,19 @@ def compared(rows, title, row, base, figures, bound):
     if not lines:
         return ""
     return "\n".join([f"| {title} | Milena | Kafka | Aim | |", "| --- | --- | --- | --- | --- |"] + lines)
+
+
+def encrypted(rows):
+    """Milena's encrypted topics beside its plain ones, and beside Kafka's."""
+    lines = ["| Row | Figure | Encrypted | Plain | Kafka | Encrypted : plain | Encrypted : Kafka |", "| --- " * 7 + "|"]
+    for row, figures in rows.items():
+        for figure, systems in figures.items():
+            if figure in FIGURES and {"encrypted", "milena", "kafka"} <= systems.keys():
+                values = [systems[system] for system in ("encrypted", "milena", "kafka")]
+                own, *others = map(statistics.median, values)
+                cells = [cell(each) for each in values] + [f"{own / other:.2f}" for other in others]
+                lines.append(f"| {row.removeprefix('rest: ')} | {FIGURES[figure][0]} | {' | '.join(cells)} |")
+    return "\n".join(lines)
 
 
 def chart(points, label, figure, steep):
@@ -235,7 +249,7 @@ def sweep(rows, folder, kind):
 def main():
     results = Path(sys.argv[1])
     rows = load(results)
-    blocks = [table(rows)]
+    blocks = [table(rows), encrypted(rows)]
     blocks += [compared(rows, *beside) for beside in BESIDE]
     blocks += [sweep(rows, results.parent, kind) for kind in SWEEPS]
     page = results.with_suffix(".md")

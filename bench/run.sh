@@ -71,7 +71,7 @@ grouped() { # SYSTEM KIND TOPIC: reads a topic in a new group of this kind
   local options=(--command-property "group.protocol=$2")
   if [ "$2" = share ]; then
     class=ShareConsumerPerformance column=5 options=()
-    client kafka.admin.ConfigCommand --bootstrap-server "$(address "$1")" --entity-type groups \
+    tool ConfigCommand --bootstrap-server "$(address "$1")" --entity-type groups \
       --entity-name "$group" --alter --add-config share.auto.offset.reset=earliest >/dev/null
   fi
   before=$(cpu "$1")

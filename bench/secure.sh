@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# Measures TLS, logins and access rules on one node of each system. See README.md.
+# Measures TLS, logins, access rules and encrypted topics on one node of each system. See README.md.
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
 out=$work/secure.jsonl
-parts=${*:-tls connections rules silent}
-n=${N1K:-400000}
+parts=${*:-tls connections rules silent rest}
 rounds=${ROUNDS:-3}
 keys=$work/keys
 password=secret
 
 # The ports of the listeners for each protocol, after that of the plain one.
-declare -A offset=([SSL]=2 [SASL_SSL]=3 [SASL_PLAINTEXT]=4)
+declare -A offset=([PLAINTEXT]=0 [SSL]=2 [SASL_SSL]=3 [SASL_PLAINTEXT]=4)
 secure() { echo "127.0.0.1:$((port[$1] + offset[$2]))"; } # SYSTEM PROTOCOL
 
 more() { # SYSTEM
-  local protocol listeners="PLAINTEXT://$(address "$1"),CONTROLLER://127.0.0.1:$((port[$1] + 1))"
+  local protocol listeners
+  listeners="PLAINTEXT://$(address "$1"),CONTROLLER://127.0.0.1:$((port[$1] + 1))"
   for protocol in SSL SASL_SSL SASL_PLAINTEXT; do
     listeners+=",$protocol://$(secure "$1" $protocol)"
     [ $protocol = SSL ] ||
@@ -31,7 +31,9 @@ sasl.enabled.mechanisms=SCRAM-SHA-512
 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users=User:ANONYMOUS
 socket.listen.backlog.size=4096
+log.cleaner.backoff.ms=100
 P
+  [ "$1" != milena ] || echo "milena.encryption.key-file=$keys/topics"
 }
 
 make_keys() {
@@ -42,7 +44,8 @@ make_keys() {
   keytool -exportcert -alias node -keystore "$keys/node" -storepass $password -file "$keys/node.crt" 2>/dev/null
   keytool -importcert -noprompt -alias node -file "$keys/node.crt" -storetype PKCS12 -keystore "$keys/trusted" \
     -storepass $password 2>/dev/null
-  for protocol in SSL SASL_SSL SASL_PLAINTEXT; do
+  (umask 077 && echo "bench = $(head -c 32 /dev/urandom | base64)" >"$keys/topics")
+  for protocol in "${!offset[@]}"; do
     cat >"$keys/$protocol.properties" <<P
 security.protocol=$protocol
 ssl.truststore.type=PKCS12
@@ -54,28 +57,36 @@ P
   done
 }
 
-produce() { # SYSTEM PROTOCOL TOPIC ROW
-  local before after line rate
+count() { if [ "$1" = 100 ]; then echo "${N100:-2000000}"; else echo "${N1K:-400000}"; fi; } # BYTES
+
+produce() { # SYSTEM PROTOCOL TOPIC ROW [BYTES BATCHING]
+  local bytes=${5:-1024} batching=(batch.size=262144 linger.ms=20) before after line rate n
+  [ "${6:-large}" = large ] || batching=()
+  n=$(count "$bytes")
   fill_cache
   before=$(cpu "$1")
   line=$(tool ProducerPerformance --bootstrap-server "$(secure "$1" "$2")" --topic "$3" --num-records "$n" \
-    --record-size 1024 --throughput -1 --reporting-interval 600000 --command-config "$keys/$2.properties" \
-    --command-property acks=1 enable.idempotence=false batch.size=262144 linger.ms=20 | tail -1)
+    --record-size "$bytes" --throughput -1 --reporting-interval 600000 --command-config "$keys/$2.properties" \
+    --command-property acks=1 enable.idempotence=false "${batching[@]}" | tail -1)
   after=$(cpu "$1")
   rate=$(sed -E 's/.* ([0-9.]+) records\/sec.*/\1/' <<<"$line")
-  record "$1" "$4" "\"records_per_s\":$rate,\"cpu_s_per_gb\":$(calc "($after - $before) / (1024 * $n / 1e9)")"
+  record "$1" "$4" "\"records_per_s\":$rate,\"cpu_s_per_gb\":$(calc "($after - $before) / ($bytes * $n / 1e9)")"
+}
+
+consume() { # SYSTEM PROTOCOL TOPIC ROW [BYTES]
+  local bytes=${5:-1024} before after rate n
+  n=$(count "$bytes")
+  before=$(cpu "$1")
+  rate=$(tool ConsumerPerformance --bootstrap-server "$(secure "$1" "$2")" --topic "$3" --num-records "$n" \
+    --group "bench-$RANDOM$RANDOM" --timeout 60000 --hide-header --command-config "$keys/$2.properties" |
+    tail -1 | awk -F', *' '{print $NF}')
+  after=$(cpu "$1")
+  record "$1" "$4" "\"records_per_s\":$rate,\"cpu_s_per_gb\":$(calc "($after - $before) / ($bytes * $n / 1e9)")"
 }
 
 tls() { # SYSTEM TOPIC
-  local before after rate
   produce "$1" SSL "$2" "produce 1 KiB over TLS"
-  before=$(cpu "$1")
-  rate=$(tool ConsumerPerformance --bootstrap-server "$(secure "$1" SSL)" --topic "$2" --num-records "$n" \
-    --group "bench-$RANDOM$RANDOM" --timeout 60000 --hide-header --command-config "$keys/SSL.properties" |
-    tail -1 | awk -F', *' '{print $NF}')
-  after=$(cpu "$1")
-  record "$1" "consume 1 KiB over TLS" \
-    "\"records_per_s\":$rate,\"cpu_s_per_gb\":$(calc "($after - $before) / (1024 * $n / 1e9)")"
+  consume "$1" SSL "$2" "consume 1 KiB over TLS"
 }
 
 part_tls() {
@@ -133,6 +144,37 @@ part_silent() {
   ulimit -n "$(ulimit -Hn)"
   both 1 topics $topic 6
   for i in $(seq "$rounds"); do both "$i" silent $topic; done
+}
+
+# The system "encrypted" is Milena's node, with topics that name a key.
+at_rest() { # SYSTEM
+  local topic=rest$RANDOM$RANDOM key=() bytes batching
+  [ "$1" != encrypted ] || key=(milena.encryption.key=bench)
+  topics "$1" "$(echo "$topic"-{{100,1024}-{default,large},tls,latency} | tr ' ' ,)" 6 "${key[@]}"
+  for bytes in 100 1024; do
+    for batching in default large; do
+      produce "$1" PLAINTEXT "$topic-$bytes-$batching" "rest: produce $bytes B, $batching batches" $bytes $batching
+    done
+    consume "$1" PLAINTEXT "$topic-$bytes-default" "rest: consume $bytes B" $bytes
+  done
+  produce "$1" SSL "$topic-tls" "rest: produce 1024 B over TLS"
+  consume "$1" SSL "$topic-tls" "rest: consume 1024 B over TLS"
+  "$here/uncache.py" "$work/data-${1/encrypted/milena}" "$topic"
+  consume "$1" PLAINTEXT "$topic-1024-large" "rest: consume 1024 B from the disk"
+  record "$1" "rest: latency 5,000/s of 1 KiB, linger 0" "$(load latency "$(address "$1")" "$topic-latency" 5000 1024 10 0)"
+  topics "$1" "$topic-keyed" 1 segment.bytes=$((32 << 20)) "${key[@]}"
+  record "$1" "rest: compaction" "$(client Compaction "$(address "$1")" "$topic-keyed" "$(count 1024)")"
+  tool TopicCommand --bootstrap-server "$(address "$1")" --delete --topic "$topic.*" >/dev/null
+}
+
+part_rest() {
+  local systems=(encrypted milena kafka) i k
+  port[encrypted]=${port[milena]} pid[encrypted]=${pid[milena]}
+  for i in $(seq $((1 - ${WARM:-1})) "$rounds"); do
+    for k in 0 1 2; do
+      WARMING=$([ "$i" -gt 0 ] || echo 1) at_rest "${systems[(i + k) % 3]}"
+    done
+  done
 }
 
 prepare
