@@ -44,7 +44,8 @@ record LogSnapshot(
     LeaderEpochs epochs,
     ProducerStates producers,
     RecentWrites recent,
-    LogCipher cipher)
+    LogCipher cipher,
+    int decompressedMaxBytes)
     implements LogView {
 
   @Override
@@ -217,19 +218,19 @@ record LogSnapshot(
 
   @Override
   public Optional<TimestampAndOffset> offsetForTimestamp(long timestampMs) throws IOException {
-    return new TimestampSearch(this).offsetForTimestamp(timestampMs);
+    return new TimestampSearch(this, decompressedMaxBytes).offsetForTimestamp(timestampMs);
   }
 
   @Override
   public Optional<TimestampAndOffset> firstFrom(long offset) throws IOException {
-    return new TimestampSearch(this).firstFrom(offset);
+    return new TimestampSearch(this, Integer.MAX_VALUE).firstFrom(offset);
   }
 
   @Override
   public Optional<TimestampAndOffset> offsetOfMaxTimestamp() throws IOException {
     return segments.length == 0
         ? Optional.empty()
-        : new TimestampSearch(this).offsetOfMaxTimestamp();
+        : new TimestampSearch(this, decompressedMaxBytes).offsetOfMaxTimestamp();
   }
 
   @Override

@@ -45,13 +45,20 @@ public interface LogView {
   /** The aborted transactions that overlap the range, for read_committed consumers (KIP-98). */
   List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) throws IOException;
 
-  /** The first record by offset with at least this timestamp (KIP-79). */
+  /**
+   * The first record by offset with at least this timestamp (KIP-79).
+   *
+   * @throws milena.record.OversizedRecordException if the search meets such a record
+   */
   Optional<TimestampAndOffset> offsetForTimestamp(long timestampMs) throws IOException;
 
   /** The first record at or past an offset; empty if there is none. */
   Optional<TimestampAndOffset> firstFrom(long offset) throws IOException;
 
-  /** The first record with the largest timestamp (ListOffsets -3, KIP-734). */
+  /**
+   * The first record with the largest timestamp (ListOffsets -3, KIP-734). Fails as {@link
+   * #offsetForTimestamp}.
+   */
   Optional<TimestampAndOffset> offsetOfMaxTimestamp() throws IOException;
 
   /**

@@ -65,7 +65,8 @@ public final class PartitionLog implements Closeable {
           LeaderEpochs.EMPTY,
           new ProducerStates(),
           new RecentWrites(),
-          null);
+          null,
+          0);
 
   private final Path directory;
   private final TopicPartition name;
@@ -207,7 +208,8 @@ public final class PartitionLog implements Closeable {
         epochs.current(),
         producers,
         tail.recent(),
-        cipher);
+        cipher,
+        config.batches().decompressedMaxBytes());
   }
 
   public long logStartOffset() {

@@ -8,6 +8,7 @@ import milena.log.segment.DamagedLogException;
 import milena.log.segment.Segment;
 import milena.log.segment.SegmentFile;
 import milena.log.segment.SegmentIndexes;
+import milena.record.OversizedRecordException;
 import milena.record.RecordBatch;
 import milena.record.RecordScanner;
 import org.apache.kafka.common.InvalidRecordException;
@@ -19,8 +20,10 @@ import org.apache.kafka.common.InvalidRecordException;
 final class TimestampSearch {
   private final LogSnapshot log;
   private final Segment[] segments;
+  private final int decompressedMaxBytes;
 
-  TimestampSearch(LogSnapshot log) {
+  TimestampSearch(LogSnapshot log, int decompressedMaxBytes) {
+    this.decompressedMaxBytes = decompressedMaxBytes;
     this.log = log;
     this.segments = log.segments();
   }
@@ -118,9 +121,9 @@ final class TimestampSearch {
     }
   }
 
-  private static long largestIn(RecordBatch batch, long fromOffset) {
+  private long largestIn(RecordBatch batch, long fromOffset) {
     long largestMs = -1;
-    try (RecordScanner records = RecordScanner.of(batch)) {
+    try (RecordScanner records = scan(batch)) {
       while (records.next()) {
         if (records.offset() >= fromOffset) {
           largestMs = Math.max(largestMs, records.timestampMs());
@@ -147,7 +150,7 @@ final class TimestampSearch {
           continue;
         }
         int epoch = header.partitionLeaderEpoch();
-        try (RecordScanner records = RecordScanner.of(log.cipher().decrypt(headers.readWhole()))) {
+        try (RecordScanner records = scan(log.cipher().decrypt(headers.readWhole()))) {
           while (records.next()) {
             if (records.timestampMs() >= timestampMs && records.offset() >= fromOffset) {
               return Optional.of(
@@ -161,6 +164,11 @@ final class TimestampSearch {
     } catch (InvalidRecordException e) {
       throw damaged(i, e);
     }
+  }
+
+  private RecordScanner scan(RecordBatch batch) {
+    return RecordScanner.of(batch)
+        .limit(batch.isCompressed() ? decompressedMaxBytes : Integer.MAX_VALUE);
   }
 
   private BatchHeaders headersFrom(SegmentFile file, int i, long offset) throws IOException {
@@ -177,6 +185,9 @@ final class TimestampSearch {
   }
 
   private DamagedLogException damaged(int i, InvalidRecordException e) {
+    if (e instanceof OversizedRecordException) {
+      throw e;
+    }
     return new DamagedLogException("in " + segments[i] + ": " + e.getMessage());
   }
 }

@@ -232,7 +232,7 @@ public final class BatchValidator implements AutoCloseable {
     consecutive = true;
     invalid = null;
     invalidError = Errors.INVALID_RECORD;
-    walk.start(batch);
+    walk.start(batch).limit(recordBytesMax(batch, config.batches()));
     for (int i = 0; walk.next(); i++) {
       long timestamp = walk.timestampMs();
       if (config.compaction().enabled() && !walk.hasKey()) {
@@ -262,6 +262,14 @@ public final class BatchValidator implements AutoCloseable {
             : "Records were refused, the first because: " + invalid.get(0).message();
     Flaw flaw = hasKeys ? null : Flaw.MISSING_KEY;
     return new Outcome(invalidError, flaw, message, invalid, null, 0, -1, -1);
+  }
+
+  /** The limit also holds where the topic compresses, or one record could stop its compaction. */
+  private static int recordBytesMax(RecordBatch batch, LogConfig.Batches config) {
+    boolean compresses =
+        config.compression().isPresent()
+            && config.compression().get().type() != CompressionType.NONE;
+    return batch.isCompressed() || compresses ? config.decompressedMaxBytes() : Integer.MAX_VALUE;
   }
 
   private static boolean isOutOfRange(long timestamp, LogConfig config, long nowMs) {

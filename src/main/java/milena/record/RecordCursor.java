@@ -58,6 +58,7 @@ public final class RecordCursor implements AutoCloseable {
   private long fixedTimestamp;
   private boolean timestampFixed;
   private int recordsLeft;
+  private int expandedBytesMax = Integer.MAX_VALUE;
 
   /** Without compression, all remaining records; with it, the current record. */
   private ByteBuffer body;
@@ -86,6 +87,14 @@ public final class RecordCursor implements AutoCloseable {
     if (batch.isCompressed() && recordsLeft != 0) {
       expanded = decompression.open(batch);
     }
+    return this;
+  }
+
+  /**
+   * Makes {@link #next} throw {@link OversizedRecordException} before it unpacks a larger record.
+   */
+  public RecordCursor limitDecompressed(int bytes) {
+    expandedBytesMax = bytes;
     return this;
   }
 
@@ -182,6 +191,8 @@ public final class RecordCursor implements AutoCloseable {
       int size = readExpandedInt();
       if (size < 0) {
         throw new InvalidRecordException("A record can't have the size " + size);
+      } else if (size > expandedBytesMax) {
+        throw new OversizedRecordException(size, expandedBytesMax);
       }
       requireRoomFor(size);
       int have = 0;

@@ -31,6 +31,7 @@ public final class RecordScanner implements AutoCloseable {
   private long baseTimestampMs;
   private boolean hasAppendTime;
   private int recordsLeft;
+  private int recordBytesMax = Integer.MAX_VALUE;
   private long timestampDelta;
   private int offsetDelta;
   private int keySize;
@@ -70,6 +71,12 @@ public final class RecordScanner implements AutoCloseable {
     return this;
   }
 
+  /** Makes {@link #next} throw {@link OversizedRecordException} before it reads a larger record. */
+  public RecordScanner limit(int bytes) {
+    recordBytesMax = bytes;
+    return this;
+  }
+
   /** Moves to the next record; false after as many as the batch's header says. */
   public boolean next() {
     if (recordsLeft <= 0) {
@@ -79,6 +86,8 @@ public final class RecordScanner implements AutoCloseable {
     int size = varint();
     if (size < 0) {
       throw new InvalidRecordException("A record has the negative size " + size);
+    } else if (size > recordBytesMax) {
+      throw new OversizedRecordException(size, recordBytesMax);
     }
     long from = consumed();
     read(); // attributes, of which none is in use

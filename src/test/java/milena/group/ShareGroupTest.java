@@ -50,7 +50,8 @@ public class ShareGroupTest extends JUnitSuite {
     ShareResponse.Heartbeat joined = join("a", "t");
     assertEquals(1, joined.epoch());
     assertEquals(Set.of(), joined.assignment());
-    assertEquals(new Initialization(1, partitions("t", 0, 1, 2, 3)), joined.initialization());
+    assertEquals(
+        new Initialization(1, partitions("t", 0, 1, 2, 3), Set.of()), joined.initialization());
     // The share coordinator has not answered yet.
     ShareResponse.Heartbeat waiting = live("a", 1);
     assertNull(waiting.assignment());
@@ -64,7 +65,8 @@ public class ShareGroupTest extends JUnitSuite {
     group.pass(25_000);
     live("a", 2);
     group.pass(6_000);
-    assertEquals(partitions("t", 2), live("a", 2).initialization().partitions());
+    assertEquals(
+        new Initialization(2, partitions("t", 2), Set.of()), live("a", 2).initialization());
   }
 
   @Test
@@ -74,9 +76,22 @@ public class ShareGroupTest extends JUnitSuite {
     live("a", 2);
     assertEquals("heartbeats store nothing", stored, group.journal().size());
     group.topics.with("t", 5);
-    assertEquals(partitions("t", 4), live("a", 2).initialization().partitions());
+    assertEquals(
+        new Initialization(3, partitions("t", 4), partitions("t", 4)),
+        live("a", 2).initialization());
     group.send(new StatesCreated(partitions("t", 4)));
     assertEquals(partitions("t", 0, 1, 2, 3, 4), live("a", 3).assignment());
+  }
+
+  @Test
+  public void aNewCoordinatorKnowsAddedPartitionsFromNewTopics() {
+    joinWithStates("a", "t");
+    group.restart();
+    group.topics.with("t", 5);
+    group.topics.with("other", 1);
+    Initialization asked = join("b", "t", "other").initialization();
+    assertEquals(2, asked.partitions().size());
+    assertEquals(partitions("t", 4), asked.added());
   }
 
   @Test
@@ -137,7 +152,8 @@ public class ShareGroupTest extends JUnitSuite {
     assertEquals(Errors.NON_EMPTY_GROUP, refusal(reset));
     assertEquals(Errors.NON_EMPTY_GROUP, refusal(new DeleteStates(null)));
     leave("a");
-    assertEquals(new Initialization(3, partitions("t", 1)), ask(reset, Initialization.class));
+    assertEquals(
+        new Initialization(3, partitions("t", 1), Set.of()), ask(reset, Initialization.class));
     group.send(new StatesCreated(partitions("t", 1)));
     assertEquals(partitions("t", 0, 1, 2, 3), join("a", "t").assignment());
   }
@@ -157,7 +173,8 @@ public class ShareGroupTest extends JUnitSuite {
   @Test
   public void offsetsCanBeSetBeforeTheFirstMember() {
     ResetOffsets reset = new ResetOffsets(partitions("t", 0));
-    assertEquals(new Initialization(1, partitions("t", 0)), ask(reset, Initialization.class));
+    assertEquals(
+        new Initialization(1, partitions("t", 0), Set.of()), ask(reset, Initialization.class));
     group.send(new StatesCreated(partitions("t", 0)));
     group.restart();
     ShareResponse.Heartbeat joined = join("a", "t");

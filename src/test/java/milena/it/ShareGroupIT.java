@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -60,6 +62,34 @@ public class ShareGroupIT extends JUnitSuite {
                 },
                 end));
     assertEquals("Both have worked", 2, busy.size());
+  }
+
+  /** The group begins with the latest records, as it does by default. */
+  @Test
+  public void theFirstRecordOfAnAddedPartitionIsDelivered() throws Exception {
+    String topic = kafka.topic("growing", 1);
+    try (var consumer = consumer(topic)) {
+      Await.until(
+          "the group reads the topic",
+          () ->
+              consumer.poll(Duration.ofMillis(100)).isEmpty()
+                  && !kafka
+                      .admin()
+                      .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                      .partitionsToOffsetInfo(group)
+                      .get()
+                      .isEmpty());
+    }
+    kafka.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
+    try (var producer = kafka.producer()) {
+      producer.send(new ProducerRecord<>(topic, 1, null, "2")).get();
+    }
+    try (var consumer = consumer(topic)) {
+      while (ends.isEmpty()) {
+        work(consumer);
+      }
+    }
+    assertEquals(Map.of(2, "accepted after 1 deliveries"), ends);
   }
 
   private void work(KafkaShareConsumer<String, String> consumer) {

@@ -4,6 +4,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -421,5 +422,26 @@ public class CompactionTest extends JUnitSuite {
     List<TestBatches.Read> all =
         new ArrayList<>(TestBatches.readAll(view, 0, view.logEndOffset(), 1 << 20));
     return all.get(all.size() - 1).offset();
+  }
+
+  @Test
+  public void aRecordThatUnpacksToTooMuchStopsCompactionUntilTheLimitIsRaised() throws Exception {
+    try (PartitionLog log = openNew(segmentPerBatch())) {
+      append(
+          log,
+          new BatchBuilder(Compression.gzip().build())
+              .append(NOW, TestBatches.bytes("k"), new byte[2000])
+              .build());
+      put(log, "k", "new");
+      put(log, "active", "");
+      log.reconfigure(
+          TestSettings.topic(
+              Map.of("cleanup.policy", "compact", "max.decompressed.message.bytes", 1000)));
+      IOException failure = Assert.assertThrows(IOException.class, () -> compact(log, NOW));
+      assertEquals("no damage", IOException.class, failure.getClass());
+      log.cleanup().cancelCompaction();
+      log.reconfigure(config(segmentPerBatch(), true));
+      assertTrue(compact(log, NOW));
+    }
   }
 }

@@ -119,6 +119,7 @@ final class LeaderRole extends ReplicaRole {
   @Override
   void onReconfigured() {
     state.onLimits(limits(), host.nowMs());
+    publish(); // searches by time take their limit from the view
   }
 
   @Override

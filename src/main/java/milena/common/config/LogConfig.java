@@ -101,10 +101,12 @@ public record LogConfig(
   /**
    * Which batches the log takes, and what it makes of them.
    *
+   * @param decompressedMaxBytes the size that one record of a compressed batch may unpack to
    * @param compression the codec to recompress to; empty for {@code compression.type=producer}
    */
   public record Batches(
       int maxBytes,
+      int decompressedMaxBytes,
       Optional<Compression> compression,
       TimestampType timestampType,
       long timestampBeforeMaxMs,
@@ -112,6 +114,7 @@ public record LogConfig(
     private static Batches of(Topic topic) {
       return new Batches(
           topic.integer("max.message.bytes"),
+          topic.integer("max.decompressed.message.bytes"),
           compression(topic),
           TimestampType.forName((String) topic.value("message.timestamp.type")),
           topic.wide("message.timestamp.before.max.ms"),

@@ -24,6 +24,9 @@ final class PartitionStates {
   /** When the share coordinator was last asked to create states, by topic. */
   private final Map<Uuid, Long> askedMs = new HashMap<>();
 
+  /** How many partitions a topic had when the group first needed it. Not stored. */
+  private final Map<Uuid, Integer> firstCounts = new HashMap<>();
+
   PartitionStates(ShareGroupState state, int retryMs) {
     this.state = state;
     this.retryMs = retryMs;
@@ -64,11 +67,32 @@ final class PartitionStates {
 
   /** Notes that states are being created. A partition keeps its former one until then. */
   Initialization initialize(Set<TopicIdPartition> partitions, Draft<?, ?> draft) {
+    Set<TopicIdPartition> added = new HashSet<>();
+    for (TopicIdPartition each : partitions) {
+      askedMs.put(each.topicId(), draft.turn().nowMs());
+      ShareTopic known = state.topics().get(each.topicId());
+      GroupTopic topic = draft.topics().find(each.topicId());
+      if (known != null && !known.isDeleting()) {
+        if (isAdded(each, known)) {
+          added.add(each);
+        }
+      } else if (topic != null) {
+        firstCounts.put(topic.id(), topic.partitions());
+      }
+    }
     if (!partitions.isEmpty()) {
-      partitions.forEach(each -> askedMs.put(each.topicId(), draft.turn().nowMs()));
       change(partitions, true, draft);
     }
-    return new Initialization(state.epoch(), partitions);
+    return new Initialization(state.epoch(), partitions, added);
+  }
+
+  /**
+   * A partition may also lack its state because the first try failed. A new coordinator can't tell,
+   * and takes it as added: the group may then get old records, but misses none.
+   */
+  private boolean isAdded(TopicIdPartition partition, ShareTopic known) {
+    Integer first = firstCounts.get(partition.topicId());
+    return first == null ? !known.initialized().isEmpty() : partition.partition() >= first;
   }
 
   /** Notes that these states exist, except for those that were given up meanwhile. */

@@ -91,7 +91,10 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
     if (request.epoch() == Heartbeat.LEAVES) {
       remove(List.of(id), draft);
       return new ShareResponse.Heartbeat(
-          Heartbeat.LEAVES, heartbeatIntervalMs(turn), null, new Initialization(0, Set.of()));
+          Heartbeat.LEAVES,
+          heartbeatIntervalMs(turn),
+          null,
+          new Initialization(0, Set.of(), Set.of()));
     }
     Set<TopicIdPartition> news = beat(request, draft);
     boolean isSettled = settledVersion == turn.topics().version();

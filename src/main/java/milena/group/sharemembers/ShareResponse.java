@@ -27,10 +27,15 @@ public sealed interface ShareResponse extends GroupResponse {
   /**
    * States that the share coordinator must create. The group gets the result as {@link
    * ShareRequest.StatesCreated}.
+   *
+   * @param added those of the partitions that their topic got while the group was reading it
    */
-  record Initialization(int stateEpoch, Set<TopicIdPartition> partitions) implements ShareResponse {
+  record Initialization(
+      int stateEpoch, Set<TopicIdPartition> partitions, Set<TopicIdPartition> added)
+      implements ShareResponse {
     public Initialization {
       partitions = Set.copyOf(partitions);
+      added = Set.copyOf(added);
     }
   }
 

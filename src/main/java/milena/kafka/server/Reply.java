@@ -2,11 +2,14 @@ package milena.kafka.server;
 
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import milena.common.MessageLimits;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiVersionsHandler;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RateLimitedLog;
+import milena.kafka.server.limits.LongLists;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -28,7 +31,9 @@ record Reply(short version, ApiMessage message) {
    */
   static Reply to(PendingRequest request, String connectionId, RateLimitedLog log) {
     if (request.failure() == null) {
-      return new Reply(request.version(), request.response());
+      return LongLists.areIn(request.response())
+          ? tooLong(request, connectionId, log)
+          : new Reply(request.version(), request.response());
     }
     Throwable failure = unwrap(request.failure());
     if (failure instanceof ConnectionClosing) {
@@ -49,6 +54,16 @@ record Reply(short version, ApiMessage message) {
       throw new ConnectionClosing("a request that expects no answer failed: " + reported);
     }
     return new Reply(request.version(), response);
+  }
+
+  /** A client that can't parse an answer would only ask again, and never learn why. */
+  private static Reply tooLong(PendingRequest request, String connectionId, RateLimitedLog log) {
+    String reason =
+        "The answer has a list of more than %d entries, which clients can't read. Ask for less."
+            .formatted(MessageLimits.LIST_ENTRIES_MAX);
+    log.warn("Refused {} of {}. {}", request.describe(), connectionId, reason);
+    return new Reply(
+        request.version(), errorResponse(request, new PolicyViolationException(reason)));
   }
 
   private static ApiMessage errorResponse(PendingRequest request, Throwable failure) {

@@ -3,6 +3,7 @@ package milena.log.compaction;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Map;
+import milena.common.config.LogConfig;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
@@ -38,13 +39,14 @@ final class BatchCompactor implements AutoCloseable {
       Map<Long, LastOfProducer> producers,
       long endOffset,
       long nowMs,
-      long deleteRetentionMs) {
+      LogConfig config) {
     this.lastOffsets = lastOffsets;
     this.transactions = transactions;
     this.producers = producers;
     this.endOffset = endOffset;
     this.nowMs = nowMs;
-    this.deleteRetentionMs = deleteRetentionMs;
+    this.deleteRetentionMs = config.compaction().deleteRetentionMs();
+    records.limitDecompressed(config.batches().decompressedMaxBytes());
   }
 
   /** The compacted batch; null if nothing of it stays. */

@@ -20,6 +20,7 @@ import milena.log.segment.LogCipher;
 import milena.log.segment.MissingKeyException;
 import milena.log.segment.Segment;
 import milena.log.segment.TransactionIndex;
+import milena.record.OversizedRecordException;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import org.apache.kafka.common.InvalidRecordException;
@@ -133,13 +134,7 @@ public final class Compaction {
       readKeys(lastOffsets);
       TransactionFilter transactions = new TransactionFilter(aborted);
       try (BatchCompactor compactor =
-          new BatchCompactor(
-              lastOffsets,
-              transactions,
-              producers,
-              cleanedUpTo,
-              nowMs,
-              config.compaction().deleteRetentionMs())) {
+          new BatchCompactor(lastOffsets, transactions, producers, cleanedUpTo, nowMs, config)) {
         for (Segment segment : segments) {
           if (segment.baseOffset() >= dirtyFrom) {
             segment.force(); // a record may only go once the one that replaces it is on disk
@@ -150,6 +145,8 @@ public final class Compaction {
         }
       }
       pace.accept(unpacedBytes);
+    } catch (OversizedRecordException e) {
+      throw new IOException(e.getMessage(), e); // no damage: a later try may have a higher limit
     } catch (InvalidRecordException e) {
       throw new DamagedLogException("in " + directory + ": " + e.getMessage());
     }
@@ -174,7 +171,8 @@ public final class Compaction {
     while (first > 0 && segments.get(first).baseOffset() > dirtyFrom) {
       first--;
     }
-    try (RecordCursor records = new RecordCursor()) {
+    try (RecordCursor records =
+        new RecordCursor().limitDecompressed(config.batches().decompressedMaxBytes())) {
       for (Segment segment : segments.subList(first, segments.size())) {
         BatchHeaders headers = BatchHeaders.forScan(segment.file().channel(), 0, segment.size());
         while (headers.next()) {

@@ -124,7 +124,11 @@ public final class ShareStateDecisions {
     return state.updates() >= updatesPerSnapshot
         ? snapshot(changed)
         : new Update(
-            update.snapshotEpoch(), leaderEpoch, startOffset, changed.finalCount(), batches);
+            update.snapshotEpoch(),
+            leaderEpoch,
+            changed.startOffset(),
+            changed.finalCount(),
+            batches);
   }
 
   private Snapshot snapshot(ShareState whole) {

@@ -27,6 +27,7 @@ import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestContext;
 import milena.kafka.server.limits.LargeAnswers;
 import milena.kafka.server.limits.Logins;
+import milena.kafka.server.limits.LongLists;
 import milena.kafka.server.wire.RequestReader;
 import milena.testing.FilledRequests;
 import milena.testing.FilledRequests.Filled;
@@ -48,11 +49,15 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.After;
 import org.junit.Assert;
@@ -175,6 +180,58 @@ public class RequestLimitsTest extends JUnitSuite {
         assertFalse(place.toString(), isServed(place.filled(4097, "x", i -> "n" + i)));
       }
     }
+  }
+
+  @Test
+  public void noListHasMoreThanAMillionEntriesWhateverTheHeap() {
+    ListGroupsRequestData request = new ListGroupsRequestData();
+    read(request.setStatesFilter(Collections.nCopies(1_000_000, "")));
+    request.setStatesFilter(Collections.nCopies(1_000_001, ""));
+    Assert.assertThrows(RequestReader.TooLarge.class, () -> read(request));
+    assertFalse(send(request).isOpen());
+    assertTrue(send(new ListGroupsRequestData()).isOpen());
+  }
+
+  @Test
+  public void entriesCountAlsoIfTheyCouldHaveTags() {
+    assertTrue(read(fetch(-1, 1000)).heapBytes() >= 1000 * 512);
+  }
+
+  private static RequestReader read(ApiMessage request) {
+    short version = request.highestSupportedVersion();
+    RequestReader reader =
+        new RequestReader(
+            MessageUtil.toByteBufferAccessor(request, version).buffer(), Long.MAX_VALUE);
+    ApiKeys.forId(request.apiKey()).messageType.newRequest().read(reader, version);
+    return reader;
+  }
+
+  @Test
+  public void anAnswerWithAListThatClientsCannotReadIsRefused() {
+    EmbeddedChannel client = send(new ListGroupsRequestData());
+    var groups = Collections.nCopies(1_000_001, new ListGroupsResponseData.ListedGroup());
+    answers.get(0).complete(new ListGroupsResponseData().setGroups(groups));
+    pass(0);
+    ListGroupsResponseData refusal = new ListGroupsResponseData();
+    ByteBuf out = client.readOutbound();
+    Frames.answer(out, ApiKeys.LIST_GROUPS, ApiKeys.LIST_GROUPS.latestVersion(false), refusal);
+    out.release();
+    assertEquals(Errors.POLICY_VIOLATION.code(), refusal.errorCode());
+    assertTrue(client.isOpen());
+  }
+
+  @Test
+  public void aLongListIsFoundAtAnyDepth() {
+    var topic = new ShareGroupHeartbeatResponseData.TopicPartitions();
+    var answer =
+        new ShareGroupHeartbeatResponseData()
+            .setAssignment(
+                new ShareGroupHeartbeatResponseData.Assignment()
+                    .setTopicPartitions(List.of(topic)));
+    topic.setPartitions(Collections.nCopies(1_000_000, 0));
+    assertFalse(LongLists.areIn(answer));
+    topic.setPartitions(Collections.nCopies(1_000_001, 0));
+    assertTrue(LongLists.areIn(answer));
   }
 
   @Test

@@ -38,6 +38,17 @@ public class ShareStateDecisionsTest extends JUnitSuite {
   }
 
   @Test
+  public void aWriteNeverMovesTheStartBackAndTheCountFollowsTheStart() {
+    ask(new Initialize(5, 0));
+    ask(new Write(5, 0, 0, List.of(batch(5, 9, ACKNOWLEDGED, 1))));
+    ask(new Write(5, 0, 8, List.of()));
+    assertEquals(new Summary(5, 0, 8, 2), ask(new ReadSummary()));
+    ask(new Write(5, 0, 2, List.of(batch(2, 3, ACKNOWLEDGED, 1))));
+    assertEquals(8, ((ShareStateEvent.Update) event).startOffset());
+    assertEquals(new Summary(5, 0, 8, 2), ask(new ReadSummary()));
+  }
+
+  @Test
   public void anEarlierLeaderIsFencedOnceALaterOneHasRead() {
     ask(new Initialize(5, 0));
     ask(new Read(2));

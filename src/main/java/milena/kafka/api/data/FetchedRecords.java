@@ -4,13 +4,22 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import milena.broker.partition.PartitionView;
+import milena.common.MessageLimits;
 import milena.log.LogSlice;
+import milena.record.RecordBatch;
 
 /**
  * Reads records within the bounds of one fetch. Old records are read only after {@link ReadAhead}
  * has loaded them into the page cache.
  */
 final class FetchedRecords {
+  /**
+   * An answer lists the aborted transactions of a partition's records. Each takes more than a
+   * batch's header there, so that the list stays as short as clients need it.
+   */
+  private static final int PARTITION_BYTES_MAX =
+      MessageLimits.LIST_ENTRIES_MAX * RecordBatch.HEADER_SIZE;
+
   /** Old records that were read, and the offset after them. */
   private record Old(ReadAhead.Piece piece, long nextOffset) {}
 
@@ -61,7 +70,7 @@ final class FetchedRecords {
   LogSlice read(FetchPosition position, PartitionView view, long end) throws IOException {
     long offset = position.fetchOffset();
     long left = Math.max(0, params.maxBytes() - bytes);
-    int room = (int) Math.min(position.maxBytes(), left);
+    int room = (int) Math.min(Math.min(position.maxBytes(), PARTITION_BYTES_MAX), left);
     if (offset >= end
         || full
         || room <= 0 && bytes > 0

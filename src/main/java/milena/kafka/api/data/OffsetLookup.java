@@ -6,6 +6,7 @@ import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.log.LogView.TimestampAndOffset;
 import milena.log.segment.OffsetOutOfLogException;
+import milena.record.OversizedRecordException;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -66,6 +67,8 @@ record OffsetLookup(
     } catch (OffsetOutOfLogException e) {
       // The segment was deleted during the lookup. The client retries this error.
       answer.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
+    } catch (OversizedRecordException e) {
+      answer.setErrorCode(Errors.INVALID_RECORD.code());
     } catch (IOException e) {
       answer.setErrorCode(readErrors.of(handle, view, e).code());
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import milena.common.ClientText;
+import milena.common.MessageLimits;
 import milena.kafka.server.limits.RequestBudget;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -133,13 +134,17 @@ public final class RequestReader extends ByteBufferAccessor {
     }
   }
 
-  /** The generated classes call this once for each list, right after they have read its length. */
+  /**
+   * The generated classes call this right after they have read a list's length. From Kafka 4.4 on,
+   * they also do for the number of tagged fields, which then counts as a list with one entry less.
+   */
   @Override
   public int remaining() {
     int remaining = super.remaining();
-    if (lastCount <= remaining) { // or else the request is malformed
-      if (lastCount > KEYED_ENTRIES_MAX && KEYED.contains(api)) {
-        throw new TooLarge("it has a list of more than " + KEYED_ENTRIES_MAX + " entries");
+    if (lastCount > 0 && lastCount <= remaining) { // a longer list is malformed
+      int most = KEYED.contains(api) ? KEYED_ENTRIES_MAX : MessageLimits.LIST_ENTRIES_MAX;
+      if (lastCount > most) {
+        throw new TooLarge("it has a list of more than " + most + " entries");
       }
       count(lastCount * (ENTRY_BYTES + (long) COPIES_PER_ENTRY * longestChars));
     }
@@ -181,6 +186,9 @@ public final class RequestReader extends ByteBufferAccessor {
 
   @Override
   public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> read, int tag, int size) {
+    if (read != null && read.size() >= MessageLimits.TAGGED_FIELDS_MAX) {
+      throw new TooLarge("it has more than " + MessageLimits.TAGGED_FIELDS_MAX + " tagged fields");
+    }
     count(ENTRY_BYTES);
     return super.readUnknownTaggedField(read, tag, size);
   }

@@ -66,14 +66,21 @@ record ShareGroupHeartbeatHandler(
         "A member that joins must have SubscribedTopicNames.");
   }
 
-  /** The group asks again after a while for what can't be created now. */
+  /**
+   * Added partitions begin at their first record, since all their records are new to the group. The
+   * group asks again after a while for what can't be created now.
+   */
   private void initialize(String groupId, Initialization wanted) {
     if (!wanted.partitions().isEmpty()) {
       states.create(
           groupId,
           wanted.stateEpoch(),
           wanted.partitions().stream()
-              .collect(toMap(each -> each, each -> ShareStateRequest.NO_START_OFFSET)));
+              .collect(
+                  toMap(
+                      each -> each,
+                      each ->
+                          wanted.added().contains(each) ? 0 : ShareStateRequest.NO_START_OFFSET)));
     }
   }
 

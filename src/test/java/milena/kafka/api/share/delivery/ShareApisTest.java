@@ -36,6 +36,7 @@ import milena.share.delivery.Acknowledgement.Type;
 import milena.share.delivery.ShareSettings;
 import milena.share.state.SharePartitionKey;
 import milena.testing.ShownMetrics;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
@@ -500,6 +501,24 @@ public class ShareApisTest extends JUnitSuite {
     assertFails(Errors.SHARE_SESSION_LIMIT_REACHED, () -> a.send(request, any -> true));
     a.epoch = 1;
     assertFails(Errors.SHARE_SESSION_NOT_FOUND, () -> a.ask(0));
+  }
+
+  @Test
+  public void aDeletedTopicFailsAlone() throws Exception {
+    append(1);
+    Consumer a = new Consumer("a");
+    ShareFetchRequestData request = a.request(WAIT_MS);
+    FetchTopic deleted = new FetchTopic().setTopicId(Uuid.randomUuid());
+    deleted.partitions().add(new FetchPartition());
+    request.topics().add(deleted);
+    ShareFetchAnswer answer = a.send(request, any -> true).get(WAIT_MS, TimeUnit.MILLISECONDS);
+    answers.add(answer);
+    assertEquals(Errors.NONE.code(), answer.errorCode());
+    assertEquals(
+        Errors.UNKNOWN_TOPIC_ID.code(),
+        answer.responses().find(deleted.topicId()).partitions().get(0).errorCode());
+    assertEquals(
+        1, answer.responses().find(topics.id("t")).partitions().get(0).acquiredRecords().size());
   }
 
   @Test
