@@ -119,6 +119,12 @@ export const group = {
           h('p', {}, text, to && [' ', h('a', { href: link(...to.address) }, to.label)]),
         ),
       ),
+      data.lostLetters > 0 &&
+        h(
+          'div',
+          { class: 'notice warn' },
+          h('p', {}, `${count(data.lostLetters, 'dead letter')} lost. The brokers' logs say why.`),
+        ),
       app.session.write &&
         data.type !== 'share' && // it commits no positions
         h('div', { class: 'tools' }, reset(data)),

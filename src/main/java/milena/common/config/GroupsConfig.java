@@ -96,13 +96,22 @@ public record GroupsConfig(
    *
    * @param initializeRetryMs after which a state is created again that may be missing
    * @param sessionsMax how many consumers a broker serves
+   * @param createsDeadLetterTopics whether a group's dead-letter topic is created if it is missing
+   * @param deadLetterPrefix with which the names of such topics must begin
    */
-  public record ShareConfig(int maxSize, int initializeRetryMs, int sessionsMax) {
+  public record ShareConfig(
+      int maxSize,
+      int initializeRetryMs,
+      int sessionsMax,
+      boolean createsDeadLetterTopics,
+      String deadLetterPrefix) {
     static ShareConfig of(ConfigLayers layers) {
       return new ShareConfig(
           layers.integer("group.share.max.size"),
           layers.integer("group.share.initialize.retry.interval.ms"),
-          layers.integer("group.share.max.share.sessions"));
+          layers.integer("group.share.max.share.sessions"),
+          layers.flag("errors.deadletterqueue.auto.create.topics.enable"),
+          layers.text("errors.deadletterqueue.topic.name.prefix"));
     }
   }
 

@@ -15,6 +15,7 @@ import milena.kafka.api.RequestSender;
 import milena.kafka.api.admin.cluster.EncryptionQuestion;
 import milena.kafka.lag.ClusterOffsets;
 import milena.kafka.lag.GroupSurvey;
+import milena.kafka.lag.LostLetters;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
@@ -110,6 +111,11 @@ final class Asking {
   /** Asks the cluster about groups, in the same way. */
   static GroupSurvey groups(ClusterAccess cluster) {
     return new GroupSurvey(impatient(cluster), offsets(cluster));
+  }
+
+  /** How many dead letters of a share group the brokers that answer have given up. */
+  static long lostLetters(ClusterAccess cluster, String group) {
+    return one(LostLetters.of(group, live(cluster.image()), impatient(cluster)));
   }
 
   private static RequestSender impatient(ClusterAccess cluster) {

@@ -22,6 +22,7 @@ import org.apache.kafka.common.internals.Topic;
  *
  * @param nowMs when this was so; a page compares answers to tell how fast members read
  * @param lag records to read on all partitions
+ * @param lostLetters the dead letters of a share group that the running brokers have given up
  */
 record GroupPage(
     String name,
@@ -31,6 +32,7 @@ record GroupPage(
     int coordinator,
     long nowMs,
     long lag,
+    long lostLetters,
     List<Member> members,
     List<Slow> slow,
     Rows<Row> rows) {
@@ -111,6 +113,7 @@ record GroupPage(
         coordinator,
         nowMs,
         lag.records(),
+        lag.group().isShared() ? Asking.lostLetters(cluster, name) : 0,
         group.members().stream().map(GroupPage::member).toList(),
         slow,
         page.with(

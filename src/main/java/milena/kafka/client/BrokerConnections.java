@@ -77,7 +77,16 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
     return connect(endpoint);
   }
 
+  /** The client id of this broker's requests, unless they have one of their own. */
+  String clientId() {
+    return clientId;
+  }
+
   BrokerConnection connect(Endpoint endpoint) {
+    return connect(endpoint, clientId);
+  }
+
+  BrokerConnection connect(Endpoint endpoint, String clientId) {
     Bootstrap bootstrap = bootstrap(group(), connectTimeoutMs);
     if (receiveBufferBytes > 0) {
       bootstrap.option(ChannelOption.SO_RCVBUF, receiveBufferBytes);

@@ -19,12 +19,20 @@ public final class BrokerRequests implements RequestSender {
   private final BrokerConnections connections;
   private final ImageSource images;
   private final String listener;
+  private final String clientId;
   private final Map<Integer, BrokerConnection> open = new HashMap<>();
 
   /**
    * @param listener the name of the inter-broker listener
    */
   public BrokerRequests(BrokerConnections connections, ImageSource images, String listener) {
+    this(connections, images, listener, connections.clientId());
+  }
+
+  /** The same under a client id of its own, for which operators can set quotas. */
+  public BrokerRequests(
+      BrokerConnections connections, ImageSource images, String listener, String clientId) {
+    this.clientId = clientId;
     this.connections = connections;
     this.images = images;
     this.listener = listener;
@@ -52,7 +60,7 @@ public final class BrokerRequests implements RequestSender {
       if (!isReachable(broker)) {
         throw new IOException("Broker " + brokerId + " is down");
       }
-      connection = connections.connect(broker.listeners().get(listener));
+      connection = connections.connect(broker.listeners().get(listener), clientId);
       open.put(brokerId, connection);
     }
     return connection;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,6 +42,7 @@ import milena.node.plugins.NodeTelemetry;
 import milena.node.plugins.QuotaPlugin;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
@@ -160,7 +162,7 @@ public final class BrokerNetwork {
     ownPrincipal().ifPresent(self -> authorizer.requireReplication(core.images().current(), self));
     started = authorizer.start(core, advertised, config.listeners().interBroker());
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
-    apis = wiring.table(telemetry, new ServerCertificates(server()));
+    apis = wiring.table(telemetry, new ServerCertificates(server()), this::askSelf);
     wiring.startActors();
     ApiRegistry forClients =
         filter.apply(apis.forClients().as(Addressee.broker(config.nodeId(), core.images())), parts);
@@ -170,6 +172,13 @@ public final class BrokerNetwork {
     open.complete(forClients);
     DynamicListeners.follow(server(), parts, images);
     return localBroker(parts);
+  }
+
+  /** Serves a request of this broker to itself, without network and permissions. */
+  private CompletionStage<ApiMessage> askSelf(int nodeId, ApiMessage request, short version) {
+    return connection("broker-" + nodeId, Requester.anonymous(InetAddress.getLoopbackAddress()))
+        .send(apis.unchecked()::find, "broker-" + nodeId, version, request)
+        .thenApply(answer -> answer);
   }
 
   private LocalBroker localBroker(BrokerParts parts) {

@@ -27,6 +27,9 @@ import milena.kafka.api.group.GroupWiring;
 import milena.kafka.api.share.delivery.ShareWiring;
 import milena.kafka.api.share.group.GroupStates;
 import milena.kafka.api.share.group.ShareGroupWiring;
+import milena.kafka.api.share.letters.LetterCounters;
+import milena.kafka.api.share.letters.LetterSender;
+import milena.kafka.api.share.letters.LetterTopics;
 import milena.kafka.api.share.state.ShareStateClient;
 import milena.kafka.api.share.state.ShareStateWiring;
 import milena.kafka.api.streams.StreamsWiring;
@@ -53,6 +56,7 @@ import milena.node.actors.NodeCore;
 import milena.node.logging.LogbackLevels;
 import milena.node.plugins.NodeTelemetry;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /** Joins the APIs of all subjects for a broker's listeners, and makes what several subjects use. */
@@ -66,6 +70,7 @@ public final class BrokerWiring {
   private final NodeCore core;
   private final ApiParts parts;
   private final BrokerConnections connections;
+  private final ProducerIdStock ids;
   private final TransactionAccess transactions;
   private final WriteTxnMarkersHandler markers;
 
@@ -77,7 +82,7 @@ public final class BrokerWiring {
     this.core = node.core();
     this.connections = connections;
     this.parts = core.apiParts(node.registry(), authorizer, core.forRequests());
-    ProducerIdStock ids =
+    this.ids =
         new ProducerIdStock(
             core.controller(), parts.scheduler(), parts.nodeId(), node.registration()::epoch);
     this.transactions = new TransactionAccess(node.coordinators().transactions(), ids::take);
@@ -104,8 +109,12 @@ public final class BrokerWiring {
     return keys;
   }
 
-  /** Makes the handlers, once. */
-  ApiTable table(NodeTelemetry telemetry, Certificates certificates) {
+  /**
+   * Makes the handlers, once.
+   *
+   * @param self serves requests with these handlers, without network and permissions
+   */
+  ApiTable table(NodeTelemetry telemetry, Certificates certificates, RequestSender self) {
     CoordinatorActors coordinators = node.coordinators();
     GroupCoordinators groups = coordinators.groups();
     GroupProtocols protocols =
@@ -121,6 +130,12 @@ public final class BrokerWiring {
             coordinators.shareStates(),
             Stream.generate(this::brokers).limit(SHARE_STATE_CONNECTIONS).toList());
     GroupStates groupStates = new GroupStates(groups, states);
+    LetterCounters letterCounts = new LetterCounters(Time.SYSTEM::hiResClockMs);
+    core.metrics().add(letterCounts);
+    LetterTopics letterTopics =
+        new LetterTopics(parts.nodeId(), parts.images(), parts.settings(), forLetters(self));
+    LetterSender letters =
+        new LetterSender(letterTopics, forLetters(self), ids::take, readAhead, letterCounts);
     FindCoordinatorHandler findCoordinator =
         new FindCoordinatorHandler(
             parts.images(),
@@ -147,8 +162,9 @@ public final class BrokerWiring {
                 groupStates::deleteAll),
             GroupWiring.ofOffsets(parts, groups, verifier),
             StreamsWiring.apis(parts, groups, protocols),
-            ShareGroupWiring.apis(parts, groups, protocols, groupStates, brokers()),
-            ShareWiring.apis(parts, protocols, states, readAhead, core.metrics()),
+            ShareGroupWiring.apis(
+                parts, groups, protocols, groupStates, brokers(), letterCounts::lostOf),
+            ShareWiring.apis(parts, protocols, states, letters, readAhead, core.metrics()),
             ShareStateWiring.apis(states),
             UserWiring.apis(parts),
             LoginWiring.apis(),
@@ -190,6 +206,22 @@ public final class BrokerWiring {
   private CoordinatorTopic coordinatorTopic(NewTopic topic) {
     return new CoordinatorTopic(
         topic, parts.controller(), parts.waits(), TopicWiring.readiness(parts));
+  }
+
+  /**
+   * Sends dead letters as the broker's user. With access rules, even those for this broker pass its
+   * listener, so that the rules see the same user and address wherever a partition's leader is.
+   */
+  private RequestSender forLetters(RequestSender self) {
+    RequestSender others =
+        new BrokerRequests(
+            connections,
+            parts.images(),
+            parts.config().listeners().interBroker(),
+            "ShareGroupDLQManager-client-" + parts.nodeId());
+    return (broker, request, version) ->
+        (broker == parts.nodeId() && parts.authorizer().isEmpty() ? self : others)
+            .send(broker, request, version);
   }
 
   /** Each use has connections of its own: markers wait for followers, verifications must not. */

@@ -71,12 +71,10 @@ final class Acquisition {
     return offset;
   }
 
-  /** Archives records that consumers can't see. It isn't stored: the next leader sees it, too. */
   private void hide(long first, long last) {
     for (Run run : runs.exactly(Math.max(first, runs.start()), Math.min(last, runs.end() - 1))) {
       if (run.isAvailable()) {
-        run.state = DeliveryState.ARCHIVED;
-        run.changed = false;
+        run.hide();
       }
     }
   }

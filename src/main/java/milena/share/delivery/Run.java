@@ -29,6 +29,12 @@ final class Run {
   /** Whether an unfinished write has the state from before {@link #changed}. */
   boolean writing;
 
+  /** Whether the consumer's last word was to reject the records. */
+  boolean isRejected;
+
+  /** Whether archiving records have had their write, so that their dead letters may be sent. */
+  boolean isLetterDue;
+
   Run(long first, long last) {
     this.first = first;
     this.last = last;
@@ -46,6 +52,8 @@ final class Run {
     rest.unlocked = unlocked;
     rest.changed = changed;
     rest.writing = writing;
+    rest.isRejected = isRejected;
+    rest.isLetterDue = isLetterDue;
     last = offset - 1;
     return rest;
   }
@@ -56,8 +64,16 @@ final class Run {
     return (alike || isDone())
         && state != DeliveryState.ACQUIRED
         && state == following.state
+        && isLetterDue == following.isLetterDue
+        && (state != DeliveryState.ARCHIVING || isRejected == following.isRejected)
         && changed == following.changed
         && writing == following.writing;
+  }
+
+  /** Archives records that consumers can't see. It isn't stored: the next leader sees it, too. */
+  void hide() {
+    state = DeliveryState.ARCHIVED;
+    changed = false;
   }
 
   long size() {
@@ -70,6 +86,11 @@ final class Run {
 
   boolean isAcquired() {
     return state == DeliveryState.ACQUIRED;
+  }
+
+  /** Whether the records have a dead letter to come, or will once their state is stored. */
+  boolean isArchiving() {
+    return state == DeliveryState.ARCHIVING || next == DeliveryState.ARCHIVING;
   }
 
   /** Whether the start offset may move past the run. */

@@ -18,13 +18,17 @@ import org.apache.kafka.common.protocol.Errors;
  * <pre>
  *   available --> acquired --> acknowledged
  *       ^            |  |
- *       +------------+  +----> archived
+ *       |            |  +----> (archiving -->) archived
+ *       +------------+
  *   (released, or its lock has ended, and not delivered too often)
  * </pre>
  *
  * An acknowledgement counts when it is stored; until then its records stay acquired. The end of a
  * lock counts at once. Changes gather until the caller takes them with {@link #write}, and reports
  * the outcome with {@link #written}. There is one write at a time.
+ *
+ * <p>In a group with dead letters, records are archiving until their letters are written. That
+ * state is stored first, so that the next leader sends the letters if this one doesn't.
  */
 public final class SharePartition {
   private final int stateEpoch;
@@ -38,6 +42,12 @@ public final class SharePartition {
 
   /** The same once the unfinished write has succeeded. */
   private long writtenStart;
+
+  /** Where the log began when it was last looked at. */
+  private long logStart;
+
+  /** The number of offsets whose dead letters are due. */
+  private long lettersDue;
 
   /**
    * Begins with what earlier leaders have stored. What they had delivered without an answer is
@@ -70,6 +80,8 @@ public final class SharePartition {
     run.state = batch.state();
     run.deliveries = batch.deliveryCount();
     run.batchSize = run.size();
+    run.isRejected = run.deliveries < settings.deliveriesMax(); // the cause isn't stored
+    noteLetters(run);
   }
 
   /** Follows the group's settings from now on. */
@@ -116,9 +128,22 @@ public final class SharePartition {
     return runs.all().size();
   }
 
-  /** The log begins here now: earlier records are gone. */
+  /** The log begins here now: earlier records are gone, but letters that are owed for them stay. */
   public void logStartsAt(long offset) {
-    runs.startAt(offset);
+    logStart = offset;
+    if (offset <= runs.start()) {
+      return;
+    }
+    if (offset > runs.end()) {
+      runs.add(offset - 1);
+    }
+    for (Run run : runs.exactly(runs.start(), offset - 1)) {
+      if (run.first == runs.start() && !run.isArchiving()) {
+        runs.startAt(run.last + 1);
+      } else if (run.isAvailable()) {
+        run.hide();
+      }
+    }
     runs.tidy();
   }
 
@@ -185,8 +210,10 @@ public final class SharePartition {
       case Type.RENEW -> run.lockEndMs = nowMs + settings.lockMs();
       case Type.ACCEPT -> answer(run, DeliveryState.ACKNOWLEDGED);
       case Type.RELEASE -> answer(run, afterFailure(run));
+      case Type.REJECT -> answer(run, givenUp(run));
       default -> answer(run, DeliveryState.ARCHIVED);
     }
+    run.isRejected = type == Type.REJECT;
   }
 
   private static void answer(Run run, DeliveryState next) {
@@ -195,9 +222,13 @@ public final class SharePartition {
   }
 
   private DeliveryState afterFailure(Run run) {
-    return run.deliveries >= settings.deliveriesMax()
-        ? DeliveryState.ARCHIVED
-        : DeliveryState.AVAILABLE;
+    return run.deliveries >= settings.deliveriesMax() ? givenUp(run) : DeliveryState.AVAILABLE;
+  }
+
+  private DeliveryState givenUp(Run run) {
+    return settings.hasDeadLetters() && run.last >= logStart
+        ? DeliveryState.ARCHIVING
+        : DeliveryState.ARCHIVED;
   }
 
   // Locks -----------------------------------------------------------------------------------
@@ -244,6 +275,45 @@ public final class SharePartition {
     run.state = afterFailure(run);
     run.changed = true;
     run.unlocked = false;
+    run.isRejected = false;
+  }
+
+  // Dead letters ----------------------------------------------------------------------------
+
+  private void noteLetters(Run run) {
+    if (run.state == DeliveryState.ARCHIVING && !run.isLetterDue) {
+      run.isLetterDue = true;
+      lettersDue += run.size();
+    }
+  }
+
+  /** The records that wait for their dead letters, in order, until they are archived. */
+  public List<DeadRecords> lettersDue() {
+    return lettersDue == 0
+        ? List.of()
+        : runs.all().stream()
+            .filter(run -> run.isLetterDue)
+            .map(run -> new DeadRecords(run.first, run.last, run.deliveries, run.isRejected))
+            .toList();
+  }
+
+  public boolean hasLettersDue() {
+    return lettersDue > 0;
+  }
+
+  /** Whether letters that are due take half of the partition's locks. */
+  public boolean isCrowdedByLetters() {
+    return 2 * lettersDue >= settings.locksMax();
+  }
+
+  /** Archives records whose letters were due, and are now written or given up. */
+  public void archive(DeadRecords records) {
+    for (Run run : runs.exactly(records.first(), records.last())) {
+      run.state = DeliveryState.ARCHIVED;
+      run.isLetterDue = false;
+      run.changed = true;
+    }
+    lettersDue -= records.size();
   }
 
   // Storing ---------------------------------------------------------------------------------
@@ -305,9 +375,11 @@ public final class SharePartition {
     run.next = null;
     if (next == null) {
       run.changed = !succeeded;
+      noteLetters(run); // the end of a lock counts even if it isn't stored
     } else if (succeeded) {
       run.state = next;
       run.unlocked = false;
+      noteLetters(run);
     } else if (run.unlocked) {
       free(run);
     }

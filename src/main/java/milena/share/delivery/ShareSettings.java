@@ -11,6 +11,7 @@ import milena.common.config.FirstOffset;
  *     delivered
  * @param committedOnly whether open and aborted transactions are hidden ({@code read_committed})
  * @param mayRenew whether consumers may renew locks
+ * @param hasDeadLetters whether a record that is rejected or delivered too often gets a dead letter
  */
 public record ShareSettings(
     int lockMs,
@@ -18,4 +19,5 @@ public record ShareSettings(
     int locksMax,
     boolean committedOnly,
     boolean mayRenew,
-    FirstOffset firstOffset) {}
+    FirstOffset firstOffset,
+    boolean hasDeadLetters) {}

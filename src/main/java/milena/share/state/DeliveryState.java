@@ -8,6 +8,8 @@ public enum DeliveryState {
   ACQUIRED(1),
   /** A consumer has accepted it. */
   ACKNOWLEDGED(2),
+  /** It is archived once its dead letter is written. Stored only with {@code share.version} 2. */
+  ARCHIVING(3),
   /** Nobody gets it any more, since it was rejected or delivered too often. */
   ARCHIVED(4);
 
@@ -22,7 +24,7 @@ public enum DeliveryState {
     return id;
   }
 
-  /** Whether the record is never delivered again. */
+  /** Whether nothing more happens to the record, so that the start offset may pass it. */
   public boolean isFinal() {
     return this == ACKNOWLEDGED || this == ARCHIVED;
   }

@@ -28,7 +28,8 @@ public class SharePartitionTest extends JUnitSuite {
   private long nowMs;
 
   private static ShareSettings settings(int deliveries, int locks) {
-    return new ShareSettings(LOCK_MS, deliveries, locks, false, true, FirstOffset.Edge.EARLIEST);
+    return new ShareSettings(
+        LOCK_MS, deliveries, locks, false, true, FirstOffset.Edge.EARLIEST, false);
   }
 
   private static SharePartition stored(long start, StateBatch... batches) {
@@ -204,7 +205,8 @@ public class SharePartitionTest extends JUnitSuite {
     assertEquals(0, partition.endLocks(nowMs));
     assertEquals(List.of(), fetch("b"));
     assertEquals(10, partition.endLocks(nowMs + 1));
-    partition.follow(new ShareSettings(LOCK_MS, 5, 2000, false, false, FirstOffset.Edge.LATEST));
+    partition.follow(
+        new ShareSettings(LOCK_MS, 5, 2000, false, false, FirstOffset.Edge.LATEST, false));
     fetch("b");
     assertEquals("Switched off", Errors.INVALID_RECORD_STATE, acknowledge("b", 0, 9, Type.RENEW));
   }

@@ -11,8 +11,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import milena.common.config.FirstOffset;
 import milena.share.delivery.Acknowledgement.Type;
+import milena.share.letters.Outbox;
+import milena.share.letters.Parcel;
+import milena.share.letters.Receipt;
 import milena.share.state.DeliveryState;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
@@ -25,7 +29,8 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * Random consumers, a random log, and leaders that change, beside a plain model that knows one
- * record at a time: no record has two owners, and each ends for a reason.
+ * record at a time: no record has two owners, each ends for a reason, and with dead letters none is
+ * given up without its letter.
  */
 public class ShareSimulationTest extends JUnitSuite {
   private static final int RUNS = 400;
@@ -39,7 +44,7 @@ public class ShareSimulationTest extends JUnitSuite {
   @Test
   public void everyRecordIsDeliveredAndEndsForAReason() {
     for (int run = 0; run < RUNS; run++) {
-      new World(new Random(seeds.seed() + run)).run();
+      new World(new Random(seeds.seed() + run), run % 2 == 0).run();
     }
   }
 
@@ -51,6 +56,9 @@ public class ShareSimulationTest extends JUnitSuite {
     private boolean isAnswered; // accepted or rejected, maybe without being stored
     private boolean isEnding; // by its last answer
     private boolean isOver; // and surely stored
+    private boolean mayEndWithoutLetter; // a consumer has accepted it, or called it a gap
+    private boolean wasRejected;
+    private int letters;
   }
 
   private static final class World {
@@ -66,7 +74,12 @@ public class ShareSimulationTest extends JUnitSuite {
     private long logEnd;
     private long nowMs;
 
-    World(Random random) {
+    private final boolean hasDeadLetters;
+    private Outbox outbox;
+    private Parcel parcel;
+
+    World(Random random, boolean hasDeadLetters) {
+      this.hasDeadLetters = hasDeadLetters;
       this.random = random;
       lead();
     }
@@ -79,7 +92,7 @@ public class ShareSimulationTest extends JUnitSuite {
     }
 
     private void step() {
-      switch (random.nextInt(10)) {
+      switch (random.nextInt(11)) {
         case 0 -> append();
         case 1, 2, 3 -> fetch("c" + random.nextInt(3), 1 + random.nextInt(30));
         case 4, 5 -> answer(random.nextInt(5));
@@ -89,6 +102,7 @@ public class ShareSimulationTest extends JUnitSuite {
         }
         case 7 -> beginWrite();
         case 8 -> endWrite(random.nextInt(4) > 0, random.nextBoolean());
+        case 9 -> moveLetters(random.nextInt(3) > 0, random.nextBoolean());
         default -> {
           if (random.nextInt(10) == 0) {
             lead();
@@ -162,6 +176,8 @@ public class ShareSimulationTest extends JUnitSuite {
         } else {
           record.isEnding = type != Type.RELEASE;
           record.isAnswered |= record.isEnding;
+          record.wasRejected |= type == Type.REJECT;
+          record.mayEndWithoutLetter |= type == Type.ACCEPT || type == Type.GAP;
           unwritten.add(offset);
         }
       }
@@ -212,6 +228,30 @@ public class ShareSimulationTest extends JUnitSuite {
       write = null;
     }
 
+    /** Sends a parcel, or ends the one that is under way with some of its letters. */
+    private void moveLetters(boolean succeeds, boolean isWrittenAnyway) {
+      if (parcel == null) {
+        parcel = outbox.next();
+        return;
+      }
+      long first = parcel.records().get(0).first();
+      long last = Math.min(parcel.lastOffset(), first + random.nextInt(20));
+      List<Known> sent =
+          parcel.records().stream()
+              .flatMapToLong(dead -> LongStream.rangeClosed(dead.first(), dead.last()))
+              .filter(offset -> offset <= last && records.containsKey(offset))
+              .mapToObj(records::get)
+              .toList();
+      for (Known record : sent) {
+        assertTrue(hasDeadLetters && (record.wasRejected || record.deliveries >= DELIVERIES_MAX));
+        record.letters += succeeds || isWrittenAnyway ? 1 : 0;
+      }
+      Errors error = succeeds ? Errors.NONE : Errors.REQUEST_TIMED_OUT;
+      Receipt receipt = new Receipt(error, "", last, sent.size(), 7);
+      assertEquals(List.of(), outbox.answered(receipt, nowMs).lost());
+      parcel = null;
+    }
+
     /** As the share coordinator does: the larger delivery count wins, then the later state. */
     private void store(ShareStateRequest.Write request) {
       storedStart = Math.max(storedStart, request.startOffset());
@@ -237,7 +277,15 @@ public class ShareSimulationTest extends JUnitSuite {
               1,
               0,
               new ShareSettings(
-                  LOCK_MS, DELIVERIES_MAX, LOCKS_MAX, true, true, FirstOffset.Edge.EARLIEST));
+                  LOCK_MS,
+                  DELIVERIES_MAX,
+                  LOCKS_MAX,
+                  true,
+                  true,
+                  FirstOffset.Edge.EARLIEST,
+                  hasDeadLetters));
+      outbox = new Outbox(partition);
+      parcel = null;
       records.values().forEach(record -> record.owner = null);
       inWrite.clear();
       unwritten.clear();
@@ -262,10 +310,12 @@ public class ShareSimulationTest extends JUnitSuite {
             if (records.containsKey(offset)) {
               records.get(offset).isEnding = true;
               records.get(offset).isAnswered = true;
+              records.get(offset).mayEndWithoutLetter = true;
               unwritten.add(offset);
             }
           }
         }
+        moveLetters(true, true);
         beginWrite();
         endWrite(true, true);
       }
@@ -276,6 +326,11 @@ public class ShareSimulationTest extends JUnitSuite {
               assertTrue(
                   offset + " was lost after " + record.deliveries + " deliveries",
                   record.isAnswered || record.deliveries >= DELIVERIES_MAX));
+      records.forEach(
+          (offset, record) ->
+              assertTrue(
+                  offset + " has no letter",
+                  !hasDeadLetters || record.mayEndWithoutLetter || record.letters > 0));
       assertTrue(stored.values().stream().noneMatch(one -> one.state() == DeliveryState.ACQUIRED));
     }
   }

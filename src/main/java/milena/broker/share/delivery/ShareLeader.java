@@ -21,6 +21,9 @@ import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.Demand;
 import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
+import milena.share.letters.Outbox;
+import milena.share.letters.Parcel;
+import milena.share.letters.Receipt;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
@@ -30,14 +33,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One share group's use of one partition, on the node that leads the partition. {@link
- * SharePartition} decides; this actor reads the log, stores changes, and answers.
+ * SharePartition} decides; this actor reads the log, stores changes, hands on dead letters, and
+ * answers.
  *
  * <pre>
  *   reading the stored state --> serving --> ended
  * </pre>
  *
  * It ends with the replica's leadership, when the share coordinator has heard of a newer leader or
- * state, and when the group's last consumer has gone. The next fetch starts another one.
+ * state, and when the group's last consumer has gone and no letter is due. The next fetch starts
+ * another one.
  */
 final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(ShareLeader.class);
@@ -61,12 +66,16 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   private record Written(ShareStateResponse answer) implements Command {}
 
+  private record Sent(Receipt receipt) implements Command {}
+
   /** Old records of a fetch are in the page cache. */
   private record InCache(Fetch fetch) implements Command {}
 
   private enum Signal implements Command {
     LOAD,
     LOCK_ENDS,
+    /** The pause after letters that failed is over. */
+    RESEND,
     /** The replica leads no longer, or in another epoch. */
     DEPOSED
   }
@@ -83,6 +92,8 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private final int leaderEpoch;
 
   private SharePartition state; // null until it has been read
+  private Outbox outbox; // likewise
+  private boolean isPausing;
 
   /** The replies to acknowledgements that are in the unfinished write, and to later ones. */
   private List<CompletableFuture<Errors>> inWrite = List.of();
@@ -148,8 +159,10 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
         .onMessage(Acknowledge.class, this::onAcknowledge)
         .onMessage(Release.class, this::onRelease)
         .onMessage(Written.class, this::onWritten)
+        .onMessage(Sent.class, this::onSent)
         .onMessage(Loaded.class, this::onLoaded)
         .onMessageEquals(Signal.LOCK_ENDS, this::onLockEnds)
+        .onMessageEquals(Signal.RESEND, this::onResend)
         .onMessageEquals(Signal.LOAD, this::load)
         .onMessageEquals(Signal.DEPOSED, () -> end(Errors.NOT_LEADER_OR_FOLLOWER))
         .onSignal(PostStop.class, this::onPostStop)
@@ -158,6 +171,15 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   private ShareSettings settings() {
     return setup.settings().apply(key.groupId());
+  }
+
+  /** Settings and the log's start count as they are when a record is given up. */
+  private void catchUp() {
+    ShareSettings settings = settings();
+    state.follow(settings);
+    if (settings.hasDeadLetters()) {
+      state.logStartsAt(replica.view().log().logStartOffset());
+    }
   }
 
   // The stored state ------------------------------------------------------------------------
@@ -181,6 +203,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private Behavior<Command> onLoaded(Loaded loaded) {
     if (loaded.state() instanceof ShareStateResponse.State stored) {
       state = new SharePartition(stored, leaderEpoch, loaded.firstOffset(), settings());
+      outbox = new Outbox(state);
       return next();
     }
     Errors error = error(loaded.state());
@@ -279,7 +302,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       command.reply().complete(Errors.INVALID_RECORD_STATE); // the last leader had delivered them
       return this;
     }
-    state.follow(settings());
+    catchUp();
     Errors error = state.acknowledge(command.member(), command.all(), setup.time().hiResClockMs());
     if (error != Errors.NONE) {
       command.reply().complete(error);
@@ -294,19 +317,53 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     if (state == null) {
       return this;
     }
+    catchUp();
     state.release(release.member());
     return next();
   }
 
   private Behavior<Command> onLockEnds() {
     timerMs = Long.MAX_VALUE;
+    catchUp();
     endedLocks += state.endLocks(setup.time().hiResClockMs());
     return next();
   }
 
+  // Dead letters ----------------------------------------------------------------------------
+
+  private void sendLetters() {
+    Parcel parcel = isPausing ? null : outbox.next();
+    if (parcel != null) {
+      setup.letters().send(key.groupId(), log, parcel).thenAccept(end -> self.tell(new Sent(end)));
+    }
+  }
+
+  private Behavior<Command> onSent(Sent sent) {
+    Outbox.Outcome outcome = outbox.answered(sent.receipt(), setup.time().hiResClockMs());
+    if (outcome.isLate()) {
+      setup.letters().late(key.groupId(), log.partition(), sent.receipt().reason());
+    }
+    if (!outcome.lost().isEmpty()) {
+      setup.letters().lost(key.groupId(), log.partition(), outcome.lost(), sent.receipt().reason());
+    }
+    isPausing = outcome.pauseMs() > 0;
+    if (isPausing) {
+      timers.startSingleTimer(Signal.RESEND, Duration.ofMillis(outcome.pauseMs()));
+    }
+    return next();
+  }
+
+  private Behavior<Command> onResend() {
+    isPausing = false;
+    return next();
+  }
+
+  // After each change -----------------------------------------------------------------------
+
   /** Does what follows from a change of the state. */
   private Behavior<Command> next() {
     write();
+    sendLetters();
     handle.publish(
         new ShareView(
             state.nextOffset(), state.isFull(), state.records(), state.batches(), endedLocks));
@@ -316,7 +373,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       long delayMs = Math.max(1, timerMs - setup.time().hiResClockMs());
       timers.startSingleTimer(Signal.LOCK_ENDS, Duration.ofMillis(delayMs));
     }
-    boolean isIdle = !state.isWriting() && lockEnd.isEmpty();
+    boolean isIdle = !state.isWriting() && lockEnd.isEmpty() && !state.hasLettersDue();
     return isUnused && isIdle && leaders.retire(key, handle) ? Behaviors.stopped() : this;
   }
 

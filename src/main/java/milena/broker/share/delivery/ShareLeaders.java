@@ -26,11 +26,16 @@ public final class ShareLeaders {
    *
    * @param states stores what must outlive the leader
    * @param settings the settings in force of a group
+   * @param letters takes the dead letters
    * @param disk runs blocking reads
    * @param time locks use its monotonic clock
    */
   public record Setup(
-      ShareStates states, Function<String, ShareSettings> settings, Executor disk, Time time) {}
+      ShareStates states,
+      Function<String, ShareSettings> settings,
+      DeadLetters letters,
+      Executor disk,
+      Time time) {}
 
   private final ActorSystem<?> system;
   final Setup setup;

@@ -9,16 +9,27 @@ import milena.common.config.FirstOffset;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.LogView.TimestampAndOffset;
+import milena.log.segment.DamagedLogException;
+import milena.record.RecordBatches;
 import milena.share.delivery.Acquired;
 import milena.share.delivery.Demand;
 import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
+import milena.share.letters.LetterBatch;
+import milena.share.letters.Parcel;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 
 /** The partition's log, as a share group reads it. */
-record ShareLog(PartitionHandle replica, Time time) {
+public record ShareLog(PartitionHandle replica, Time time) {
+  /** Records for dead letters are read in pieces of this size, or one batch. */
+  private static final int LETTER_READ_BYTES = 64 << 10;
+
+  public TopicPartition partition() {
+    return replica.view().name();
+  }
 
   /** Where a group begins that has never used the partition; blocks. */
   long firstOffset(ShareStateResponse read, ShareSettings settings) {
@@ -95,6 +106,45 @@ record ShareLog(PartitionHandle replica, Time time) {
       if (!isDelivered) {
         slice.close();
       }
+    }
+  }
+
+  /**
+   * Makes a batch of the parcel's first letters; blocks. Records that can't be read any more get
+   * letters without content.
+   *
+   * @throws IOException if the records can't be read now, as without their key
+   */
+  public LetterBatch letters(Parcel parcel, LetterBatch.Format format) throws IOException {
+    PartitionView view = replica.view();
+    LetterBatch letters = new LetterBatch(parcel, format, time.milliseconds());
+    letters.addBareUntil(view.log().logStartOffset());
+    while (!letters.isComplete()) {
+      long from = letters.nextOffset();
+      if (from >= view.log().logEndOffset()) {
+        letters.addBareUntil(Long.MAX_VALUE); // an unclean election has cut them off
+      } else if (from >= view.highWatermark()) {
+        throw new IOException("this leader doesn't know yet that their records are committed");
+      } else {
+        readInto(letters, view);
+      }
+    }
+    return letters;
+  }
+
+  private static void readInto(LetterBatch letters, PartitionView view) throws IOException {
+    long from = letters.nextOffset();
+    try (LogSlice slice = view.log().read(from, view.highWatermark(), LETTER_READ_BYTES, true)) {
+      if (slice.sizeInBytes() == 0) {
+        letters.skipTo(view.highWatermark());
+        return;
+      }
+      for (RecordBatches all = new RecordBatches().wrap(slice.readBatches()); all.next(); ) {
+        letters.take(all.batch(), slice.isEncrypted());
+      }
+      letters.addBareUntil(from + 1); // if the bytes are no batch
+    } catch (DamagedLogException e) {
+      letters.addBareUntil(from + 1);
     }
   }
 }

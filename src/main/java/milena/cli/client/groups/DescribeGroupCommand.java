@@ -1,5 +1,6 @@
 package milena.cli.client.groups;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,6 +10,7 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Json;
 import milena.cli.client.Positions;
+import milena.cli.client.Results;
 import milena.cli.client.Rows;
 import milena.cli.client.Topics;
 import milena.kafka.api.data.ReaderQuestion;
@@ -17,6 +19,7 @@ import milena.kafka.lag.GroupDescription;
 import milena.kafka.lag.GroupDescription.Member;
 import milena.kafka.lag.GroupLag;
 import milena.kafka.lag.GroupListing;
+import milena.kafka.lag.LostLetters;
 import milena.kafka.lag.PartitionLag;
 import milena.kafka.lag.Standing;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
@@ -52,8 +55,18 @@ final class DescribeGroupCommand extends ClientCommand {
         throw new CommandFailure(
             "GroupId %s is not a consumer group (%s).".formatted(group, described.protocol()));
       }
-      show(described, measured(brokers, described));
+      show(described, measured(brokers, described), lostLetters(brokers, described));
     }
+  }
+
+  private long lostLetters(BrokerQuestions brokers, GroupDescription described)
+      throws InterruptedException {
+    if (!described.listing().isShared()) {
+      return 0;
+    }
+    Collection<Node> all = Results.await(admin().describeCluster().nodes());
+    List<Integer> ids = all.stream().map(Node::id).toList();
+    return LostLetters.of(group, ids, brokers.to(all)).toCompletableFuture().join();
   }
 
   /** The first question makes the leaders measure, and the second gets the result. */
@@ -97,7 +110,7 @@ final class DescribeGroupCommand extends ClientCommand {
     return lag.only(each -> lag.reader(each) != null).questions();
   }
 
-  private void show(GroupDescription described, GroupLag lag) {
+  private void show(GroupDescription described, GroupLag lag, long lostLetters) {
     GroupListing listing = lag.group();
     String assignor =
         switch (listing.type()) {
@@ -112,14 +125,15 @@ final class DescribeGroupCommand extends ClientCommand {
         .forEach(
             (member, standing) -> standings.add(member.client(), member.host(), standing.text()));
     show(
-        "%s  %s, %d members, assignor %s, coordinator %d, lag %d"
+        "%s  %s, %d members, assignor %s, coordinator %d, lag %d%s"
             .formatted(
                 group,
                 listing.state(),
                 members,
                 assignor.isEmpty() ? "none" : assignor,
                 listing.coordinator(),
-                lag.records()),
+                lag.records(),
+                lostLetters == 0 ? "" : ", %d dead letters lost".formatted(lostLetters)),
         partitions,
         Json.object()
             .put("group", group)
@@ -128,6 +142,7 @@ final class DescribeGroupCommand extends ClientCommand {
             .put("coordinator", listing.coordinator())
             .put("members", members)
             .put("lag", lag.records())
+            .put("lostLetters", lostLetters)
             .putPOJO("partitions", partitions)
             .putPOJO("standings", standings));
     if (!json && !standings.isEmpty()) {

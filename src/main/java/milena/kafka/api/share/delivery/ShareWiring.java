@@ -3,6 +3,7 @@ package milena.kafka.api.share.delivery;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import milena.broker.share.delivery.DeadLetters;
 import milena.broker.share.delivery.ShareGauges;
 import milena.broker.share.delivery.ShareLeaders;
 import milena.broker.share.state.ShareStates;
@@ -10,6 +11,7 @@ import milena.common.config.FirstOffset;
 import milena.common.config.GroupDefaults;
 import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.group.GroupProtocols;
+import milena.kafka.api.share.letters.LetterTopics;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.metadata.ClusterImage;
@@ -26,6 +28,7 @@ public final class ShareWiring {
 
   /**
    * @param states what of the groups is stored
+   * @param letters takes their dead letters
    * @param readAhead reads old records, and may block
    * @param metrics gets what is counted of the consumers
    */
@@ -33,13 +36,14 @@ public final class ShareWiring {
       ApiParts parts,
       GroupProtocols protocols,
       ShareStates states,
+      DeadLetters letters,
       Executor readAhead,
       Metrics metrics) {
     ShareLeaders leaders =
         new ShareLeaders(
             parts.system(),
             new ShareLeaders.Setup(
-                states, group -> settings(parts, group), readAhead, Time.SYSTEM));
+                states, group -> settings(parts, group), letters, readAhead, Time.SYSTEM));
     ShareSessions sessions =
         new ShareSessions(parts.config().groups().share().sessionsMax(), leaders);
     ShareCounters counters = new ShareCounters(sessions);
@@ -71,6 +75,7 @@ public final class ShareWiring {
         defaults.inForce("share.partition.max.record.locks", own),
         "read_committed".equals(own.get("share.isolation.level")),
         !"false".equals(own.get("share.renew.acknowledge.enable")),
-        FirstOffset.parse(own.getOrDefault("share.auto.offset.reset", "latest")));
+        FirstOffset.parse(own.getOrDefault("share.auto.offset.reset", "latest")),
+        !LetterTopics.nameOf(image, group).isEmpty());
   }
 }

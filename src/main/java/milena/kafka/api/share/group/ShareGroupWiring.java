@@ -1,6 +1,7 @@
 package milena.kafka.api.share.group;
 
 import java.util.List;
+import java.util.function.ToLongFunction;
 import milena.broker.group.GroupCoordinators;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.changes.GroupChanges;
@@ -9,6 +10,7 @@ import milena.kafka.api.permission.ShareGroupPermissions;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.lag.ClusterOffsets;
+import milena.kafka.lag.LostLetters;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -18,13 +20,15 @@ public final class ShareGroupWiring {
 
   /**
    * @param brokers asks the leaders of partitions where these end
+   * @param lostLetters how many dead letters of a group this node has given up
    */
   public static List<Api<?>> apis(
       ApiParts parts,
       GroupCoordinators groups,
       GroupProtocols protocols,
       GroupStates states,
-      RequestSender brokers) {
+      RequestSender brokers,
+      ToLongFunction<String> lostLetters) {
     ImageSource images = parts.images();
     ClusterOffsets ends = new ClusterOffsets(brokers, images::current);
     return List.of(
@@ -38,7 +42,9 @@ public final class ShareGroupWiring {
             ShareGroupPermissions::describe),
         Api.of(
             ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-            new DescribeShareGroupOffsetsHandler(groups, protocols, states, images, ends),
+            new LostLetters(
+                new DescribeShareGroupOffsetsHandler(groups, protocols, states, images, ends),
+                lostLetters),
             ShareGroupPermissions::describeOffsets),
         Api.of(
                 ApiKeys.ALTER_SHARE_GROUP_OFFSETS,

@@ -95,7 +95,8 @@ public class ShareApisTest extends JUnitSuite {
     partition = topics.host("t", 0);
     leaders =
         new ShareLeaders(
-            kit.system(), new ShareLeaders.Setup(states, group -> settings, loop, Time.SYSTEM));
+            kit.system(),
+            new ShareLeaders.Setup(states, group -> settings, null, loop, Time.SYSTEM));
     ShareSessions sessions = new ShareSessions(3, leaders);
     counters = new ShareCounters(sessions);
     GroupProtocols protocols = topics.groupProtocols();
@@ -115,11 +116,11 @@ public class ShareApisTest extends JUnitSuite {
   }
 
   private static ShareSettings begin(FirstOffset firstOffset, boolean committedOnly) {
-    return new ShareSettings(30_000, 5, 2000, committedOnly, true, firstOffset);
+    return new ShareSettings(30_000, 5, 2000, committedOnly, true, firstOffset, false);
   }
 
   private static ShareSettings settings(int lockMs, int locks) {
-    return new ShareSettings(lockMs, 5, locks, false, true, FirstOffset.Edge.EARLIEST);
+    return new ShareSettings(lockMs, 5, locks, false, true, FirstOffset.Edge.EARLIEST, false);
   }
 
   private void append(int records) {

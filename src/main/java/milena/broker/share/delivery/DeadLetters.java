@@ -1,0 +1,25 @@
+package milena.broker.share.delivery;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import milena.share.delivery.DeadRecords;
+import milena.share.letters.Parcel;
+import milena.share.letters.Receipt;
+import org.apache.kafka.common.TopicPartition;
+
+/** Takes the dead letters of share groups to their topics. Thread-safe; no call blocks. */
+public interface DeadLetters {
+
+  /**
+   * Tries once to send letters. Completes on any thread, never exceptionally.
+   *
+   * @param source has their records
+   */
+  CompletionStage<Receipt> send(String group, ShareLog source, Parcel parcel);
+
+  /** Tells the operator that a partition's letters have been failing for a while. */
+  void late(String group, TopicPartition source, String reason);
+
+  /** Tells the operator of records that were archived without their letters, and counts them. */
+  void lost(String group, TopicPartition source, List<DeadRecords> records, String reason);
+}

@@ -1,0 +1,114 @@
+package milena.kafka.api.share.letters;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import milena.common.ClientText;
+import milena.metrics.Family;
+import milena.metrics.Metrics;
+import milena.metrics.Samples;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts each group's dead letters since this node started, and warns of floods. Thread-safe. */
+public final class LetterCounters implements Metrics.Source {
+  private static final Logger LOG = LoggerFactory.getLogger(LetterCounters.class);
+
+  /** Beyond, the group whose last letter is the oldest is forgotten. */
+  static final int GROUPS_MAX = 10_000;
+
+  /** So many letters of a group within a minute are a flood. */
+  static final int FLOOD_LETTERS = 1_000;
+
+  private static final long MINUTE_MS = 60_000;
+
+  private static final Family WRITTEN = family("RecordCount", "Dead letters that were written.");
+  private static final Family LOST =
+      family("LostRecordCount", "Records that were archived without the letter that was due.");
+  private static final Family REQUESTS =
+      family("TotalProduceRequestsPerSec", "Tries to write a batch of dead letters.");
+  private static final Family FAILURES =
+      family("FailedProduceRequestsPerSec", "Those of the tries that failed.");
+
+  private static final class Counts {
+    private long written;
+    private long lost;
+    private long requests;
+    private long failures;
+    private long minuteEndMs = Long.MIN_VALUE;
+    private long writtenInMinute;
+  }
+
+  private final LongSupplier nowMs;
+
+  /** In the order of their last letters. */
+  private final Map<String, Counts> groups = new LinkedHashMap<>();
+
+  /**
+   * @param nowMs a monotonic clock
+   */
+  public LetterCounters(LongSupplier nowMs) {
+    this.nowMs = nowMs;
+  }
+
+  private static Family family(String name, String help) {
+    return Family.counter(
+        "kafka.server", "ShareGroupMetrics", "DeadLetterQueue" + name, help, "group");
+  }
+
+  /** Counts a batch that was written. */
+  synchronized void written(String group, int letters) {
+    Counts counts = of(group);
+    counts.requests++;
+    counts.written += letters;
+    if (nowMs.getAsLong() >= counts.minuteEndMs) {
+      counts.minuteEndMs = nowMs.getAsLong() + MINUTE_MS;
+      counts.writtenInMinute = 0;
+    }
+    boolean wasFlood = counts.writtenInMinute >= FLOOD_LETTERS;
+    counts.writtenInMinute += letters;
+    if (!wasFlood && counts.writtenInMinute >= FLOOD_LETTERS) {
+      LOG.warn(
+          "The share group {} has had {} dead letters within a minute. See whether its consumers,"
+              + " or a service that they call, fail on every record.",
+          ClientText.escaped(group),
+          counts.writtenInMinute);
+    }
+  }
+
+  /** Counts a batch that was sent in vain. */
+  synchronized void failed(String group) {
+    Counts counts = of(group);
+    counts.requests++;
+    counts.failures++;
+  }
+
+  synchronized void lost(String group, long letters) {
+    of(group).lost += letters;
+  }
+
+  /** How many letters of a group this node has given up. */
+  public synchronized long lostOf(String group) {
+    Counts counts = groups.get(group);
+    return counts == null ? 0 : counts.lost;
+  }
+
+  private Counts of(String group) {
+    Counts known = groups.remove(group);
+    if (groups.size() >= GROUPS_MAX) {
+      groups.remove(groups.keySet().iterator().next());
+    }
+    return groups.computeIfAbsent(group, same -> known == null ? new Counts() : known);
+  }
+
+  @Override
+  public synchronized void read(Samples samples) {
+    groups.forEach(
+        (group, counts) -> {
+          samples.add(WRITTEN, counts.written, group);
+          samples.add(LOST, counts.lost, group);
+          samples.add(REQUESTS, counts.requests, group);
+          samples.add(FAILURES, counts.failures, group);
+        });
+  }
+}

@@ -1,0 +1,249 @@
+package milena.kafka.api.share.letters;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import milena.broker.share.delivery.DeadLetters;
+import milena.broker.share.delivery.ShareLog;
+import milena.common.ClientText;
+import milena.common.Keyed;
+import milena.common.TopicIdPartition;
+import milena.kafka.api.RateLimitedLog;
+import milena.kafka.api.RequestSender;
+import milena.kafka.api.share.letters.LetterTopics.Target;
+import milena.share.delivery.DeadRecords;
+import milena.share.letters.LetterBatch;
+import milena.share.letters.Parcel;
+import milena.share.letters.Receipt;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the dead letters of this node's share partitions. Each broker gets one request at a time,
+ * with a batch for each partition that has letters waiting. A request's letters are made from the
+ * log just before it leaves, so a node holds at most one request for each broker in memory.
+ */
+public final class LetterSender implements DeadLetters {
+  /** The first version that names topics by id: a topic that was created anew hasn't agreed. */
+  private static final short VERSION = 13;
+
+  private static final int TIMEOUT_MS = 30_000;
+
+  /** A request that is so large gets no further batch. */
+  private static final int REQUEST_BYTES = 4 << 20;
+
+  private record Job(
+      Target target, ShareLog source, Parcel parcel, CompletableFuture<Receipt> receipt) {
+    String group() {
+      return target.format().group();
+    }
+  }
+
+  private record Sent(Job job, LetterBatch letters) {}
+
+  private final RateLimitedLog log =
+      new RateLimitedLog(LoggerFactory.getLogger(LetterSender.class));
+  private final LetterTopics topics;
+  private final RequestSender brokers;
+  private final Supplier<CompletionStage<Long>> producerIds;
+  private final Executor disk;
+  private final LetterCounters counters;
+
+  /** What waits for each broker that has a request under way. Guarded by this object. */
+  private final Map<Integer, Queue<Job>> waiting = new HashMap<>();
+
+  /**
+   * @param brokers reaches all brokers, this one too, as the broker's user
+   * @param disk runs blocking reads
+   */
+  public LetterSender(
+      LetterTopics topics,
+      RequestSender brokers,
+      Supplier<CompletionStage<Long>> producerIds,
+      Executor disk,
+      LetterCounters counters) {
+    this.topics = topics;
+    this.brokers = brokers;
+    this.producerIds = producerIds;
+    this.disk = disk;
+    this.counters = counters;
+  }
+
+  @Override
+  public CompletionStage<Receipt> send(String group, ShareLog source, Parcel parcel) {
+    return CompletableFuture.completedFuture(source.partition())
+        .thenCompose(partition -> topics.ensure(group, partition))
+        .thenApply(exists -> topics.find(group, source.partition()))
+        .thenCompose(
+            target ->
+                withProducerId(parcel)
+                    .thenCompose(
+                        ready ->
+                            enqueue(new Job(target, source, ready, new CompletableFuture<>()))))
+        .exceptionally(failure -> unsent(parcel, failure));
+  }
+
+  @Override
+  public void late(String group, TopicPartition source, String reason) {
+    log.warn(
+        "Dead letters of the share group {} for {} wait: {}. The partition stops for the group when"
+            + " its locks are used up.",
+        ClientText.escaped(group),
+        source,
+        ClientText.escaped(reason));
+  }
+
+  @Override
+  public void lost(String group, TopicPartition source, List<DeadRecords> records, String reason) {
+    long letters = records.stream().mapToLong(DeadRecords::size).sum();
+    counters.lost(group, letters);
+    log.warn(
+        "The share group {} has lost {} dead letters for {}, at offsets {} to {}: {}.",
+        ClientText.escaped(group),
+        letters,
+        source,
+        records.get(0).first(),
+        records.get(records.size() - 1).last(),
+        ClientText.escaped(reason));
+  }
+
+  private CompletionStage<Parcel> withProducerId(Parcel parcel) {
+    return parcel.producerId() >= 0
+        ? CompletableFuture.completedFuture(parcel)
+        : producerIds.get().thenApply(parcel::withProducerId);
+  }
+
+  private static Receipt unsent(Parcel parcel, Throwable failure) {
+    Throwable cause = Errors.maybeUnwrapException(failure);
+    return parcel.unsent(Errors.forException(cause), String.valueOf(cause.getMessage()));
+  }
+
+  private CompletionStage<Receipt> enqueue(Job job) {
+    int broker = job.target().leader();
+    boolean isIdle;
+    synchronized (this) {
+      isIdle = !waiting.containsKey(broker);
+      waiting.computeIfAbsent(broker, any -> new LinkedList<>()).add(job);
+    }
+    if (isIdle) {
+      disk.execute(() -> sendNext(broker));
+    }
+    return job.receipt();
+  }
+
+  /** Makes and sends a broker's next request; blocks. */
+  private void sendNext(int broker) {
+    Map<TopicIdPartition, Sent> sent = new HashMap<>();
+    ProduceRequestData request =
+        new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
+    long bytes = 0;
+    for (Job job; bytes < REQUEST_BYTES && (job = take(broker, sent)) != null; ) {
+      LetterBatch letters = write(job);
+      if (letters != null) {
+        bytes += add(request, job.target().partition(), letters.build());
+        sent.put(job.target().partition(), new Sent(job, letters));
+      }
+    }
+    if (!sent.isEmpty()) {
+      brokers
+          .send(broker, request, VERSION)
+          .whenComplete(
+              (response, failure) -> {
+                sent.values().forEach(each -> answer(each, (ProduceResponseData) response));
+                disk.execute(() -> sendNext(broker));
+              });
+    }
+  }
+
+  /**
+   * The oldest job for a partition that isn't in the request yet; null for none. The broker is idle
+   * again if the request is empty, too.
+   */
+  private synchronized Job take(int broker, Map<TopicIdPartition, Sent> sent) {
+    for (Iterator<Job> all = waiting.get(broker).iterator(); all.hasNext(); ) {
+      Job job = all.next();
+      if (!sent.containsKey(job.target().partition())) {
+        all.remove();
+        return job;
+      }
+    }
+    if (sent.isEmpty()) {
+      waiting.remove(broker);
+    }
+    return null;
+  }
+
+  /** Makes a job's letters; null if there is nothing to send, and the job has its receipt. */
+  private LetterBatch write(Job job) {
+    try {
+      if (!topics.find(job.group(), job.source().partition()).equals(job.target())) {
+        throw new NotLeaderOrFollowerException("their topic has changed");
+      }
+      LetterBatch letters = job.source().letters(job.parcel(), job.target().format());
+      if (letters.letters() > 0) {
+        return letters;
+      }
+      job.receipt().complete(letters.receipt(Errors.NONE, ""));
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
+      job.receipt().complete(unsent(job.parcel(), e));
+    }
+    return null;
+  }
+
+  /** Adds a batch to the request, and returns its bytes. */
+  private static int add(ProduceRequestData request, TopicIdPartition to, ByteBuffer batch) {
+    TopicProduceData topic = request.topicData().find("", to.topicId());
+    if (topic == null) {
+      topic = new TopicProduceData().setTopicId(to.topicId());
+      Keyed.add(request.topicData(), topic);
+    }
+    MemoryRecords records = MemoryRecords.readableRecords(batch);
+    topic
+        .partitionData()
+        .add(new PartitionProduceData().setIndex(to.partition()).setRecords(records));
+    return records.sizeInBytes();
+  }
+
+  /**
+   * @param response null if the broker didn't answer
+   */
+  private void answer(Sent sent, ProduceResponseData response) {
+    Job job = sent.job();
+    Errors error = errorOf(job.target().partition(), response);
+    if (error == Errors.NONE) {
+      counters.written(job.group(), sent.letters().letters());
+    } else {
+      counters.failed(job.group());
+    }
+    String reason = "the write to %s ends with %s".formatted(job.target().topic(), error);
+    job.receipt().complete(sent.letters().receipt(error, reason));
+  }
+
+  private static Errors errorOf(TopicIdPartition partition, ProduceResponseData response) {
+    return Stream.ofNullable(response)
+        .flatMap(all -> all.responses().stream())
+        .filter(topic -> topic.topicId().equals(partition.topicId()))
+        .flatMap(topic -> topic.partitionResponses().stream())
+        .filter(each -> each.index() == partition.partition())
+        .map(each -> Errors.forCode(each.errorCode()))
+        .findAny()
+        .orElse(Errors.NETWORK_EXCEPTION);
+  }
+}

@@ -1,0 +1,40 @@
+package milena.share.letters;
+
+import java.util.Optional;
+
+/**
+ * The topic that a group names for its dead letters. Brokers write there with their own
+ * permissions, and whoever may alter the group chooses the name. So the topic and the cluster must
+ * both agree.
+ *
+ * @param name empty if the group has none
+ * @param isEnabled the topic's {@code errors.deadletterqueue.group.enable}
+ * @param mayCreate the cluster's {@code errors.deadletterqueue.auto.create.topics.enable}
+ * @param prefix the cluster's {@code errors.deadletterqueue.topic.name.prefix}
+ */
+public record LetterTopic(
+    String name, boolean exists, boolean isEnabled, boolean mayCreate, String prefix) {
+
+  /** Why the topic gets no letters about records of this source topic; empty if it does. */
+  public Optional<String> refusal(String source) {
+    if (name.isEmpty()) {
+      return Optional.of("dead letters were turned off while they waited");
+    } else if (name.startsWith("__")) {
+      return because("is an internal name");
+    } else if (exists && !isEnabled) {
+      return because("lacks errors.deadletterqueue.group.enable=true");
+    } else if (!exists && !mayCreate) {
+      return because(
+          "doesn't exist, and errors.deadletterqueue.auto.create.topics.enable is false");
+    } else if (!name.startsWith(prefix)) {
+      return because("doesn't begin with errors.deadletterqueue.topic.name.prefix, " + prefix);
+    } else if (name.equals(source)) {
+      return because("is their own topic, where they would go round for ever");
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> because(String fault) {
+    return Optional.of(name + " " + fault);
+  }
+}

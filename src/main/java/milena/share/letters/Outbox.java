@@ -1,0 +1,159 @@
+package milena.share.letters;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import milena.record.RecordBatch;
+import milena.share.delivery.DeadRecords;
+import milena.share.delivery.SharePartition;
+import milena.share.letters.Parcel.Form;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Works off the dead letters of one {@link SharePartition}, one {@link Parcel} at a time, and
+ * archives their records.
+ *
+ * <p>After an error that passes, the same offsets are sent again under the same sequence numbers,
+ * so that the topic drops a batch that it already has. Those numbers never stand for other letters:
+ * when a batch is abandoned, the producer's epoch rises.
+ */
+public final class Outbox {
+  /** Letters are given up after this time of errors, and only if they crowd the partition. */
+  static final long PATIENCE_MS = 5 * 60_000;
+
+  /** Errors that last so long are reported once. */
+  static final long LATE_MS = 10_000;
+
+  private static final long PAUSE_MS_MIN = 50;
+  private static final long PAUSE_MS_MAX = 2_000;
+
+  /** Sequence numbers begin anew long before they overflow. */
+  private static final int SEQUENCE_MAX = 1 << 30;
+
+  private static final Set<Errors> OF_SEQUENCES =
+      EnumSet.of(
+          Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+          Errors.UNKNOWN_PRODUCER_ID,
+          Errors.INVALID_PRODUCER_EPOCH);
+
+  private static final Set<Errors> OF_CONTENT =
+      EnumSet.of(Errors.MESSAGE_TOO_LARGE, Errors.RECORD_LIST_TOO_LARGE, Errors.INVALID_RECORD);
+
+  /**
+   * What follows from a receipt.
+   *
+   * @param lost the records that were archived without a letter
+   * @param pauseMs how long to wait before the next parcel
+   * @param isLate whether an operator should hear now that letters wait
+   */
+  public record Outcome(List<DeadRecords> lost, long pauseMs, boolean isLate) {
+    private static final Outcome GO_ON = new Outcome(List.of(), 0, false);
+  }
+
+  private final SharePartition partition;
+
+  /** What is sent before the partition is asked for more. */
+  private List<DeadRecords> pending = List.of();
+
+  private Form form = Form.MANY;
+  private boolean isSending;
+  private long producerId = RecordBatch.NO_PRODUCER_ID;
+  private short producerEpoch;
+  private int sequence;
+
+  /** The last pause; 0 unless the last try met an error that passes. */
+  private long pauseMs;
+
+  private long failingSinceMs;
+  private boolean wasLate;
+
+  public Outbox(SharePartition partition) {
+    this.partition = partition;
+  }
+
+  /** What to send now; null for nothing, or while the last parcel has no receipt. */
+  public Parcel next() {
+    if (isSending) {
+      return null;
+    }
+    if (pending.isEmpty()) {
+      pending = partition.lettersDue();
+      form = Form.MANY;
+    }
+    isSending = !pending.isEmpty();
+    return isSending ? new Parcel(pending, form, producerId, producerEpoch, sequence) : null;
+  }
+
+  /**
+   * Takes the receipt of the last parcel.
+   *
+   * @param nowMs of a monotonic clock
+   */
+  public Outcome answered(Receipt receipt, long nowMs) {
+    isSending = false;
+    producerId = receipt.producerId();
+    Errors error = receipt.error();
+    List<DeadRecords> tried = pendingWithin(0, receipt.lastOffset());
+    if (isPassing(error)) {
+      pending = tried;
+      return tryAgain(error, nowMs);
+    }
+    pauseMs = 0;
+    sequence += receipt.letters();
+    if (error != Errors.NONE || receipt.letters() == 0 || sequence > SEQUENCE_MAX) {
+      newEpoch();
+    }
+    if (OF_CONTENT.contains(error) && form != Form.BARE) {
+      pending = form == Form.MANY ? tried : pending;
+      form = form == Form.MANY ? Form.ONE : Form.BARE;
+      return Outcome.GO_ON;
+    }
+    tried.forEach(partition::archive);
+    pending = pendingWithin(receipt.lastOffset() + 1, Long.MAX_VALUE);
+    form = form == Form.BARE ? Form.ONE : form;
+    return error == Errors.NONE ? Outcome.GO_ON : new Outcome(tried, 0, false);
+  }
+
+  private static boolean isPassing(Errors error) {
+    return error.exception() instanceof RetriableException
+        || error == Errors.UNKNOWN_SERVER_ERROR
+        || OF_SEQUENCES.contains(error);
+  }
+
+  private Outcome tryAgain(Errors error, long nowMs) {
+    if (pauseMs == 0) {
+      failingSinceMs = nowMs;
+      wasLate = false;
+    }
+    pauseMs = Math.max(PAUSE_MS_MIN, Math.min(PAUSE_MS_MAX, 2 * pauseMs));
+    if (nowMs - failingSinceMs >= PATIENCE_MS && partition.isCrowdedByLetters()) {
+      List<DeadRecords> lost = partition.lettersDue();
+      lost.forEach(partition::archive);
+      pending = List.of();
+      newEpoch();
+      return new Outcome(lost, pauseMs, false);
+    }
+    if (OF_SEQUENCES.contains(error)) {
+      newEpoch();
+    }
+    boolean isLate = !wasLate && nowMs - failingSinceMs >= LATE_MS;
+    wasLate |= isLate;
+    return new Outcome(List.of(), pauseMs, isLate);
+  }
+
+  private List<DeadRecords> pendingWithin(long first, long last) {
+    return pending.stream()
+        .filter(each -> each.last() >= first && each.first() <= last)
+        .map(each -> each.within(first, last))
+        .toList();
+  }
+
+  private void newEpoch() {
+    sequence = 0;
+    if (++producerEpoch == Short.MAX_VALUE) {
+      producerId = RecordBatch.NO_PRODUCER_ID;
+      producerEpoch = 0;
+    }
+  }
+}

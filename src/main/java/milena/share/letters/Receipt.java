@@ -1,0 +1,13 @@
+package milena.share.letters;
+
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * What became of a {@link Parcel}.
+ *
+ * @param reason the error in words for the log
+ * @param lastOffset the receipt is about the parcel's offsets up to and with this one
+ * @param letters how many letters the batch had
+ * @param producerId under which it was sent; negative if there was none to get
+ */
+public record Receipt(Errors error, String reason, long lastOffset, int letters, long producerId) {}

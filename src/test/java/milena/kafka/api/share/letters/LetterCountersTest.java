@@ -1,0 +1,55 @@
+package milena.kafka.api.share.letters;
+
+import static org.junit.Assert.assertEquals;
+
+import java.util.Map;
+import milena.testing.LogLines;
+import milena.testing.ShownMetrics;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+public class LetterCountersTest extends JUnitSuite {
+  private static final String NAME =
+      "kafka_server_sharegroupmetrics_deadletterqueue%s{group=\"g\"}";
+
+  private long nowMs;
+  private final LetterCounters counters = new LetterCounters(() -> nowMs);
+
+  @Test
+  public void lettersAndTriesAreShownByGroup() {
+    counters.failed("g");
+    counters.written("g", 5);
+    counters.lost("g", 3);
+    assertEquals(
+        Map.of(
+            NAME.formatted("recordcount"), 5.0,
+            NAME.formatted("lostrecordcount"), 3.0,
+            NAME.formatted("totalproducerequests_total"), 2.0,
+            NAME.formatted("failedproducerequests_total"), 1.0),
+        ShownMetrics.by(counters));
+  }
+
+  @Test
+  public void aFloodIsToldOnceAMinute() {
+    try (LogLines log = new LogLines(LetterCounters.class)) {
+      for (int minute = 0; minute < 2; minute++, nowMs += 60_000) {
+        counters.written("g", LetterCounters.FLOOD_LETTERS - 1);
+        assertEquals(minute, log.all().size());
+        counters.written("g", 1);
+        counters.written("g", LetterCounters.FLOOD_LETTERS);
+        assertEquals(minute + 1, log.containing("within a minute").size());
+      }
+    }
+  }
+
+  @Test
+  public void theGroupWithTheOldestLetterMakesRoom() {
+    for (int group = 0; group < LetterCounters.GROUPS_MAX; group++) {
+      counters.lost("g" + group, 1);
+    }
+    counters.lost("g0", 1);
+    counters.lost("new", 1);
+    assertEquals(2, counters.lostOf("g0"));
+    assertEquals(0, counters.lostOf("g1"));
+  }
+}
