@@ -35,20 +35,23 @@ import picocli.CommandLine.Parameters;
 /** Lists, describes, resets and deletes consumer groups. */
 @Command(
     name = "groups",
-    description = "Lists, describes and deletes consumer groups, and resets their offsets.",
-    synopsisSubcommandLabel = "(list | describe | reset-offsets | delete)",
+    description =
+        "Lists, describes and deletes groups, resets offsets and sends dead letters back.",
+    synopsisSubcommandLabel = "(list | describe | reset-offsets | redrive | delete)",
     footer = {
       "",
       "Examples:",
       "  milena groups describe billing",
       "  milena groups reset-offsets billing --topic orders --to 2h             (shows what it"
           + " would do)",
-      "  milena groups reset-offsets billing --topic orders --to 2h --execute   (does it)"
+      "  milena groups reset-offsets billing --topic orders --to 2h --execute   (does it)",
+      "  milena groups redrive workers --dry-run                                (counts dead letters)"
     },
     subcommands = {
       GroupsCommand.ListThem.class,
       DescribeGroupCommand.class,
       GroupsCommand.ResetOffsets.class,
+      RedriveCommand.class,
       GroupsCommand.Delete.class
     })
 public final class GroupsCommand extends ClusterCommandGroup {

@@ -1,0 +1,135 @@
+package milena.cli.client.groups;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import milena.cli.client.groups.LetterSender.Result;
+import milena.cli.client.groups.LetterSender.Sent;
+import milena.cli.client.groups.LetterSender.Unsent;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Sends a group's dead letters back in rounds, and stores its position after each. A round that
+ * leaves a letter for a later try is the last of its partition.
+ */
+final class Redrive {
+  /** A round ends early when its letters have so many bytes. */
+  private static final int ROUND_BYTES_MAX = 16 << 20;
+
+  /** A new leader repeats a letter soon after the first one. */
+  private static final int REMEMBERED_MAX = 50_000;
+
+  private static final Comparator<DeadLetter> BY_SOURCE =
+      Comparator.comparing((DeadLetter dead) -> dead.source().topic())
+          .thenComparing(dead -> dead.source().partition())
+          .thenComparing(DeadLetter::sourceOffset);
+
+  private final String group;
+  private final PartitionReader letters;
+  private final LetterSender sender;
+  private final RedriveReport report;
+  private final Set<Object> recent = new LinkedHashSet<>();
+
+  Redrive(String group, PartitionReader letters, LetterSender sender, RedriveReport report) {
+    this.group = group;
+    this.letters = letters;
+    this.sender = sender;
+    this.report = report;
+  }
+
+  /** Sends the letters of one partition of the dead-letter topic, from a position to an end. */
+  void run(
+      TopicPartition partition,
+      RedrivePosition position,
+      long end,
+      Consumer<OffsetAndMetadata> store) {
+    boolean goesOn = true;
+    while (goesOn && position.offset() < end) {
+      List<ConsumerRecord<byte[], byte[]>> round = round(partition, position.offset(), end);
+      long next = round.isEmpty() ? end : round.get(round.size() - 1).offset() + 1;
+      round.removeIf(letter -> position.isDone(letter.offset()) || !DeadLetter.isOf(group, letter));
+      send(round, position);
+      position.moveTo(
+          round.stream()
+              .map(ConsumerRecord::offset)
+              .filter(offset -> !position.isDone(offset))
+              .findFirst()
+              .orElse(next));
+      store.accept(position.stored());
+      goesOn = position.offset() == next;
+    }
+  }
+
+  private List<ConsumerRecord<byte[], byte[]>> round(
+      TopicPartition partition, long from, long end) {
+    List<ConsumerRecord<byte[], byte[]>> round = new ArrayList<>();
+    long next = from;
+    long bytes = 0;
+    while (round.size() < RedrivePosition.LETTERS_AHEAD_MAX && bytes < ROUND_BYTES_MAX) {
+      ConsumerRecord<byte[], byte[]> letter = letters.first(partition, next, end);
+      if (letter == null) {
+        break;
+      }
+      round.add(letter);
+      next = letter.offset() + 1;
+      bytes += letter.serializedKeySize() + letter.serializedValueSize();
+    }
+    return round;
+  }
+
+  /** Notes in the position which letters need no further try. */
+  private void send(List<ConsumerRecord<byte[], byte[]>> round, RedrivePosition position) {
+    Map<DeadLetter, CompletableFuture<Result>> results = new LinkedHashMap<>();
+    for (DeadLetter dead : sendable(round, position)) {
+      results.put(dead, sender.send(dead));
+    }
+    sender.flush();
+    results.forEach(
+        (dead, result) -> {
+          if (result.join() instanceof Sent sent) {
+            report.sent(dead.source().topic(), sent.isCopy());
+            position.done(dead.letter().offset());
+          } else if (result.join() instanceof Unsent unsent) {
+            report.unsent(dead.letter(), unsent.reason(), unsent.mayPass());
+            if (!unsent.mayPass()) {
+              position.done(dead.letter().offset());
+            }
+          }
+        });
+  }
+
+  /** One letter for each record, in the order of the records. The others are done. */
+  private List<DeadLetter> sendable(
+      List<ConsumerRecord<byte[], byte[]>> round, RedrivePosition position) {
+    List<DeadLetter> sendable = new ArrayList<>();
+    for (ConsumerRecord<byte[], byte[]> letter : round) {
+      DeadLetter dead = DeadLetter.read(letter).orElse(null);
+      if (dead == null) {
+        report.unsent(letter, "Its headers name no record.", false);
+        position.done(letter.offset());
+      } else if (isFirstAboutItsRecord(dead)) {
+        sendable.add(dead);
+      } else {
+        report.repeated();
+        position.done(letter.offset());
+      }
+    }
+    sendable.sort(BY_SOURCE);
+    return sendable;
+  }
+
+  private boolean isFirstAboutItsRecord(DeadLetter dead) {
+    if (recent.size() == REMEMBERED_MAX) {
+      recent.remove(recent.iterator().next());
+    }
+    return recent.add(dead.identity());
+  }
+}

@@ -1,0 +1,118 @@
+package milena.cli.client.groups;
+
+import static milena.cli.client.Results.await;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import milena.cli.client.BrokerChecks;
+import milena.cli.client.ClientCommand;
+import milena.cli.client.CommandFailure;
+import milena.cli.client.Configs;
+import milena.cli.client.Json;
+import milena.cli.client.Positions;
+import milena.cli.client.Topics;
+import milena.common.config.GroupDefaults;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Sends a share group's dead letters back to their topics. */
+@Command(
+    name = "redrive",
+    description = {
+      "Sends a share group's dead letters back to their topics.",
+      "",
+      "Each record is appended to its partition again, with its key, value and headers. So every"
+          + " other group that reads the topic sees it again, too, and in a compacted topic it"
+          + " replaces newer values of its key. If the record is gone, the letter's copy is sent.",
+      "",
+      "A call takes the letters that are there when it starts. It keeps its position as the"
+          + " offsets of the group "
+          + RedriveCommand.POSITIONS
+          + "GROUP, so that the next call sends only new ones. Run one call at a time.",
+      ""
+    })
+final class RedriveCommand extends ClientCommand {
+  static final String POSITIONS = "milena-redrive-";
+
+  @Parameters(paramLabel = "GROUP", description = "The share group's name.")
+  private String group;
+
+  @Option(names = "--dry-run", description = "Only show what would be sent.")
+  private boolean isDryRun;
+
+  @Override
+  protected void run() {
+    String topic = deadLetterTopic();
+    BrokerChecks.requireGroups(admin());
+    Set<TopicPartition> partitions =
+        Topics.partitions(Topics.describe(admin(), List.of(topic))).keySet();
+    // Records that fail again become letters behind these ends.
+    Map<TopicPartition, Long> ends = Positions.ends(admin(), partitions);
+    Map<TopicPartition, RedrivePosition> positions = positions(ends);
+    RedriveReport report = new RedriveReport(isDryRun);
+    boolean isComplete = false;
+    try (PartitionReader letters = new PartitionReader(cluster);
+        LetterSender sender = new LetterSender(cluster, admin(), isDryRun)) {
+      Redrive redrive = new Redrive(group, letters, sender, report);
+      for (TopicPartition each : partitions) {
+        redrive.run(each, positions.get(each), ends.get(each), next -> store(Map.of(each, next)));
+      }
+      isComplete = true;
+    } finally {
+      if (isComplete || !report.sentences().isEmpty()) {
+        print(topic, report);
+      }
+    }
+  }
+
+  private String deadLetterTopic() {
+    ConfigEntry topic =
+        Configs.of(admin(), new ConfigResource(ConfigResource.Type.GROUP, group))
+            .get(GroupDefaults.DEAD_LETTER_TOPIC);
+    if (topic == null || topic.value() == null || topic.value().isEmpty()) {
+      throw new CommandFailure(
+          "Group %s has no dead-letter topic: its setting %s is empty."
+              .formatted(group, GroupDefaults.DEAD_LETTER_TOPIC));
+    }
+    return topic.value();
+  }
+
+  /** Stores the positions again, so that nothing is sent by a user who may not store them. */
+  private Map<TopicPartition, RedrivePosition> positions(Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, OffsetAndMetadata> stored =
+        await(admin().listConsumerGroupOffsets(POSITIONS + group).partitionsToOffsetAndMetadata());
+    Map<TopicPartition, RedrivePosition> positions = new HashMap<>();
+    Map<TopicPartition, OffsetAndMetadata> renewed = new HashMap<>();
+    ends.forEach((each, end) -> positions.put(each, new RedrivePosition(stored.get(each), end)));
+    positions.forEach((each, position) -> renewed.put(each, position.stored()));
+    store(renewed);
+    return positions;
+  }
+
+  private void store(Map<TopicPartition, OffsetAndMetadata> positions) {
+    if (!isDryRun) {
+      await(admin().alterConsumerGroupOffsets(POSITIONS + group, positions).all());
+    }
+  }
+
+  private void print(String topic, RedriveReport report) {
+    exitWithProblemIf(!report.unsent().isEmpty());
+    if (json) {
+      showJson(report.addTo(Json.object().put("group", group).put("dead_letter_topic", topic)));
+    } else if (report.sentences().isEmpty()) {
+      say("%s has no new letters of %s.".formatted(topic, group));
+    } else {
+      report.sentences().forEach(this::say);
+      if (!report.unsent().isEmpty()) {
+        report.unsent().print(out());
+      }
+    }
+  }
+}

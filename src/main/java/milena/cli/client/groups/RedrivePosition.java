@@ -1,0 +1,54 @@
+package milena.cli.client.groups;
+
+import java.util.Arrays;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+
+/**
+ * How far letters of one partition were sent back. It is stored as a committed offset, whose
+ * metadata lists the later letters that went through while an earlier one didn't.
+ */
+final class RedrivePosition {
+  /** So many offsets fit into the 4,096 bytes that metadata may have by default. */
+  static final int LETTERS_AHEAD_MAX = 200;
+
+  private final TreeSet<Long> doneAhead = new TreeSet<>();
+  private long offset;
+
+  /**
+   * @param stored null for none
+   * @param end of the partition; a position beyond it is that of an earlier topic
+   */
+  RedrivePosition(OffsetAndMetadata stored, long end) {
+    if (stored != null && stored.offset() <= end) {
+      offset = stored.offset();
+      Arrays.stream(stored.metadata().split(","))
+          .filter(number -> number.matches("\\d{1,18}"))
+          .forEach(number -> doneAhead.add(Long.parseLong(number)));
+    }
+  }
+
+  /** All letters before it are done. */
+  long offset() {
+    return offset;
+  }
+
+  boolean isDone(long letter) {
+    return doneAhead.contains(letter);
+  }
+
+  void done(long letter) {
+    doneAhead.add(letter);
+  }
+
+  void moveTo(long next) {
+    offset = next;
+    doneAhead.headSet(next).clear();
+  }
+
+  OffsetAndMetadata stored() {
+    return new OffsetAndMetadata(
+        offset, doneAhead.stream().map(String::valueOf).collect(Collectors.joining(",")));
+  }
+}

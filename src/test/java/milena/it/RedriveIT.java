@@ -1,0 +1,203 @@
+package milena.it;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.After;
+import org.junit.Before;
+import org.junit.ClassRule;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** {@code milena groups redrive}, with letters that the test writes as brokers do. */
+public class RedriveIT extends JUnitSuite {
+  @ClassRule
+  public static final BrokerRule kafka =
+      BrokerRule.own(
+          Map.of(
+              "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+              "allow.everyone.if.no.acl.found", "true"));
+
+  private final String group = BrokerRule.fresh("workers");
+  private KafkaProducer<String, String> producer;
+  private String jobs;
+  private String letters;
+
+  @Before
+  public void giveTheGroupItsTopics() throws Exception {
+    producer = kafka.producer();
+    jobs = kafka.topic("jobs", 2);
+    letters = kafka.topic("dlq.jobs", 1);
+    var topic = new ConfigEntry("errors.deadletterqueue.topic.name", letters);
+    kafka
+        .admin()
+        .incrementalAlterConfigs(
+            Map.of(
+                new ConfigResource(ConfigResource.Type.GROUP, group),
+                List.of(new AlterConfigOp(topic, AlterConfigOp.OpType.SET))))
+        .all()
+        .get();
+  }
+
+  @After
+  public void close() {
+    producer.close();
+  }
+
+  @Test
+  public void eachRecordOfTheGroupComesBackOnce() throws Exception {
+    IntStream.range(0, 500).forEach(i -> producer.send(record(jobs, 1, "job " + i)));
+    IntStream.range(0, 250).forEach(i -> producer.send(letter(group, jobs, 2 * i, null)));
+    producer.send(letter(group, jobs, 0, null));
+    producer.send(letter("others", jobs, 1, null));
+    producer.flush();
+
+    redrive("--dry-run").printed("Would send 250 records back to " + jobs);
+    assertEquals(List.of(), from(jobs, 500));
+    redrive().printed("Sent 250 records back to " + jobs, "Left out 1 letter");
+    redrive().printed("no new letters");
+    producer.send(letter(group, jobs, 7, null)).get();
+    redrive().printed("Sent 1 record back");
+
+    assertEquals(
+        IntStream.concat(IntStream.range(0, 250).map(i -> 2 * i), IntStream.of(7))
+            .mapToObj(i -> "k=job " + i + " [trace]")
+            .toList(),
+        from(jobs, 500));
+  }
+
+  @Test
+  public void aCopyStandsInForARecordThatIsGone() throws Exception {
+    List.of("a", "b", "of a new topic").forEach(value -> producer.send(record(jobs, 1, value)));
+    producer.send(letter(group, jobs, 0, "a"));
+    producer.send(letter(group, jobs, 1, null));
+    producer.send(letter(group, jobs, 2, "c"));
+    producer.send(letter(group, "deleted", 0, "d"));
+    producer.send(letter(group, jobs, -1, "e"));
+    producer.flush();
+    kafka
+        .admin()
+        .deleteRecords(Map.of(new TopicPartition(jobs, 1), RecordsToDelete.beforeOffset(2)))
+        .all()
+        .get();
+
+    StockTool call = redrive("--json");
+
+    assertEquals(call.errors(), 1, call.exitCode());
+    JsonNode report = new ObjectMapper().readTree(call.output());
+    assertEquals(2, report.get("from_copies").asInt());
+    assertEquals(
+        List.of("1", "3", "4"),
+        report.get("unsent").findValuesAsText("letter_offset").stream().sorted().toList());
+    assertEquals(List.of("k=a [trace]", "k=c [trace]"), from(jobs, 3));
+    redrive().printed("no new letters");
+  }
+
+  @Test
+  public void theNextCallSendsOnlyWhatFailed() throws Exception {
+    String locked = kafka.topic("locked", 2);
+    producer.send(letter(group, locked, 0, "first"));
+    producer.send(letter(group, jobs, 0, "second"));
+    producer.flush();
+    ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, locked, PatternType.LITERAL);
+    var onlyReading =
+        new AclBinding(
+            topic,
+            new AccessControlEntry("User:*", "*", AclOperation.READ, AclPermissionType.ALLOW));
+    kafka.admin().createAcls(List.of(onlyReading)).all().get();
+
+    StockTool first = redrive();
+    assertEquals(1, first.exitCode());
+    assertTrue(first.output(), first.output().contains("Stopped early"));
+    kafka.admin().deleteAcls(List.of(onlyReading.toFilter())).all().get();
+    redrive().printed("Sent 1 record back to " + locked);
+
+    assertEquals(List.of("k=first [trace]"), from(locked, 0));
+    assertEquals(List.of("k=second [trace]"), from(jobs, 0));
+  }
+
+  @Test
+  public void aGroupWithoutADeadLetterTopicIsToldSo() {
+    StockTool call =
+        ToolProcess.milena("", "groups", "redrive", "plain", "-b", kafka.bootstrapServers());
+    assertEquals(1, call.exitCode());
+    assertTrue(call.errors(), call.errors().contains("plain has no dead-letter topic"));
+  }
+
+  private StockTool redrive(String... options) {
+    List<String> all =
+        new ArrayList<>(List.of("groups", "redrive", group, "-b", kafka.bootstrapServers()));
+    all.addAll(List.of(options));
+    return ToolProcess.milena("", all.toArray(String[]::new));
+  }
+
+  private static ProducerRecord<String, String> record(String topic, int partition, String value) {
+    var record = new ProducerRecord<>(topic, partition, "k", value);
+    record.headers().add("trace", new byte[1]);
+    return record;
+  }
+
+  /** A letter about a record of partition 1, with or without a copy. */
+  private ProducerRecord<String, String> letter(String of, String topic, long offset, String copy) {
+    ProducerRecord<String, String> letter =
+        copy == null ? new ProducerRecord<>(letters, null) : record(letters, 0, copy);
+    Map.of(
+            "topic",
+            topic,
+            "partition",
+            1,
+            "offset",
+            offset,
+            "group",
+            of,
+            "delivery.count",
+            1,
+            "message",
+            "Rejected.")
+        .forEach(
+            (name, value) ->
+                letter.headers().add("__dlq.errors." + name, value.toString().getBytes(UTF_8)));
+    return letter;
+  }
+
+  /** The records of partition 1 from an offset on, each with the names of its headers. */
+  private static List<String> from(String topic, long offset) {
+    try (var consumer = kafka.consumer()) {
+      return Read.all(consumer, new TopicPartition(topic, 1)).stream()
+          .filter(record -> record.offset() >= offset)
+          .map(RedriveIT::text)
+          .toList();
+    }
+  }
+
+  private static String text(ConsumerRecord<String, String> record) {
+    return "%s=%s %s"
+        .formatted(
+            record.key(),
+            record.value(),
+            Arrays.stream(record.headers().toArray()).map(header -> header.key()).toList());
+  }
+}
