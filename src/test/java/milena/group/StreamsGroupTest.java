@@ -24,6 +24,7 @@ import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Deleted;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent.TargetStored;
 import milena.group.record.GroupRecords;
@@ -420,6 +421,10 @@ public class StreamsGroupTest extends JUnitSuite {
     driver.refuseNext = true;
     assertNull(driver.ask(new Instance("two", "p2").request(WORD_COUNT, Set.of(), false)));
     assertEquals("another member's write has failed", both, describe().offsets());
+
+    GroupTurn<Integer> turn = new GroupTurn<>(0, 0, driver.topics, driver.settings::get);
+    driver.group().describeWritten(new Describe(GroupType.STREAMS), 0, turn);
+    assertEquals(both, ((Described) turn.replies().get(0).response()).offsets());
 
     one.offsets = null;
     one.leave();

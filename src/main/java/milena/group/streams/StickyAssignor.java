@@ -2,15 +2,16 @@ package milena.group.streams;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.group.streams.Task.Role;
@@ -24,6 +25,7 @@ import milena.group.streams.Topology.Subtopology;
  * both.
  */
 final class StickyAssignor {
+  private static final long NO_STATE = -1;
   private static final Comparator<Task> BY_PARTITION =
       Comparator.comparingInt(Task::partition).thenComparing(Task::subtopology);
 
@@ -31,7 +33,6 @@ final class StickyAssignor {
   private static final Comparator<Seat> BY_LOAD =
       Comparator.comparingDouble((Seat seat) -> seat.process.load()).thenComparing(Seat::load);
 
-  private final Map<String, Candidate> members;
   private final SortedMap<String, Process> processes = new TreeMap<>();
 
   /** The members that had a task in this role. */
@@ -53,14 +54,17 @@ final class StickyAssignor {
   record Candidate(String processId, Set<Task> former, Map<Task, Long> offsets) {}
 
   /** A member within its process. */
-  private record Seat(Process process, String memberId) {
+  private record Seat(Process process, String memberId, Map<Task, Long> offsets) {
+    long offset(Task task) {
+      return offsets.getOrDefault(task.as(Role.ACTIVE), NO_STATE);
+    }
+
     int load() {
       return process.tasks.get(memberId).size();
     }
   }
 
   private StickyAssignor(SortedMap<String, Candidate> members, int active, int standbys) {
-    this.members = members;
     activeQuota = new Quota(active, members.size());
     totalQuota = new Quota(active + standbys, members.size());
     members.forEach(
@@ -68,7 +72,7 @@ final class StickyAssignor {
           Process process =
               processes.computeIfAbsent(candidate.processId(), processId -> new Process());
           process.tasks.put(memberId, new TreeSet<>());
-          Seat seat = new Seat(process, memberId);
+          Seat seat = new Seat(process, memberId, candidate.offsets());
           candidate
               .former()
               .forEach(task -> former.computeIfAbsent(task, t -> new ArrayList<>(1)).add(seat));
@@ -115,23 +119,43 @@ final class StickyAssignor {
   }
 
   private void assignActive(List<Task> tasks) {
-    // A member with too many gives up those whose state another process has.
-    Set<Task> open = new LinkedHashSet<>();
-    List<Task> sorted = tasks.stream().sorted(BY_PARTITION).toList();
-    sorted.stream().filter(task -> !isOnOtherDisk(task)).forEach(open::add);
-    open.addAll(sorted);
-    open.removeIf(task -> keep(task, former.get(task), activeQuota));
-    open.removeIf(task -> keep(task, former.get(task.as(Role.STANDBY)), activeQuota));
-    open.removeIf(task -> keep(task, onDisk.get(task), activeQuota));
-    for (Task task : new TreeSet<>(open)) { // by subtopology, so that each is spread widely
-      give(task, leastLoaded(seats(task)));
+    Set<Task> open = new TreeSet<>(tasks); // by subtopology, so that each is spread widely
+    keepActive(open, former::get);
+    keepActive(open, task -> former.get(task.as(Role.STANDBY)));
+    keepActive(open, onDisk::get);
+    open.forEach(task -> give(task, leastLoaded(seats(task))));
+  }
+
+  /** A member may lack room for all its tasks, so those come first that are dearest to move. */
+  private void keepActive(Set<Task> open, Function<Task, List<Seat>> seats) {
+    Map<Task, Double> leads = new HashMap<>();
+    open.forEach(task -> leads.put(task, lead(task, seats.apply(task))));
+    Comparator<Task> byLead = Comparator.comparing(leads::get, Comparator.reverseOrder());
+    for (Task task : open.stream().sorted(byLead.thenComparing(BY_PARTITION)).toList()) {
+      if (keep(task, seats.apply(task), activeQuota)) {
+        open.remove(task);
+      }
     }
   }
 
-  private boolean isOnOtherDisk(Task task) {
-    List<Seat> owners = former.getOrDefault(task, List.of());
-    return onDisk.getOrDefault(task, List.of()).stream()
-        .anyMatch(seat -> owners.stream().noneMatch(owner -> owner.process == seat.process));
+  /** How far the most caught-up of these members is ahead of all other processes. */
+  private double lead(Task task, List<Seat> seats) {
+    if (seats == null) {
+      return 0;
+    }
+    Seat best = Collections.min(seats, byOffset(task));
+    long next =
+        onDisk.getOrDefault(task, List.of()).stream()
+            .filter(other -> other.process != best.process)
+            .mapToLong(other -> other.offset(task))
+            .max()
+            .orElse(NO_STATE);
+    return (double) best.offset(task) - next;
+  }
+
+  /** The most caught-up member first. */
+  private static Comparator<Seat> byOffset(Task task) {
+    return Comparator.comparingLong((Seat seat) -> seat.offset(task)).reversed();
   }
 
   /**
@@ -140,15 +164,11 @@ final class StickyAssignor {
    * @param seats null for none
    */
   private boolean keep(Task task, List<Seat> seats, Quota quota) {
-    Task state = task.as(Role.ACTIVE);
-    Comparator<Seat> byOffset =
-        Comparator.comparingLong(
-            each -> members.get(each.memberId).offsets().getOrDefault(state, 0L));
     Seat seat =
         Stream.ofNullable(seats)
             .flatMap(List::stream)
             .filter(each -> each.load() < quota.each && !each.process.has(task))
-            .min(byOffset.reversed().thenComparing(BY_LOAD))
+            .min(byOffset(task).thenComparing(BY_LOAD))
             .orElse(null);
     if (seat != null) {
       give(task, seat);
@@ -185,7 +205,7 @@ final class StickyAssignor {
   private List<Seat> seats(Task task) {
     return processes.values().stream()
         .filter(process -> !process.has(task))
-        .map(process -> new Seat(process, process.leastLoadedMember()))
+        .map(process -> new Seat(process, process.leastLoadedMember(), Map.of()))
         .toList();
   }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import milena.common.SinceKafka;
 import milena.common.config.GroupDefaults;
 import milena.group.message.GroupMembers;
 import milena.group.message.GroupRequest;
@@ -181,6 +182,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     return statuses;
   }
 
+  @SinceKafka("4.4")
   private static GroupStatus missingTags(List<String> tags) {
     return new GroupStatus(
         Status.MISSING_CLIENT_TAGS,

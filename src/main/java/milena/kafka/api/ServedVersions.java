@@ -119,7 +119,7 @@ public final class ServedVersions {
       case WRITE_SHARE_GROUP_STATE -> 1;
       case DELETE_SHARE_GROUP_STATE -> 0;
       case READ_SHARE_GROUP_STATE_SUMMARY -> 1;
-      case STREAMS_GROUP_HEARTBEAT -> 0;
+      case STREAMS_GROUP_HEARTBEAT -> 1;
       case STREAMS_GROUP_DESCRIBE -> 0;
       case DESCRIBE_SHARE_GROUP_OFFSETS -> 1;
       case ALTER_SHARE_GROUP_OFFSETS -> 0;

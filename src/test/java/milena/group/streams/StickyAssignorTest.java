@@ -177,6 +177,16 @@ public class StickyAssignorTest extends JUnitSuite {
   }
 
   @Test
+  public void theLastToStopLeavesToOthersWhatItHadTakenOver() {
+    join("a1", "b1", "c1");
+    report("a1", 9, 0, 1, 2, 3, 4, 5);
+    report("b1", 8, 0, 1);
+    assign(0);
+    assertEquals(List.of(2, 3, 4, 5), stores("a1", Role.ACTIVE));
+    assertEquals(List.of(0, 1), stores("b1", Role.ACTIVE));
+  }
+
+  @Test
   public void anyHistoryEndsInASoundAndBalancedAssignment() {
     Random random = seed.random();
     for (int i = 0; i < 300; i++) {

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
+import milena.common.SinceKafka;
 import milena.group.streams.EndpointPartitions;
 import milena.group.streams.GroupStatus;
 import milena.group.streams.StreamsResponse.Heartbeat;
@@ -103,6 +104,7 @@ record StreamsGroupHeartbeatHandler(
     return answer;
   }
 
+  @SinceKafka("4.4")
   private static void addVersion1(StreamsGroupHeartbeatResponseData answer) {
     answer.setAcceptableRecoveryLag(ACCEPTABLE_RECOVERY_LAG);
   }
