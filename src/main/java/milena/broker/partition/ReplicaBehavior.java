@@ -52,6 +52,9 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
 
   private LogConfig config;
 
+  /** The settings whose encryption key {@link #config} is known to have; null for none. */
+  private NewestSettings.Version checked;
+
   /** A deletion that waits for other threads to leave the directory; null for none. */
   private Delete pendingDelete;
 
@@ -78,6 +81,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
 
   private Behavior<Command> dispatch(Command message) throws IOException {
     if (message instanceof Append append) {
+      followKey();
       role.append(append);
     } else if (message instanceof Tick tick) {
       onTick(tick);
@@ -207,6 +211,19 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       role.onReconfigured();
     }
     config = changed;
+    checked = null; // a message may be older than the image
+  }
+
+  /** Takes a new encryption key from the image, without waiting for the reconciler's message. */
+  private void followKey() {
+    NewestSettings.Version newest = host.settings().current();
+    if (newest != checked && log.isOpen()) {
+      LogConfig now = newest.of(handle.id().topicId());
+      if (now != null && !now.encryptionKey().equals(config.encryptionKey())) {
+        reconfigure(now);
+      }
+      checked = newest;
+    }
   }
 
   // Upkeep.

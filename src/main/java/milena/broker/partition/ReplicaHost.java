@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * @param retention counts deleted segments for the log line
  * @param replication connects replicas to the fetchers and the controller
  * @param keys for encrypted topics
+ * @param settings says at once when a topic names a key
  * @param nonces gives each encryption its own random bytes
  * @param counters what the replicas count
  * @param validators one per thread, since each keeps its codecs' buffers
@@ -48,6 +49,7 @@ public record ReplicaHost(
     RetentionTally retention,
     ReplicationServices replication,
     KeySource keys,
+    NewestSettings settings,
     SecureRandom nonces,
     ReplicaCounters counters,
     ThreadLocal<BatchValidator> validators) {
@@ -85,6 +87,7 @@ public record ReplicaHost(
         new RetentionTally(),
         replication,
         keys,
+        new NewestSettings(),
         new SecureRandom(),
         new ReplicaCounters(),
         ThreadLocal.withInitial(BatchValidator::new));

@@ -111,6 +111,7 @@ public final class BrokerActors {
   void begin(NodeCore present, Endpoints shown) {
     core = present;
     coordinators = CoordinatorActors.of(core, registry);
+    host.settings().follow(core.images(), core.settings());
     core.metrics().add(host.counters());
     core.metrics()
         .add(

@@ -12,6 +12,7 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.QuorumConfig.Address;
 import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.RequestSender;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.cluster.DescribeControllersHandler;
@@ -82,7 +83,8 @@ final class ControllerWiring {
         List.of(
             LoginWiring.apis(),
             ClusterWiring.apis(parts, controllers),
-            ConfigWiring.apis(parts, true, LogbackLevels.ofThisProcess(), UNCHANGED),
+            ConfigWiring.apis(
+                parts, true, LogbackLevels.ofThisProcess(), UNCHANGED, RequestSender.NONE),
             UserWiring.apis(parts));
     return new ApiTable(announced(), subjects, parts).forClients();
   }

@@ -6,6 +6,7 @@ import milena.broker.partition.PartitionRegistry;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
+import milena.kafka.api.RequestSender;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.config.ConfigWiring;
 import milena.kafka.api.admin.topic.TopicWiring;
@@ -50,7 +51,7 @@ final class IdleApis {
             DataWiring.apis(parts, null, null, null),
             TransactionWiring.apis(parts, new TransactionAccess(null, null), null),
             TopicWiring.apis(parts),
-            ConfigWiring.apis(parts, false, null, null),
+            ConfigWiring.apis(parts, false, null, null, RequestSender.NONE),
             ClusterWiring.apis(parts, null),
             ClusterWiring.ofDirectories(parts, List.of(), null, null),
             GroupWiring.apis(parts, null, null, null, null, null),

@@ -34,6 +34,7 @@ import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageBox;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.RequestContexts;
+import milena.kafka.api.RequestSender;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.cluster.DescribeClusterHandler;
 import milena.kafka.api.admin.config.Certificates;
@@ -122,7 +123,7 @@ final class AdminFixture {
     List<List<Api<?>>> subjects =
         List.of(
             TopicWiring.apis(parts),
-            ConfigWiring.apis(parts, false, loggers(), certificates()),
+            ConfigWiring.apis(parts, false, loggers(), certificates(), RequestSender.NONE),
             ClusterWiring.apis(parts, new DescribeClusterHandler(1, images)),
             ClusterWiring.ofDirectories(parts, directories, null, new Problems(1)));
     Set<ApiKeys> keys =

@@ -2,6 +2,7 @@ package milena.kafka.api.admin.config;
 
 import java.util.List;
 import java.util.Set;
+import milena.kafka.api.RequestSender;
 import milena.kafka.api.changes.ClusterChanges;
 import milena.kafka.api.permission.ConfigPermissions;
 import milena.kafka.api.wiring.Api;
@@ -20,9 +21,14 @@ public final class ConfigWiring {
   /**
    * @param isForAnyBroker true at a controller listener, which takes changes of any broker's
    *     settings
+   * @param brokers asks them whether a change has reached them
    */
   public static List<Api<?>> apis(
-      ApiParts parts, boolean isForAnyBroker, LogLevels logLevels, Certificates certificates) {
+      ApiParts parts,
+      boolean isForAnyBroker,
+      LogLevels logLevels,
+      Certificates certificates,
+      RequestSender brokers) {
     IncrementalAlterConfigsHandler incremental =
         new IncrementalAlterConfigsHandler(
             parts.nodeId(),
@@ -31,6 +37,7 @@ public final class ConfigWiring {
             parts.settings(),
             logLevels,
             certificates,
+            new KeyReadiness(parts.images(), brokers),
             parts.blocking());
     return List.of(
         Api.of(

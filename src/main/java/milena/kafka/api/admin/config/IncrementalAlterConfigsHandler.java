@@ -40,6 +40,7 @@ record IncrementalAlterConfigsHandler(
     EffectiveSettings settings,
     LogLevels logLevels,
     Certificates certificates,
+    KeyReadiness keys,
     Executor blocking)
     implements ApiHandler<IncrementalAlterConfigsRequestData> {
 
@@ -115,13 +116,17 @@ record IncrementalAlterConfigsHandler(
         .<Controller.ConfigsAltered>ask(
             settings.broker().network().requestTimeoutMs(),
             replyTo -> new Controller.AlterConfigs(forController, request.validateOnly(), replyTo))
-        .thenApply(
+        .thenCompose(
             reply -> {
+              List<ConfigChange> committed = new ArrayList<>();
               for (int i = 0; i < open.size(); i++) {
                 Outcome outcome = reply.resources().get(i).outcome();
                 open.get(i).setErrorCode(outcome.errorCode()).setErrorMessage(outcome.message());
+                if (outcome.errorCode() == Errors.NONE.code() && !request.validateOnly()) {
+                  committed.add(forController.get(i));
+                }
               }
-              return results;
+              return keys.await(committed).thenApply(ready -> results);
             });
   }
 

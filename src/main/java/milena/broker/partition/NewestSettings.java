@@ -1,0 +1,51 @@
+package milena.broker.partition;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import milena.common.config.LogConfig;
+import milena.metadata.ClusterImage;
+import milena.metadata.EffectiveSettings;
+import milena.metadata.ImageSource;
+import milena.metadata.TopicImage;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The topics' settings in the node's newest image. The reconciler sends them to the replicas a
+ * moment later, which is too late for one of them: a topic that names a key must get no record in
+ * clear. Thread-safe.
+ */
+public final class NewestSettings {
+  /** The settings of one image, computed once for all partitions of a topic. */
+  record Version(ClusterImage image, EffectiveSettings settings, Map<Uuid, LogConfig> known) {
+    /** Null if the image lacks the topic. */
+    LogConfig of(Uuid topicId) {
+      TopicImage topic = image.topic(topicId);
+      return topic == null
+          ? null
+          : known.computeIfAbsent(topicId, any -> settings.topic(image, topic.name()));
+    }
+  }
+
+  private volatile ImageSource images;
+  private volatile Version version = new Version(ClusterImage.EMPTY, null, Map.of());
+
+  /** Called once, when the node has images. */
+  public void follow(ImageSource source, EffectiveSettings settings) {
+    version = new Version(source.current(), settings, new ConcurrentHashMap<>());
+    images = source;
+  }
+
+  /** The same instance until a setting changes; it allocates nothing until then. */
+  Version current() {
+    if (images == null) {
+      return version;
+    }
+    ClusterImage now = images.current();
+    Version last = version;
+    if (now.configs() != last.image().configs()) {
+      last = new Version(now, last.settings(), new ConcurrentHashMap<>());
+      version = last;
+    }
+    return last;
+  }
+}

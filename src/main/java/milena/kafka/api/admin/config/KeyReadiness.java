@@ -1,0 +1,109 @@
+package milena.kafka.api.admin.config;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import milena.common.config.LogConfig;
+import milena.kafka.api.RequestSender;
+import milena.metadata.ConfigChange;
+import milena.metadata.ImageSource;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Delays the answer to a change that names an encryption key until all brokers show it. A broker
+ * encrypts from then on, so what a client writes after that answer is never stored in clear.
+ */
+final class KeyReadiness {
+  private static final short DESCRIBE_VERSION = 4;
+  private static final long TIMEOUT_MS = 5_000;
+  private static final Executor AFTER_PAUSE =
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+
+  private final ImageSource images;
+  private final RequestSender brokers;
+
+  /** The end of the last wait. Waits take turns, since a broker gets one request at a time. */
+  private CompletableFuture<Void> last = completedFuture(null);
+
+  KeyReadiness(ImageSource images, RequestSender brokers) {
+    this.images = images;
+    this.brokers = brokers;
+  }
+
+  /**
+   * Completes normally when the brokers show the keys, can't be asked, or time is up: the changes
+   * are committed either way.
+   */
+  synchronized CompletionStage<Void> await(List<ConfigChange> committed) {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    CompletableFuture<Void> before = last;
+    for (ConfigChange change : committed) {
+      for (ConfigChange.Op op : change.ops()) {
+        if (op.name().equals(LogConfig.ENCRYPTION_KEY)
+            && op.kind() == ConfigChange.Kind.SET
+            && !op.value().isBlank()) {
+          last = last.thenCompose(turn -> askAll(change.resource(), op.value().trim(), over));
+        }
+      }
+    }
+    if (last == before) {
+      return completedFuture(null);
+    }
+    last.thenAccept(over::complete);
+    return over.completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private CompletionStage<Void> askAll(
+      ConfigResource resource, String key, CompletableFuture<Void> over) {
+    return CompletableFuture.allOf(
+        images.current().brokers().keySet().stream()
+            .map(broker -> ask(broker, resource, key, over))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> ask(
+      int broker, ConfigResource resource, String key, CompletableFuture<Void> over) {
+    if (over.isDone()) {
+      return completedFuture(null);
+    }
+    DescribeConfigsResource wanted =
+        new DescribeConfigsResource()
+            .setResourceType(resource.type().id())
+            .setResourceName(resource.name())
+            .setConfigurationKeys(List.of(LogConfig.ENCRYPTION_KEY));
+    return brokers
+        .send(
+            broker,
+            new DescribeConfigsRequestData().setResources(List.of(wanted)),
+            DESCRIBE_VERSION)
+        .toCompletableFuture()
+        .handle((answer, failure) -> failure == null && isBehind(answer, key))
+        .thenCompose(
+            isBehind ->
+                isBehind
+                    ? CompletableFuture.runAsync(() -> {}, AFTER_PAUSE)
+                        .thenCompose(paused -> ask(broker, resource, key, over))
+                    : completedFuture(null));
+  }
+
+  /** Other errors say that the setting is another broker's, or that this one may not ask. */
+  private static boolean isBehind(ApiMessage answer, String key) {
+    return ((DescribeConfigsResponseData) answer)
+        .results().stream()
+            .anyMatch(
+                result ->
+                    result.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
+                        || result.errorCode() == Errors.NONE.code()
+                            && result.configs().stream()
+                                .noneMatch(each -> key.equals(each.value())));
+  }
+}
