@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.IntFunction;
+import milena.kafka.api.ServedVersions;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -47,7 +48,9 @@ public final class FilledRequests {
      */
     public Filled filled(int entries, String outer, IntFunction<String> names) {
       try {
-        for (short version = api.latestVersion(false); version >= api.oldestVersion(); version--) {
+        for (short version = ServedVersions.newest(api);
+            version >= api.oldestVersion();
+            version--) {
           ApiMessage request = api.messageType.newRequest();
           ApiMessage without = api.messageType.newRequest();
           fill(request, path, entries, outer, names);
