@@ -39,6 +39,7 @@
     <kafka.version>4.4.0</kafka.version>
     <!-- The oldest libraries of Kafka that a program may run Milena with. -->
     <kafka.oldest>4.3.1</kafka.oldest>
+    <!-- Connect's own version, since MirrorMaker and the file connectors of 4.4.0 can't be fetched yet. -->
     <connect.version>4.3.1</connect.version>
     <jupiter.version>5.13.4</jupiter.version>
     <log4j.version>2.25.4</log4j.version>
@@ -416,15 +417,27 @@
         <version>3.8.1</version>
         <executions>
           <execution>
-            <id>oldest-kafka</id>
+            <!-- Jars of other versions of Kafka. One class path couldn't have them. -->
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
-              <skip>${maven.test.skip}</skip>
-              <outputDirectory>${project.build.directory}/oldest-kafka</outputDirectory>
+              <outputDirectory>target/lib/connect</outputDirectory>
               <artifactItems>
-                <item><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.oldest}</version></item>
-                <item><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator-api</artifactId><version>${kafka.oldest}</version></item>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${connect.version}</version></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${connect.version}</version></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${connect.version}</version></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-basic-auth-extension</artifactId><version>${connect.version}</version></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-json</artifactId><version>${connect.version}</version></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${connect.version}</version></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-mirror-client</artifactId><version>${connect.version}</version></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${connect.version}</version></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-transforms</artifactId><version>${connect.version}</version></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>${connect.version}</version>
+                  <outputDirectory>target/libs</outputDirectory></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.oldest}</version>
+                  <outputDirectory>target/oldest-kafka</outputDirectory></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator-api</artifactId><version>${kafka.oldest}</version>
+                  <outputDirectory>target/oldest-kafka</outputDirectory></jar>
               </artifactItems>
             </configuration>
           </execution>
@@ -522,7 +535,7 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
-        <!-- Kafka's tools, Connect and broker stand here because they must never meet our libraries:
+        <!-- Kafka's tools and broker stand here because they must never meet our libraries:
              they bring a Scala, a Jackson and a PCollections of their own. -->
         <dependencies>
           <dependency>
@@ -536,21 +549,6 @@
             <version>${kafka.version}</version>
           </dependency>
           <dependency>
-            <groupId>org.apache.kafka</groupId>
-            <artifactId>connect-mirror</artifactId>
-            <version>${connect.version}</version>
-          </dependency>
-          <dependency>
-            <groupId>org.apache.kafka</groupId>
-            <artifactId>connect-basic-auth-extension</artifactId>
-            <version>${connect.version}</version>
-          </dependency>
-          <dependency>
-            <groupId>org.apache.kafka</groupId>
-            <artifactId>connect-file</artifactId>
-            <version>${connect.version}</version>
-          </dependency>
-          <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-simple</artifactId>
             <version>${slf4j.version}</version>
@@ -558,7 +556,7 @@
           <dependency>
             <groupId>org.apache.logging.log4j</groupId>
             <artifactId>log4j-slf4j2-impl</artifactId>
-            <version>2.25.4</version>
+            <version>${log4j.version}</version>
           </dependency>
         </dependencies>
         <executions>

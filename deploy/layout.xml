@@ -11,9 +11,13 @@
       <path refid="maven.runtime.classpath"/>
       <name name="*.jar"/>
     </restrict>
-    <copy todir="${out}/lib" flatten="true">
-      <resources refid="libraries"/>
-    </copy>
+    <sync todir="${out}/lib">
+      <mappedresources>
+        <resources refid="libraries"/>
+        <flattenmapper/>
+      </mappedresources>
+      <preserveintarget includes="tools/** connect/**"/>
+    </sync>
     <pathconvert property="class.path" refid="libraries" pathsep=" ">
       <regexpmapper from="([^/]*)$" to="lib/\1" handledirsep="true"/>
     </pathconvert>
@@ -80,25 +84,20 @@
     <attachartifact file="${out}/artifacts/milena-javadoc.jar" type="jar" classifier="javadoc"/>
   </target>
 
-  <!-- Kafka's tools and Connect, for bin/. They share the libraries that Milena has, too. -->
+  <!-- Kafka's tools, for bin/. They share the libraries that Milena has, too. Connect has its own jars
+       of Kafka, which the pom puts into lib/connect, and finds the rest here. -->
   <target name="tools">
     <sync todir="${out}/lib/tools">
       <mappedresources>
         <restrict>
           <path refid="maven.plugin.classpath"/>
           <not>
-            <name regex="(^|/)(ant|ant-launcher|maven-antrun-plugin|connect-file|HdrHistogram|jackson-(annotations|core|databind|datatype-jdk8)|jose4j|kafka-clients|kafka-group-coordinator-api|lz4-java|pcollections|re2j|scala-(library|reflect)|slf4j-api|snappy-java|zstd-jni)-\d[^/]*$"/>
+            <name regex="(^|/)(ant|ant-launcher|maven-antrun-plugin|HdrHistogram|jackson-(annotations|core|databind|datatype-jdk8)|jose4j|kafka-clients|kafka-group-coordinator-api|lz4-java|pcollections|re2j|scala-(library|reflect)|slf4j-api|snappy-java|zstd-jni)-\d[^/]*$"/>
           </not>
         </restrict>
         <flattenmapper/>
       </mappedresources>
     </sync>
-    <copy todir="${out}/libs" flatten="true">
-      <restrict>
-        <path refid="maven.plugin.classpath"/>
-        <name regex="(^|/)connect-file-\d[^/]*$"/>
-      </restrict>
-    </copy>
   </target>
 
   <!-- What the Debian package has besides the archive. -->
@@ -111,15 +110,18 @@
   <!-- Apache Kafka with its own libraries, which tests run as processes (-Dbroker=kafka), and what its
        users add to their brokers. -->
   <target name="tests" unless="${skipTests}">
-    <copy todir="${out}/kafka-tools" flatten="true">
-      <restrict>
-        <path refid="maven.plugin.classpath"/>
-        <not>
-          <name regex="(^|/)(connect-file|slf4j-api|slf4j-simple)-\d[^/]*$"/>
-        </not>
-      </restrict>
-      <file file="${org.slf4j:slf4j-api:jar}"/>
-    </copy>
+    <sync todir="${out}/kafka-tools">
+      <mappedresources>
+        <resources>
+          <restrict>
+            <path refid="maven.plugin.classpath"/>
+            <not><name regex="(^|/)(slf4j-api|slf4j-simple)-\d[^/]*$"/></not>
+          </restrict>
+          <file file="${org.slf4j:slf4j-api:jar}"/>
+        </resources>
+        <flattenmapper/>
+      </mappedresources>
+    </sync>
     <copy todir="${out}/test-plugins" flatten="true">
       <file file="${io.strimzi:kafka-quotas-plugin:jar}"/>
       <file file="${io.prometheus.jmx:jmx_prometheus_javaagent:jar}"/>

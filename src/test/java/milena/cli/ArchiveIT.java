@@ -169,23 +169,32 @@ public class ArchiveIT extends JUnitSuite {
   }
 
   private void assertEveryScriptFindsItsClass() throws Exception {
-    List<URL> jars = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
-      for (Path jar : files.filter(Files::isRegularFile).toList()) {
-        jars.add(jar.toUri().toURL());
-      }
-    }
-    try (URLClassLoader libraries =
-            new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    try (URLClassLoader tools = librariesIn("lib/tools", "lib");
+        URLClassLoader connect = librariesIn("lib/connect", "lib/tools", "lib");
         Stream<Path> scripts = Files.list(home.resolve("bin"))) {
       for (Path script : scripts.toList()) {
         Matcher named =
             Pattern.compile("(\\S+\\.[A-Z]\\w+) \"\\$@\"").matcher(Files.readString(script));
         if (named.find()) {
-          libraries.loadClass(named.group(1)).getMethod("main", String[].class);
+          boolean isConnects = script.getFileName().toString().startsWith("connect-");
+          (isConnects ? connect : tools)
+              .loadClass(named.group(1))
+              .getMethod("main", String[].class);
         }
       }
     }
+  }
+
+  private URLClassLoader librariesIn(String... folders) throws Exception {
+    List<URL> jars = new ArrayList<>();
+    for (String name : folders) {
+      try (Stream<Path> files = Files.list(home.resolve(name))) {
+        for (Path jar : files.filter(Files::isRegularFile).toList()) {
+          jars.add(jar.toUri().toURL());
+        }
+      }
+    }
+    return new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
   private void assertOnlyTheJarThatRunsNamesItsLibraries() throws Exception {

@@ -115,6 +115,22 @@ public class JvmOptionsTest extends JUnitSuite {
   }
 
   @Test
+  public void connectMeetsNoJarOfTheOtherKafka() throws Exception {
+    for (String jar :
+        List.of(
+            "kafka-clients", "jose4j", "tools/connect-api", "tools/kafka-tools", "tools/jetty")) {
+      Files.createFile(home.resolve("lib/" + jar + "-1.jar"));
+    }
+    Shell.script(home.resolve("jdk/bin/java"), "echo \"$@\"");
+    Map<String, String> echo = Map.of("JAVA_HOME", home.resolve("jdk").toString());
+    for (String script : List.of("bin/connect-mirror-maker.sh", "bin/connect-plugin-path.sh")) {
+      String shown = Shell.run(echo, home.resolve(script), "x").replace(home + "/", "");
+      assertTrue(
+          shown, shown.contains(" -cp lib/connect/*:lib/tools/jetty-1.jar:lib/jose4j-1.jar "));
+    }
+  }
+
+  @Test
   public void aNodeGetsTheApplicationConfOfItsInstallation() throws Exception {
     String property = "milena.application-conf = ";
     assertTrue(node(Map.of()).contains(property + home.resolve("application.conf")));
