@@ -23,9 +23,11 @@ public record Problem(Kind kind, int node, String text) {
     NO_LINK("no connection"),
     NODE_DOWN("node down"),
     STARTING("starting"),
+    KEY_MISSING("key missing"),
     /** Also stands for the kinds of later releases. */
     OTHER("fault"),
     DISK_LOW("disk nearly full"),
+    KEY_WARNING("keys"),
     CLIENT("failing client");
 
     private final String title;
@@ -41,7 +43,7 @@ public record Problem(Kind kind, int node, String text) {
 
     /** False for a warning: the cluster still does all that it should. */
     public boolean isError() {
-      return this != DISK_LOW && this != CLIENT;
+      return this != DISK_LOW && this != KEY_WARNING && this != CLIENT;
     }
   }
 

@@ -163,6 +163,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     core = parts.core();
     broker = parts.broker();
     if (network.isPresent()) {
+      broker.orElseThrow().keys().awaitAnnouncement();
       LocalBroker own = network.get().open(broker.orElseThrow(), filter::around);
       system.tell(new NodeGuardian.ServeStreams(own, streams));
       streams.thenAccept(link -> network.get().showLag(broker.orElseThrow(), link));
@@ -222,8 +223,15 @@ final class RunningNode implements NodeGuardian.EndListener {
     }
     return broker.flatMap(
         parts ->
-            readiness.obstacle(
-                core.images().current(), parts.registration().fenced(), System.nanoTime()));
+            parts
+                .keys()
+                .obstacle()
+                .or(
+                    () ->
+                        readiness.obstacle(
+                            core.images().current(),
+                            parts.registration().fenced(),
+                            System.nanoTime())));
   }
 
   /** What a start waits for, if it has said so. */

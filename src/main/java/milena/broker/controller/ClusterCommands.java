@@ -9,13 +9,14 @@ import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The controller's commands about the cluster as a whole: its group protocols and its voters. Nodes
- * exchange them, as those of {@link Controller}, so their names never change.
+ * The controller's commands about the cluster as a whole: its group protocols, keys and voters.
+ * Nodes exchange them, as those of {@link Controller}, so their names never change.
  */
 public final class ClusterCommands {
   private ClusterCommands() {}
@@ -48,6 +49,33 @@ public final class ClusterCommands {
 
   /** The result of {@link ChangeGroupProtocols}. */
   public record GroupProtocolsChanged(Outcome outcome) implements CborSerializable {}
+
+  /** Tells the controller which keys a broker has; see {@link KeyDecisions#announce}. */
+  public record AnnounceKeys(
+      int brokerId, Map<String, String> ids, boolean begins, ActorRef<KeysAnnounced> replyTo)
+      implements DecidingCommand<KeysAnnounced> {
+    public AnnounceKeys {
+      ids = Map.copyOf(ids);
+    }
+
+    @Override
+    public Proposal<KeysAnnounced> decide(ClusterImage image, Deciders deciders) {
+      return KeyDecisions.announce(image, brokerId, ids, begins).map(KeysAnnounced::new);
+    }
+
+    @Override
+    public void refuse(Outcome outcome) {
+      replyTo.tell(new KeysAnnounced(outcome));
+    }
+
+    @Override
+    public int since() {
+      return ReadableMetadata.WITH_ENCRYPTION;
+    }
+  }
+
+  /** The result of {@link AnnounceKeys}. */
+  public record KeysAnnounced(Outcome outcome) implements CborSerializable {}
 
   /**
    * Lets a running controller vote, or removes one that is gone for good.

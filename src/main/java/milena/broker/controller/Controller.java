@@ -27,6 +27,7 @@ import milena.metadata.decision.BrokerDecisions.Standing;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
 import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.MembershipDecisions;
 import milena.metadata.decision.ProducerIds;
 import milena.metadata.decision.Proposal;
@@ -183,6 +184,14 @@ public final class Controller {
           new TopicsCreated(
               topics.stream().map(topic -> CreatedTopic.failed(topic.name(), outcome)).toList()));
     }
+
+    @Override
+    public int since() {
+      return topics.stream()
+          .flatMap(topic -> topic.configs().entrySet().stream())
+          .mapToInt(setting -> KeyDecisions.knownSince(setting.getKey(), setting.getValue()))
+          .reduce(ReadableMetadata.OLDEST, Math::max);
+    }
   }
 
   /** One result for each topic, in order. */
@@ -267,6 +276,14 @@ public final class Controller {
               changes.stream()
                   .map(change -> new AlteredConfig(change.resource(), outcome))
                   .toList()));
+    }
+
+    @Override
+    public int since() {
+      return changes.stream()
+          .flatMap(change -> change.ops().stream())
+          .mapToInt(op -> KeyDecisions.knownSince(op.name(), op.value()))
+          .reduce(ReadableMetadata.OLDEST, Math::max);
     }
   }
 

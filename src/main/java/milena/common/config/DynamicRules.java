@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class DynamicRules {
   /** The controller uses these, and sees only the settings of all brokers and of topics. */
   private static final Set<String> NOT_FOR_ONE =
-      Set.of("min.insync.replicas", "unclean.leader.election.enable");
+      Set.of("min.insync.replicas", "unclean.leader.election.enable", LogConfig.ENCRYPTION_KEY);
 
   /** With 0 no client could connect any more, not even to undo the change. */
   private static final Set<String> NEVER_ZERO =

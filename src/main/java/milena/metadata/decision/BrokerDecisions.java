@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import milena.common.Outcome;
 import milena.common.config.Cordon;
+import milena.metadata.AnnouncedKeys;
 import milena.metadata.BrokerEvent.BrokerDirectoriesChanged;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
@@ -230,6 +231,7 @@ public record BrokerDecisions(ElectionRules rules) {
     leave(delta, id);
     delta.add(new BrokerUnregistered(id, broker.epoch()));
     ReadableMetadata.forget(delta, id);
+    delta.replaceConfig(AnnouncedKeys.resource(id), Map.of());
     ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, "" + id);
     Map<String, String> settings = new HashMap<>(delta.image().config(resource));
     // A later broker with this id is to get partitions.

@@ -23,10 +23,16 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
       ConfigVerdict verdict = ConfigVerdict.of(rules, before, change);
       Outcome outcome = verdict.outcome();
       if (outcome.ok()) {
+        outcome = KeyDecisions.check(before, change.resource(), verdict.settings());
+      }
+      if (outcome.ok()) {
         outcome = policies.onAlteration(change.resource(), altered(change, verdict));
       }
-      if (outcome.ok() && delta.replaceConfig(change.resource(), verdict.settings())) {
-        new PartitionSweep(elections, delta).settingsChangedSince(before);
+      if (outcome.ok()) {
+        KeyDecisions.prepare(delta, change.resource(), verdict.settings());
+        if (delta.replaceConfig(change.resource(), verdict.settings())) {
+          new PartitionSweep(elections, delta).settingsChangedSince(before);
+        }
       }
       answers.add(new AlteredConfig(change.resource(), outcome));
     }

@@ -41,6 +41,9 @@ public final class ReadableMetadata {
   /** Releases that read this version also know dead letters, and address ranges in access rules. */
   public static final int WITH_KAFKA_4_4 = 6;
 
+  /** Releases that read this version also know encrypted batches. */
+  public static final int WITH_ENCRYPTION = EventCodec.ENCRYPTION_VERSION;
+
   /** The latest version that this release reads. */
   public static final int LATEST = EventCodec.LATEST_VERSION;
 

@@ -71,6 +71,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
         topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic);
     policies.onCreation(topic, partitions).requireOk();
     Uuid id = newId(delta.image(), random);
+    KeyDecisions.prepare(delta, resource(topic.name()), settings);
     delta.add(new TopicEvent.TopicCreated(id, topic.name(), partitions));
     if (!settings.isEmpty()) {
       delta.add(new ClusterEvent.ConfigsReplaced(resource(topic.name()), settings));
@@ -109,6 +110,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     }
     ConfigResource resource = resource(topic.name());
     rules.validate(resource, topic.configs(), image::config).requireOk();
+    KeyDecisions.check(image, resource, topic.configs()).requireOk();
     policies.onAlteration(resource, topic.configs()).requireOk();
     Map<String, String> settings = new HashMap<>(topic.configs());
     settings.values().removeIf(value -> value == null);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import milena.metadata.AnnouncedKeys;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent;
@@ -24,8 +25,8 @@ import milena.metadata.format.EventKinds.Kind;
  */
 public final class EventCodec {
   /**
-   * Version 2 added a partition's reassignment, version 3 the {@link SecurityEvent}s. Versions 4
-   * and 5 have no new events. Nodes announce them to say what else they know ({@code
+   * Version 2 added a partition's reassignment, version 3 the {@link SecurityEvent}s. Versions 4 to
+   * 6 have no new events. Nodes announce them to say what else they know ({@code
    * ReadableMetadata}).
    */
   private static final byte OLDEST_VERSION = 1;
@@ -35,8 +36,11 @@ public final class EventCodec {
   /** The first version with {@link SecurityEvent}s. */
   public static final byte SECURITY_VERSION = 3;
 
+  /** The first version with {@link AnnouncedKeys#FIRST_USE}. */
+  public static final byte ENCRYPTION_VERSION = 7;
+
   /** The latest version that this release reads. */
-  public static final byte LATEST_VERSION = 6;
+  public static final byte LATEST_VERSION = 7;
 
   private static final Map<Class<?>, Kind> BY_TYPE =
       EventKinds.ALL.stream().collect(Collectors.toMap(Kind::type, kind -> kind));
@@ -67,6 +71,9 @@ public final class EventCodec {
 
   /** The earliest version that has all these events: releases that read it can read them. */
   public static byte versionOf(List<MetadataEvent> events) {
+    if (events.contains(AnnouncedKeys.FIRST_USE)) {
+      return ENCRYPTION_VERSION;
+    }
     return events.stream().anyMatch(SecurityEvent.class::isInstance) ? SECURITY_VERSION : VERSION;
   }
 

@@ -31,10 +31,11 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.node.keys.KeyWatch;
+import milena.node.keys.NodeKeys;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DiskWatch;
-import milena.record.KeySource;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -63,6 +64,7 @@ public final class BrokerActors {
   private final ReplicaHost host;
   private final ActorRef<ShardingEnvelope<PartitionReplica.Command>> replicas;
   private final RegistrationState registration = new RegistrationState();
+  private final NodeKeys keys = new NodeKeys();
   private NodeCore core;
   private CoordinatorActors coordinators;
   private Endpoints endpoints;
@@ -96,7 +98,7 @@ public final class BrokerActors {
             upkeep,
             this::onDirectoryFailed,
             replication,
-            KeySource.NONE);
+            keys);
     this.replicas =
         PinnedShards.init(
             context.getSystem(),
@@ -118,6 +120,17 @@ public final class BrokerActors {
             new ReplicaGauges(
                 host, core.images(), core.settings(), config.broker().transactions()));
     endpoints = shown;
+    spawn(
+        keys.watch(
+            new KeyWatch.Setup(
+                config.keys(),
+                core.images(),
+                core.settings(),
+                core.controllerClient(),
+                core.blocking(),
+                core.metrics(),
+                core.problems())),
+        "keys");
     core.images()
         .subscribe(
             (old, now) -> {
@@ -217,6 +230,7 @@ public final class BrokerActors {
         throttles.leaders(),
         coordinators,
         loaded.directories(),
+        keys,
         registration,
         lifecycle,
         reconciler);

@@ -8,6 +8,7 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottle;
+import milena.node.keys.NodeKeys;
 
 /**
  * The parts of a running broker.
@@ -20,6 +21,7 @@ public record BrokerParts(
     ReplicationThrottle throttle,
     CoordinatorActors coordinators,
     List<ReplicaDirectory> directories,
+    NodeKeys keys,
     RegistrationState registration,
     ActorRef<BrokerLifecycle.Command> lifecycle,
     ActorRef<ReplicaReconciler.Command> reconciler) {}

@@ -11,6 +11,7 @@ import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Voter;
 import milena.metadata.SecurityEvent.ScramKeysSet;
+import milena.node.keys.KeySettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param initialUsers the SCRAM users of a new cluster
  * @param voters see {@link InitialVoters#of}
  * @param remoting the addresses of Akka's remoting
+ * @param keys where the keys of encrypted topics come from
  * @param stopTimeout the timeout of a clean stop
  * @param remarks logs warnings about the settings
  * @param problems the board of the run with these settings
@@ -32,6 +34,7 @@ public record NodeConfig(
     List<ScramKeysSet> initialUsers,
     List<Voter> voters,
     Remoting remoting,
+    KeySettings keys,
     Duration stopTimeout,
     SettingsRemarks remarks,
     Problems problems) {
@@ -76,6 +79,7 @@ public record NodeConfig(
           InitialUsers.parse(own.getString(InitialUsers.SETTING)),
           voters,
           Remoting.of(broker, voters, remotePort),
+          new KeySettings(own, broker.layers().given()),
           own.getDuration("milena.stop-timeout"),
           new SettingsRemarks(),
           new Problems(broker.nodeId()));

@@ -168,6 +168,12 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new ClusterCommands.ChangeVoter(4, true, ref(ClusterCommands.VoterChanged.class)),
         new ClusterCommands.ChangeRegistration(4, true, ref(ClusterCommands.VoterChanged.class)),
         new ClusterCommands.VoterChanged(FAILED),
+        new ClusterCommands.AnnounceKeys(
+            2,
+            Map.of("shop-1", "1c9e40d2a7b35f08"),
+            true,
+            ref(ClusterCommands.KeysAnnounced.class)),
+        new ClusterCommands.KeysAnnounced(FAILED),
         new Controller.AllocateProducerIds(1, 5, ref(Controller.ProducerIdBlock.class)),
         new Controller.ChangeTransactionVersion(
             (short) 1, ref(Controller.TransactionVersionChanged.class)),

@@ -1,0 +1,63 @@
+package milena.metadata;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * What the metadata says about encryption: the names and ids of each broker's keys, and whether the
+ * cluster has ever used one. Both are stored as settings of resources that no API reaches.
+ */
+public final class AnnouncedKeys {
+  private static final ConfigResource ENCRYPTION =
+      new ConfigResource(ConfigResource.Type.UNKNOWN, "encryption");
+
+  /**
+   * Precedes the first encrypted batch, and is never undone. Earlier releases would hand such
+   * batches to consumers and write in clear, so this event has a version that they refuse.
+   */
+  public static final MetadataEvent FIRST_USE =
+      new ClusterEvent.ConfigsReplaced(ENCRYPTION, Map.of("used", "true"));
+
+  private AnnouncedKeys() {}
+
+  public static boolean isInUse(ClusterImage image) {
+    return image.configs().containsKey(ENCRYPTION);
+  }
+
+  /** The ids of a broker's keys by name, as it last announced them; without erased keys. */
+  public static Map<String, String> of(ClusterImage image, int brokerId) {
+    return image.config(resource(brokerId));
+  }
+
+  /** Where a broker's announcement is stored. */
+  public static ConfigResource resource(int brokerId) {
+    return new ConfigResource(ConfigResource.Type.UNKNOWN, "keys-" + brokerId);
+  }
+
+  /** Says so if the name stands for different keys on the registered brokers. */
+  public static Optional<String> conflict(ClusterImage image, String name) {
+    Map<String, List<Integer>> brokersById = new TreeMap<>();
+    for (int broker : new TreeSet<>(image.brokers().keySet())) {
+      String id = of(image, broker).get(name);
+      if (id != null) {
+        brokersById.computeIfAbsent(id, any -> new ArrayList<>()).add(broker);
+      }
+    }
+    return brokersById.size() < 2
+        ? Optional.empty()
+        : Optional.of(
+            brokersById.entrySet().stream()
+                .map(each -> each.getKey() + " on the brokers " + each.getValue())
+                .collect(
+                    Collectors.joining(
+                        ", ",
+                        "The name " + name + " stands for different keys: ",
+                        ". Give all brokers the same key file.")));
+  }
+}

@@ -1,0 +1,105 @@
+package milena.metadata.decision;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import milena.common.Outcome;
+import milena.common.config.LogConfig;
+import milena.metadata.AnnouncedKeys;
+import milena.metadata.ClusterImage;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Stores which keys the brokers have, and lets a setting name only a key that all of them have. */
+public final class KeyDecisions {
+  private KeyDecisions() {}
+
+  /**
+   * Stores a broker's keys.
+   *
+   * @param ids by name
+   * @param begins whether the broker needs a key that no change of a setting has brought into use,
+   *     such as the default in its own file. Only that can be refused
+   */
+  public static Proposal<Outcome> announce(
+      ClusterImage image, int brokerId, Map<String, String> ids, boolean begins) {
+    if (!image.brokers().containsKey(brokerId)) {
+      return Proposal.reply(Outcome.of(Errors.BROKER_ID_NOT_REGISTERED));
+    }
+    MetadataDelta delta = new MetadataDelta(image);
+    delta.replaceConfig(AnnouncedKeys.resource(brokerId), ids);
+    Outcome outcome = begins ? supported(image) : Outcome.SUCCESS;
+    if (begins && outcome.ok()) {
+      begin(delta);
+    }
+    return delta.propose(outcome);
+  }
+
+  /**
+   * The first metadata version whose controller knows this setting's value. Earlier ones would
+   * store a default key unchecked.
+   */
+  public static int knownSince(String setting, String value) {
+    return setting.equals(LogConfig.ENCRYPTION_KEY) && value != null
+        ? ReadableMetadata.WITH_ENCRYPTION
+        : ReadableMetadata.OLDEST;
+  }
+
+  /** Judges a resource's next settings, if they name another key than its present ones. */
+  static Outcome check(ClusterImage image, ConfigResource resource, Map<String, String> settings) {
+    Optional<String> name = newKey(image, resource, settings);
+    if (name.isEmpty()) {
+      return Outcome.SUCCESS;
+    }
+    if (resource.type() == ConfigResource.Type.TOPIC && Topic.isInternal(resource.name())) {
+      return invalid(LogConfig.ENCRYPTION_KEY + " can't be set for an internal topic.");
+    }
+    Outcome supported = supported(image);
+    return supported.ok() ? everywhere(image, name.get()) : supported;
+  }
+
+  /** Call it before a resource gets settings that have passed {@link #check}. */
+  static void prepare(MetadataDelta delta, ConfigResource resource, Map<String, String> settings) {
+    if (newKey(delta.image(), resource, settings).isPresent()) {
+      begin(delta);
+    }
+  }
+
+  private static Optional<String> newKey(
+      ClusterImage image, ConfigResource resource, Map<String, String> settings) {
+    return Optional.ofNullable(settings.get(LogConfig.ENCRYPTION_KEY))
+        .filter(name -> !name.equals(image.config(resource).get(LogConfig.ENCRYPTION_KEY)))
+        .map(String::trim)
+        .filter(name -> !name.isEmpty());
+  }
+
+  private static Outcome supported(ClusterImage image) {
+    return ReadableMetadata.check(image, ReadableMetadata.WITH_ENCRYPTION);
+  }
+
+  private static Outcome everywhere(ClusterImage image, String name) {
+    String lacking =
+        image.brokers().keySet().stream()
+            .filter(broker -> !AnnouncedKeys.of(image, broker).containsKey(name))
+            .sorted()
+            .map(String::valueOf)
+            .collect(Collectors.joining(", "));
+    if (!lacking.isEmpty()) {
+      return invalid(
+          "The key %s is missing or erased on these brokers: %s. Give all brokers the same key file."
+              .formatted(name, lacking));
+    }
+    return AnnouncedKeys.conflict(image, name).map(KeyDecisions::invalid).orElse(Outcome.SUCCESS);
+  }
+
+  private static void begin(MetadataDelta delta) {
+    if (!AnnouncedKeys.isInUse(delta.image())) {
+      delta.add(AnnouncedKeys.FIRST_USE);
+    }
+  }
+
+  private static Outcome invalid(String message) {
+    return Outcome.of(Errors.INVALID_CONFIG, message);
+  }
+}

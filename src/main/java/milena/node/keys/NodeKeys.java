@@ -1,0 +1,90 @@
+package milena.node.keys;
+
+import akka.actor.typed.Behavior;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import milena.metadata.AnnouncedKeys;
+import milena.metadata.ImageSource;
+import milena.record.KeyId;
+import milena.record.KeySource;
+import milena.record.Keys;
+
+/** A broker's keys, as its {@link KeyWatch} has published them. Thread-safe. */
+public final class NodeKeys implements KeySource {
+  /** A start waits no longer for its KMS. */
+  private static final long START_WAIT_MS = 2000;
+
+  /** Further ids that readers miss are not reported until some are found. */
+  private static final int MISSED_MAX = 100;
+
+  private final Map<KeyId, Miss> missed = new ConcurrentHashMap<>();
+  private final CompletableFuture<Void> announced = new CompletableFuture<>();
+  private volatile ImageSource images;
+  private volatile Status status = new Status(Keys.NONE, 0, Optional.empty());
+
+  /**
+   * @param missing the number of missing keys
+   * @param obstacle why the broker is not ready
+   */
+  record Status(Keys keys, int missing, Optional<String> obstacle) {}
+
+  /** The last time that a batch couldn't be read, by {@link KeyWatch#nowMs}. */
+  record Miss(String topic, long atMs) {}
+
+  /** None until the metadata keeps out nodes of earlier releases, which can't decrypt. */
+  @Override
+  public Keys keys() {
+    return AnnouncedKeys.isInUse(images.current()) ? status.keys() : Keys.NONE;
+  }
+
+  @Override
+  public void onMissing(String topic, KeyId id) {
+    if (missed.size() < MISSED_MAX || missed.containsKey(id)) {
+      missed.put(id, new Miss(topic, KeyWatch.nowMs()));
+    }
+  }
+
+  /** The actor that keeps these keys up to date. Call it once, before a replica opens. */
+  public Behavior<KeyWatch.Command> watch(KeyWatch.Setup setup) {
+    images = setup.images();
+    if (setup.keys().file().isEmpty()) {
+      announced.complete(null);
+    } else {
+      status = new Status(Keys.NONE, 0, Optional.of("it has not read its key file yet"));
+    }
+    return KeyWatch.create(setup, this);
+  }
+
+  /**
+   * Waits a short while until the controller knows the keys, so that the first client can use them.
+   */
+  public void awaitAnnouncement() {
+    announced.completeOnTimeout(null, START_WAIT_MS, TimeUnit.MILLISECONDS).join();
+  }
+
+  /** Why the broker has been without keys that it needs since its start; empty once it had all. */
+  public Optional<String> obstacle() {
+    return status.obstacle();
+  }
+
+  /** The number of keys that the file or a topic names, or a reader needs, and that are missing. */
+  public int missing() {
+    return status.missing();
+  }
+
+  void publish(Status now) {
+    status = now;
+  }
+
+  CompletableFuture<Void> announced() {
+    return announced;
+  }
+
+  /** The watch removes what is found or no longer asked for. */
+  Map<KeyId, Miss> missed() {
+    return missed;
+  }
+}
