@@ -33,6 +33,7 @@ import milena.group.message.GroupType;
 import milena.group.offsets.CommittedOffsets;
 import milena.group.record.GroupRecords;
 import milena.group.sharemembers.ShareGroup;
+import milena.group.streams.DescriptionRequest.Expire;
 import milena.group.streams.StreamsGroup;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,6 +57,7 @@ public final class Group<A> {
 
   private final String groupId;
   private final GroupsConfig config;
+  private final GroupPlugins plugins;
   private GroupMembers<A> members;
   private final CommittedOffsets offsets;
 
@@ -76,13 +78,15 @@ public final class Group<A> {
   private long lastTurnMs;
   private long expiryCheckMs = Long.MAX_VALUE;
 
-  public Group(String groupId, GroupsConfig config) {
-    this(groupId, config, new CommittedOffsets(config.offsets()));
+  public Group(String groupId, GroupsConfig config, GroupPlugins plugins) {
+    this(groupId, config, plugins, new CommittedOffsets(config.offsets()));
   }
 
-  private Group(String groupId, GroupsConfig config, CommittedOffsets offsets) {
+  private Group(
+      String groupId, GroupsConfig config, GroupPlugins plugins, CommittedOffsets offsets) {
     this.groupId = groupId;
     this.config = config;
+    this.plugins = plugins;
     this.members = newMembers(GroupType.CLASSIC);
     this.offsets = offsets;
   }
@@ -91,9 +95,11 @@ public final class Group<A> {
   private GroupMembers<A> newMembers(GroupType type) {
     return switch (type) {
       case CLASSIC -> new ClassicGroup<>(config.classic());
-      case CONSUMER -> new ConsumerGroup<>(config.consumer());
-      case SHARE -> new ShareGroup<>(config.share());
-      case STREAMS -> new StreamsGroup<>(config.streamsMaxSize());
+      case CONSUMER -> new ConsumerGroup<>(config.consumer(), plugins.consumer());
+      case SHARE -> new ShareGroup<>(config.share(), plugins.share());
+      case STREAMS ->
+          new StreamsGroup<>(
+              config.streamsMaxSize(), plugins.streams(), plugins.descriptions().isPresent());
     };
   }
 
@@ -160,8 +166,10 @@ public final class Group<A> {
       turn.reply(from, NOT_FOUND);
     } else if (request instanceof DeleteOffsets delete) {
       turn.reply(from, deleteOffsets(delete, turn));
-    } else if (request instanceof Delete) {
+    } else if (request instanceof Delete && !hasOnlyDescription()) {
       turn.reply(from, delete(turn));
+    } else if (request instanceof Expire && !decidedOffsets().isEmpty()) {
+      turn.reply(from, new Acknowledged());
     } else if (request instanceof TopicsDeleted deleted) {
       decidedOffsets().remove((topic, offset) -> isGone(topic, offset, deleted, turn), turn);
       turn.reply(from, new Acknowledged());
@@ -182,7 +190,7 @@ public final class Group<A> {
 
   /** Answers a request for a description from the events that are written by now. */
   public void describeWritten(GroupRequest describe, A from, GroupTurn<A> turn) {
-    Group<A> written = new Group<>(groupId, config, offsets);
+    Group<A> written = new Group<>(groupId, config, plugins, offsets);
     journal.values().forEach(written::applyToMembers);
     written.members.inherit(members);
     written.recovered(turn);
@@ -206,6 +214,11 @@ public final class Group<A> {
 
   private boolean isClassic() {
     return isKnown() && members.type() == GroupType.CLASSIC;
+  }
+
+  /** Whether this is an empty streams group whose topology's description must be deleted first. */
+  private boolean hasOnlyDescription() {
+    return members.type() == GroupType.STREAMS && members.isEmpty() && !members.isVacant();
   }
 
   private boolean mayBecome(GroupType type) {

@@ -31,6 +31,7 @@ import milena.node.actors.NodeCore;
 import milena.node.actors.NodeGuardian;
 import milena.node.network.QuorumPeers;
 import milena.node.network.StartupThread;
+import milena.node.plugins.NodeGroupPlugins;
 import milena.node.plugins.PolicyPlugins;
 import milena.node.serving.BrokerNetwork;
 import milena.node.serving.NodeConsole;
@@ -75,6 +76,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private volatile boolean hasFailed;
   private Directories directories;
   private Policies policies = Policies.NONE;
+  private NodeGroupPlugins groupPlugins;
   private Optional<BrokerNetwork> network = Optional.empty();
   private NodeNetwork nodes;
   private CompletableFuture<MetadataLog> metadataLog;
@@ -136,6 +138,7 @@ final class RunningNode implements NodeGuardian.EndListener {
           settings.directories().metadata().resolve(RaftSettings.DIRECTORY));
     }
     policies = PolicyPlugins.load(settings);
+    groupPlugins = new NodeGroupPlugins(settings);
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();
     nodes = new NodeNetwork(config, openLog);
     QuorumPeers peers = new QuorumPeers(config, nodes.port());
@@ -148,7 +151,8 @@ final class RunningNode implements NodeGuardian.EndListener {
           return null;
         });
     NodeGuardian.Setup setup =
-        new NodeGuardian.Setup(config, peers, directories, policies, this, up);
+        new NodeGuardian.Setup(
+            config, peers, directories, policies, groupPlugins.plugins(), this, up);
     // On a thread of its own: if Akka is interrupted while it starts, it prints a stack trace.
     system = StartupThread.run("actors", () -> NodeGuardian.start(setup, nodes.port())).join();
     logFactory.connect(system);
@@ -327,6 +331,9 @@ final class RunningNode implements NodeGuardian.EndListener {
       }
     }
     PolicyPlugins.close(policies);
+    if (groupPlugins != null) {
+      groupPlugins.close();
+    }
   }
 
   private void unlock() {

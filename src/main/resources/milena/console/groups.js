@@ -162,6 +162,7 @@ export const group = {
       ),
       data.members.length > 0 &&
         h('section', {}, h('h2', {}, 'Members'), members(data.members), rest(data.members)),
+      data.topology.length > 0 && h('section', {}, h('h2', {}, 'Topology'), steps(data.topology)),
       happened(data.name),
     ];
   },
@@ -222,6 +223,22 @@ const members = (all) =>
     ],
     (member) => member.id,
   );
+
+const steps = (all) =>
+  grid(['Subtopology', 'Step', 'Uses', 'Passes on to'], all, (step) => [
+    h('td', {}, step.subtopology),
+    h('td', { class: 'name' }, step.name),
+    h(
+      'td',
+      {},
+      [
+        ...step.reads.map((topic) => `reads ${topic}`),
+        ...step.stores.map((store) => `store ${store}`),
+        ...(step.writes ? [`writes ${step.writes}`] : []),
+      ].join(', '),
+    ),
+    h('td', {}, step.next.join(', ')),
+  ]);
 
 /** orders 0, 1, 2; payments 4 */
 function assigned(partitions) {

@@ -53,6 +53,10 @@ final class GroupDriver {
   private int nextTicket;
   private int nextId;
   private Group<Integer> group;
+
+  /** Counts from the next restart. */
+  GroupPlugins plugins = GroupPlugins.BUILT_IN;
+
   final KnownTopics topics = new KnownTopics();
 
   /** The settings in force for the group. */
@@ -90,7 +94,7 @@ final class GroupDriver {
 
   /** Restarts the coordinator: only stored events remain. */
   void restart() {
-    group = new Group<>("g", config);
+    group = new Group<>("g", config, plugins);
     for (int i = 0; i < journal.size(); i++) {
       group.apply(journal.get(i), i);
     }

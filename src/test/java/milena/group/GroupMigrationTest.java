@@ -85,8 +85,7 @@ public class GroupMigrationTest extends JUnitSuite {
   @Test
   public void settingsMayForbidUpgrades() {
     GroupsConfig defaults = GroupDriver.configured(0, 99);
-    ConsumerConfig disabled =
-        new ConsumerConfig(List.of("uniform"), 99, 99, MigrationPolicy.DISABLED, 600_000);
+    ConsumerConfig disabled = new ConsumerConfig(99, 99, MigrationPolicy.DISABLED, 600_000);
     driver.restart(GroupConfigs.of(defaults.classic(), disabled, defaults.offsets()));
 
     startClassic(1, null);

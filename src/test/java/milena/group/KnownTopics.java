@@ -29,6 +29,11 @@ public final class KnownTopics implements GroupTopics {
   }
 
   @Override
+  public Set<String> racks(Uuid topicId, int partition) {
+    return Set.of();
+  }
+
+  @Override
   public GroupTopic find(String name) {
     return topics.get(name);
   }

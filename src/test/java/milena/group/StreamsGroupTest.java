@@ -252,7 +252,7 @@ public class StreamsGroupTest extends JUnitSuite {
     driver.restart();
     assertNull("the next coordinator changes nothing", two.beat().assigned());
 
-    assertEquals(new Heartbeat(-1, 0, List.of(), null, 0, null, List.of()), one.leave());
+    assertEquals(new Heartbeat(-1, 0, List.of(), null, 0, null, List.of(), false), one.leave());
     two.beat();
     assertEquals(all(), two.tasks);
   }

@@ -80,6 +80,10 @@ final class TestBroker implements AutoCloseable {
     all.put("group.streams.initial.rebalance.delay.ms", "0");
     if (kind == Kind.MILENA) {
       all.put("milena.http.listener", "127.0.0.1:0");
+    } else {
+      all.put(
+          "group.streams.topology.description.plugin.class",
+          "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin");
     }
     all.putAll(settings);
     Files.write(config, all.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList());

@@ -13,6 +13,8 @@ import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.*;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -110,6 +112,18 @@ final class WireGroupExamples {
           var response = client.call(StreamsGroupDescribeResponseData.class, request, version);
           assertEquals(1, response.groups().get(0).members().size());
           return response;
+        });
+    examples.put(
+        ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+        (client, version) -> {
+          String group = BrokerRule.fresh("wire");
+          assertTrue(joinStreams(client, group, 1).topologyDescriptionRequired());
+          var request =
+              new StreamsGroupTopologyDescriptionUpdateRequestData()
+                  .setGroupId(group)
+                  .setMemberId("one");
+          return client.call(
+              StreamsGroupTopologyDescriptionUpdateResponseData.class, request, version);
         });
     examples.put(
         ApiKeys.LIST_GROUPS,

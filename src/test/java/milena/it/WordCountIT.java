@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
@@ -215,6 +216,18 @@ public class WordCountIT extends JUnitSuite {
               "--group",
               application)
           .printed(application + "-words-repartition", from);
+      var withTopology = new DescribeStreamsGroupsOptions().includeTopologyDescription(true);
+      Await.until(
+          "the coordinator has the description of the topology",
+          () ->
+              kafka
+                  .admin()
+                  .describeStreamsGroups(List.of(application), withTopology)
+                  .all()
+                  .get()
+                  .get(application)
+                  .topologyDescription()
+                  .isPresent());
       assertTrue(streams.state().isRunningOrRebalancing());
     }
   }

@@ -84,7 +84,6 @@ public class HonouredSettingsTest extends JUnitSuite {
               "auto.leader.rebalance.enable",
               "true"),
           example("group.coordinator.rebalance.protocols", "classic"),
-          example("group.consumer.assignors", "range"),
           example("group.consumer.migration.policy", "disabled"),
           example("group.share.min.delivery.count.limit", "3"),
           example(
@@ -102,6 +101,10 @@ public class HonouredSettingsTest extends JUnitSuite {
           "alter.config.policy.class.name",
           "client.quota.callback.class",
           "metric.reporters",
+          "group.consumer.assignors",
+          "group.share.assignors",
+          "group.streams.assignors",
+          "group.streams.topology.description.plugin.class",
           "authorizer.class.name",
           "super.users",
           "allow.everyone.if.no.acl.found");

@@ -43,6 +43,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
    * @param time deadlines use its monotonic clock, so that changing the system clock expires no
    *     member
    * @param dispatcher runs the coordinators
+   * @param mayWait whether a turn may wait for a plug-in, so that no other may queue behind it
    */
   public record Setup<Q, R, V>(
       int nodeId,
@@ -52,7 +53,8 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
       int readBytes,
       Duration writeTimeout,
       Time time,
-      DispatcherSelector dispatcher) {}
+      DispatcherSelector dispatcher,
+      boolean mayWait) {}
 
   private record Hosted(TopicIdPartition id, ActorRef<HostedPartition.Command> partition) {}
 

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.Append;
@@ -57,7 +58,10 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
   private final CoordinatorHost.Setup<Q, R, V> setup;
   private final ActorSystem<?> system;
   private final ActorRef<Command> self;
-  private final ActorRef<Turn> shared;
+
+  /** Runs the turns of coordinators that have no actor of their own. */
+  private final Executor shared;
+
   private final ServedPartition<Q, R, V> served;
   private final ReplicaWatcher watcher = new ReplicaWatcher();
 
@@ -79,7 +83,8 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
     this.setup = setup;
     this.system = context.getSystem();
     this.self = context.getSelf();
-    this.shared = spawnTurns();
+    this.shared =
+        setup.mayWait() ? system.dispatchers().lookup(setup.dispatcher()) : turnsOf(spawnTurns());
     this.served =
         new ServedPartition<>(
             id.partition(),
@@ -111,6 +116,10 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
               return Behaviors.same();
             });
     return getContext().spawnAnonymous(turns, setup.dispatcher());
+  }
+
+  private static Executor turnsOf(ActorRef<Turn> actor) {
+    return turn -> actor.tell(new Turn(turn));
   }
 
   private Behavior<Command> onStart(Start start) {
@@ -179,16 +188,21 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
   /** The actor of a group with members. The shared one stands in until it has started. */
   private static final class GroupActor implements Shell.Actor {
     private final ActorRef<Command> parent;
+    private final Executor shared;
     private volatile ActorRef<Turn> ref;
 
-    GroupActor(ActorRef<Command> parent, ActorRef<Turn> shared) {
+    GroupActor(ActorRef<Command> parent, Executor shared) {
       this.parent = parent;
-      this.ref = shared;
+      this.shared = shared;
     }
 
     @Override
     public void execute(Runnable turn) {
-      ref.tell(new Turn(turn));
+      if (ref == null) {
+        shared.execute(turn);
+      } else {
+        ref.tell(new Turn(turn));
+      }
     }
 
     @Override
@@ -215,7 +229,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
 
     @Override
     public void execute(Runnable turn) {
-      shared.tell(new Turn(turn));
+      shared.execute(turn);
     }
 
     @Override

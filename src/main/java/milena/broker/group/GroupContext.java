@@ -1,6 +1,7 @@
 package milena.broker.group;
 
 import java.util.Map;
+import milena.group.GroupPlugins;
 import milena.group.message.GroupTurn;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
@@ -14,7 +15,11 @@ import org.apache.kafka.common.utils.Time;
  * @param counters hear of all that is stored
  */
 public record GroupContext(
-    Time time, ImageSource images, EffectiveSettings settings, GroupCounters counters) {
+    Time time,
+    ImageSource images,
+    EffectiveSettings settings,
+    GroupCounters counters,
+    GroupPlugins plugins) {
 
   /** Begins a turn of a group. */
   <A> GroupTurn<A> turn(String groupId) {
@@ -22,7 +27,7 @@ public record GroupContext(
     return new GroupTurn<>(
         time.hiResClockMs(),
         time.milliseconds(),
-        new ImageTopics(image),
+        new ImageTopics(image, plugins.hasOwnAssignor()),
         name -> setting(name, groupId, image));
   }
 

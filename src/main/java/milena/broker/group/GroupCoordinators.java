@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import milena.broker.coordinator.Coordinated;
 import milena.broker.coordinator.Coordinators;
+import milena.common.config.GroupDefaults;
 import milena.common.config.GroupsConfig;
 import milena.group.GroupView;
 import milena.group.message.GroupEvent;
@@ -17,6 +18,8 @@ import milena.group.message.GroupEvent.OffsetPending;
 import milena.group.message.GroupEvent.OffsetStored;
 import milena.group.message.GroupEvent.TransactionEnded;
 import milena.group.message.GroupRequest;
+import milena.group.message.GroupRequest.Delete;
+import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.TopicsDeleted;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
@@ -33,10 +36,32 @@ import org.apache.kafka.common.protocol.Errors;
 public final class GroupCoordinators extends Coordinators<GroupRequest, GroupResponse, GroupView> {
   private final GroupsConfig config;
   private final GroupContext context;
+  private final TopologyDescriptions descriptions;
 
   public GroupCoordinators(GroupsConfig config, GroupContext context) {
     this.config = config;
     this.context = context;
+    this.descriptions = new TopologyDescriptions(super::ask, context);
+  }
+
+  public TopologyDescriptions descriptions() {
+    return descriptions;
+  }
+
+  /** The name of the assignor that a streams group will use next. */
+  public String taskAssignor(String groupId) {
+    return context
+        .plugins()
+        .streams()
+        .nameOrDefault(context.turn(groupId).text(GroupDefaults.STREAMS_ASSIGNOR));
+  }
+
+  /** A deletion ends an empty streams group, and so does the join of a classic member. */
+  @Override
+  public CompletionStage<GroupResponse> ask(String groupId, GroupRequest request) {
+    return request instanceof Delete || request instanceof Join
+        ? descriptions.askToEnd(groupId, request)
+        : super.ask(groupId, request);
   }
 
   /**

@@ -15,15 +15,30 @@ import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** Counts what the groups of this node have stored: offsets and rebalances. Thread-safe. */
+/**
+ * Counts what the groups of this node have stored: offsets, rebalances and descriptions.
+ * Thread-safe.
+ */
 public final class GroupCounters implements Metrics.Source {
-  private enum Count {
+  private static final String DESCRIPTION = "streams-group-topology-description-";
+
+  enum Count {
     COMMITTED("offset-commit-count", "Offsets that were committed."),
     REMOVED("offset-deletion-count", "Offsets that were deleted or have expired."),
     CLASSIC("group-completed-rebalance-count", "Rebalances of groups with the classic protocol."),
     CONSUMER("consumer-group-rebalance-count", "Rebalances of groups with the consumer protocol."),
     SHARE("share-group-rebalance-count", "Rebalances of share groups."),
-    STREAMS("streams-group-rebalance-count", "Rebalances of streams groups.");
+    STREAMS("streams-group-rebalance-count", "Rebalances of streams groups."),
+    SET(DESCRIPTION + "set-success-count", "Topology descriptions that were stored."),
+    NOT_SET(DESCRIPTION + "set-error-count", "Topology descriptions that couldn't be stored."),
+    GOT(DESCRIPTION + "get-success-count", "Topology descriptions that were read."),
+    NOT_GOT(DESCRIPTION + "get-error-count", "Topology descriptions that couldn't be read."),
+    DELETED(
+        DESCRIPTION + "delete-success-count", "Topology descriptions that the plug-in deleted."),
+    NOT_DELETED(
+        DESCRIPTION + "delete-error-count", "Topology descriptions that it couldn't delete."),
+    CLEANED(DESCRIPTION + "cleanup-cycle-count", "Searches for descriptions of expired groups."),
+    EXPIRED(DESCRIPTION + "cleanup-eligible-count", "Descriptions that these searches have found.");
 
     private final Family family;
 
@@ -44,8 +59,12 @@ public final class GroupCounters implements Metrics.Source {
   void add(GroupEvent event) {
     Count count = countOf(event);
     if (count != null) {
-      counts.get(count).increment();
+      add(count);
     }
+  }
+
+  void add(Count count) {
+    counts.get(count).increment();
   }
 
   private static Count countOf(GroupEvent event) {

@@ -1,15 +1,21 @@
 package milena.broker.group;
 
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import milena.group.message.GroupTopics;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 
-/** The topics of an image. */
-record ImageTopics(ClusterImage image) implements GroupTopics {
+/**
+ * The topics of an image.
+ *
+ * @param hashesRacks whether groups rebalance when replicas move to other racks
+ */
+record ImageTopics(ClusterImage image, boolean hashesRacks) implements GroupTopics {
 
   @Override
   public GroupTopic find(String name) {
@@ -25,6 +31,19 @@ record ImageTopics(ClusterImage image) implements GroupTopics {
     return topic == null
         ? null
         : new GroupTopic(topic.id(), topic.name(), topic.partitions().size());
+  }
+
+  @Override
+  public Set<String> racks(Uuid topicId, int partition) {
+    TopicImage topic = image.topic(topicId);
+    if (topic == null || partition < 0 || partition >= topic.partitions().size()) {
+      return Set.of();
+    }
+    return topic.partition(partition).replicas().stream()
+        .map(image.brokers()::get)
+        .filter(Objects::nonNull)
+        .flatMap(broker -> broker.rack().stream())
+        .collect(Collectors.toSet());
   }
 
   @Override
@@ -46,6 +65,9 @@ record ImageTopics(ClusterImage image) implements GroupTopics {
         hash = mix(hash, topic.id().getMostSignificantBits());
         hash = mix(hash, topic.id().getLeastSignificantBits());
         hash = mix(hash, topic.partitions().size());
+        for (int i = 0; hashesRacks && i < topic.partitions().size(); i++) {
+          hash = mix(hash, racks(topic.id(), i).hashCode());
+        }
       }
     }
     return hash;

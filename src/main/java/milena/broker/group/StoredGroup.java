@@ -43,7 +43,7 @@ final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, Grou
   StoredGroup(String groupId, GroupsConfig config, GroupContext context) {
     this.groupId = groupId;
     this.context = context;
-    this.group = new Group<>(groupId, config);
+    this.group = new Group<>(groupId, config, context.plugins());
   }
 
   /** Applies an event while the group is loaded. */

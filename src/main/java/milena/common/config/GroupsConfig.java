@@ -55,18 +55,12 @@ public record GroupsConfig(
   /**
    * Groups with the consumer protocol.
    *
-   * @param assignors groups use the first unless their members name one
    * @param maxClassicSize for groups that become classic ones
    */
   public record ConsumerConfig(
-      List<String> assignors,
-      int maxSize,
-      int maxClassicSize,
-      MigrationPolicy migration,
-      int patternRefreshMs) {
+      int maxSize, int maxClassicSize, MigrationPolicy migration, int patternRefreshMs) {
     static ConsumerConfig of(ConfigLayers layers) {
       return new ConsumerConfig(
-          List.copyOf(layers.list("group.consumer.assignors")),
           layers.integer("group.consumer.max.size"),
           layers.integer("group.max.size"),
           MigrationPolicy.valueOf(

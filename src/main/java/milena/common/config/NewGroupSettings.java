@@ -62,8 +62,7 @@ final class NewGroupSettings {
     return List.of(
         positive("group.consumer.max.size", Integer.MAX_VALUE, "The most members."),
         list("group.consumer.assignors", "uniform", "range")
-            .oneOf("uniform", "range")
-            .doc("The server-side assignors; the first is the default."),
+            .doc("The assignors, by name or class; the first is the default."),
         text("group.consumer.migration.policy", "bidirectional")
             .valid(
                 CaseInsensitiveValidString.in("DISABLED", "DOWNGRADE", "UPGRADE", "BIDIRECTIONAL"))
@@ -80,8 +79,7 @@ final class NewGroupSettings {
             .between(1, 1000)
             .doc("The most members of a share group."),
         list("group.share.assignors", "simple")
-            .idle("there is only one")
-            .doc("The assignors of share groups."),
+            .doc("The one assignor of share groups, by name or class."),
         integer("group.share.delivery.count.limit", 5)
             .between(2, 10)
             .doc("How often a record is delivered at most."),

@@ -1,6 +1,7 @@
 package milena.common.config;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +20,19 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param node the settings of the node that validates, which provide topics' defaults. Combinations
  *     are checked against this node's file only
+ * @param taskAssignors the names that a streams group may choose from
  */
-public record SettingsRules(BrokerConfig node) implements ConfigRules {
+public record SettingsRules(BrokerConfig node, Collection<String> taskAssignors)
+    implements ConfigRules {
   private static final ConfigResource EVERY_BROKER = new ConfigResource(Type.BROKER, "");
 
   /** The longest string in Kafka's protocol. */
   private static final int MOST_BYTES = Short.MAX_VALUE;
+
+  /** For a node whose assignors are all built in, or that validates no settings of groups. */
+  public SettingsRules(BrokerConfig node) {
+    this(node, node.layers().list("group.streams.assignors"));
+  }
 
   @Override
   public Outcome validate(
@@ -45,17 +53,26 @@ public record SettingsRules(BrokerConfig node) implements ConfigRules {
       case TOPIC -> topic(settings, changed, stored.apply(EVERY_BROKER));
       case BROKER -> broker(resource.name(), settings, changed, stored);
       case CLIENT_METRICS -> ClientMetricsConfig.validate(resource.name(), settings);
-      case GROUP ->
-          GroupDefaults.validate(
-              resource.name(),
-              settings,
-              changed,
-              node.layers().with(stored.apply(EVERY_BROKER), Map.of()));
+      case GROUP -> group(resource.name(), settings, changed, stored.apply(EVERY_BROKER));
       default ->
           Outcome.of(
               Errors.INVALID_REQUEST,
               "Settings of resources of type " + resource.type() + " are not supported.");
     };
+  }
+
+  private Outcome group(
+      String name,
+      Map<String, String> settings,
+      Map<String, String> changed,
+      Map<String, String> ofCluster) {
+    String assignor = changed.get(GroupDefaults.STREAMS_ASSIGNOR);
+    if (assignor != null && !taskAssignors.contains(assignor.trim())) {
+      return Outcome.of(
+          Errors.INVALID_CONFIG,
+          GroupDefaults.STREAMS_ASSIGNOR + " must be one of " + taskAssignors);
+    }
+    return GroupDefaults.validate(name, settings, changed, node.layers().with(ofCluster, Map.of()));
   }
 
   private Outcome topic(

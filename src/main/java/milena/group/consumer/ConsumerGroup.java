@@ -24,6 +24,7 @@ import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
 import milena.group.modern.Assignment;
 import milena.group.modern.Assignment.State;
+import milena.group.modern.Assignors;
 import milena.group.modern.Description;
 import milena.group.modern.Draft;
 import milena.group.modern.ModernGroup;
@@ -49,6 +50,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
   private static final int EARLY_HEARTBEATS_PER_MS = 5;
 
   private final ConsumerConfig config;
+  private final Assignors<Assignor> assignors;
   private final ConsumerState state;
   private final Patterns patterns;
   private final ClassicMembers classicMembers;
@@ -58,13 +60,14 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
 
   private long checkedMs;
 
-  public ConsumerGroup(ConsumerConfig config) {
-    this(config, new ConsumerState());
+  public ConsumerGroup(ConsumerConfig config, Assignors<Assignor> assignors) {
+    this(config, assignors, new ConsumerState());
   }
 
-  private ConsumerGroup(ConsumerConfig config, ConsumerState state) {
+  private ConsumerGroup(ConsumerConfig config, Assignors<Assignor> assignors, ConsumerState state) {
     super(state, config.maxSize());
     this.config = config;
+    this.assignors = assignors;
     this.state = state;
     this.patterns = new Patterns(state, config.patternRefreshMs());
     this.classicMembers = new ClassicMembers(config, this, state, timers);
@@ -86,10 +89,10 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
 
   private GroupResponse heartbeat(
       Heartbeat request, Draft<ConsumerMember, TopicIdPartition> draft) {
-    if (request.assignor() != null && !config.assignors().contains(request.assignor())) {
+    if (request.assignor() != null && !assignors.has(request.assignor())) {
       return new Refused(
           Errors.UNSUPPORTED_ASSIGNOR,
-          "There is no assignor " + request.assignor() + ", only " + config.assignors() + ".");
+          "There is no assignor " + request.assignor() + ", only " + assignors.names() + ".");
     }
     Errors error = admission.check(request);
     if (error != Errors.NONE) {
@@ -151,23 +154,24 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
       List<GroupTopic> topics =
           bySubscription.computeIfAbsent(
               member.subscription(), any -> turn.topics().existing(state.topicsOf(member)));
-      members.add(new Subscriber(id, member.instanceId(), topics, state.target(id)));
+      members.add(
+          new Subscriber(id, member.instanceId(), member.rackId(), topics, state.target(id)));
     }
-    return Assignor.named(assignor()).assign(members);
+    return assignors.get(assignor()).assign(members, turn.topics());
   }
 
   /** The assignor that most members name; the broker's default if none does. */
   private String assignor() {
     Map<String, Integer> votes = new TreeMap<>();
     for (ConsumerMember member : state.members().values()) {
-      if (member.assignor() != null && config.assignors().contains(member.assignor())) {
+      if (assignors.has(member.assignor())) {
         votes.merge(member.assignor(), 1, Integer::sum);
       }
     }
     return votes.entrySet().stream()
         .max(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
-        .orElse(config.assignors().get(0));
+        .orElse(assignors.nameOrDefault(null));
   }
 
   /** The target without topics that the member doesn't read any more. */

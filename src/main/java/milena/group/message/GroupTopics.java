@@ -29,6 +29,9 @@ public interface GroupTopics {
     return names.stream().sorted().map(this::find).filter(Objects::nonNull).toList();
   }
 
+  /** The racks of a partition's replicas; empty if there is no such partition. */
+  Set<String> racks(Uuid topicId, int partition);
+
   /** The names of all topics. */
   Set<String> names();
 
@@ -37,8 +40,8 @@ public interface GroupTopics {
 
   /**
    * A number that all nodes compute alike. It changes when one of these topics is created or
-   * deleted, or gets partitions, and is 0 if none of them exists. Where the replicas are doesn't
-   * count, since no assignor looks at that.
+   * deleted, or gets partitions, and is 0 if none of them exists. The racks of their replicas count
+   * only if the node has an assignor that may look at them.
    */
   long hash(Collection<String> names);
 }

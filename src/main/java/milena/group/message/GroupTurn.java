@@ -49,6 +49,11 @@ public final class GroupTurn<A> {
     return (Integer) settings.apply(name);
   }
 
+  /** A text in force for this group; null if it has none. */
+  public String text(String name) {
+    return (String) settings.apply(name);
+  }
+
   /** A list in force for this group. */
   public List<String> list(String name) {
     return ((List<?>) settings.apply(name)).stream().map(String.class::cast).toList();

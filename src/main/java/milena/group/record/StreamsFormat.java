@@ -20,6 +20,7 @@ import milena.common.FieldCursor;
 import milena.group.message.GroupType;
 import milena.group.modern.Assignment;
 import milena.group.modern.ModernEvent.GroupEpoch;
+import milena.group.streams.DescriptionNoted;
 import milena.group.streams.StreamsInputs;
 import milena.group.streams.StreamsMember;
 import milena.group.streams.StreamsMember.Endpoint;
@@ -42,6 +43,8 @@ final class StreamsFormat {
   static final List<RecordType<?, ?>> TYPES =
       List.of(
           FORMAT.epoch(17, StreamsFormat::epoch),
+          // It is read back by the row above.
+          FORMAT.ofGroup(17, DescriptionNoted.class, StreamsFormat::epoch, DescriptionNoted::new),
           FORMAT.member(19, StreamsFormat::member),
           FORMAT.targetEpoch(20),
           FORMAT.target(21, StreamsFormat::target),
@@ -56,7 +59,9 @@ final class StreamsFormat {
         fields.next(INT64, GroupEpoch::metadataHash),
         new StreamsInputs(
             fields.tagAlways(0, INT32, each -> inputs(each).validTopology(), -1),
-            fields.tagAlways(1, PAIRS, each -> inputs(each).settings(), new TreeMap<>())));
+            fields.tagAlways(1, PAIRS, each -> inputs(each).settings(), new TreeMap<>()),
+            fields.tag(2, INT32, each -> inputs(each).storedDescription(), -1),
+            fields.tag(3, INT32, each -> inputs(each).refusedDescription(), -1)));
   }
 
   private static StreamsInputs inputs(GroupEpoch epoch) {

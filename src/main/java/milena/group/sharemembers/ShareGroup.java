@@ -23,9 +23,11 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
+import milena.group.modern.Assignors;
 import milena.group.modern.Description;
 import milena.group.modern.Draft;
 import milena.group.modern.ModernGroup;
+import milena.group.sharemembers.ShareAssignor.Reader;
 import milena.group.sharemembers.ShareRequest.DeleteStates;
 import milena.group.sharemembers.ShareRequest.Heartbeat;
 import milena.group.sharemembers.ShareRequest.ResetOffsets;
@@ -33,7 +35,6 @@ import milena.group.sharemembers.ShareRequest.StatesCreated;
 import milena.group.sharemembers.ShareRequest.StatesDeleted;
 import milena.group.sharemembers.ShareResponse.Described;
 import milena.group.sharemembers.ShareResponse.Initialization;
-import milena.group.sharemembers.SimpleAssignor.Reader;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -45,17 +46,23 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPartition> {
   private final ShareGroupState state;
   private final PartitionStates states;
+  private final Assignors<ShareAssignor> assignors;
+
+  /** What the last target was computed from, since a plug-in may leave partitions out. */
+  private Set<TopicIdPartition> offered = Set.of();
 
   /** The topics' version for which all states and the target are in order; -1 for none. */
   private long settledVersion = -1;
 
-  public ShareGroup(ShareConfig config) {
-    this(config, new ShareGroupState());
+  public ShareGroup(ShareConfig config, Assignors<ShareAssignor> assignors) {
+    this(config, assignors, new ShareGroupState());
   }
 
-  private ShareGroup(ShareConfig config, ShareGroupState state) {
+  private ShareGroup(
+      ShareConfig config, Assignors<ShareAssignor> assignors, ShareGroupState state) {
     super(state, config.maxSize());
     this.state = state;
+    this.assignors = assignors;
     this.states = new PartitionStates(state, config.initializeRetryMs());
   }
 
@@ -127,11 +134,12 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
     }
   }
 
-  /** Whether the target has just the partitions that members may read. */
+  /** Whether the target was computed for just the partitions that members may read. */
   private boolean isTargetComplete(GroupTopics topics) {
     Set<TopicIdPartition> assigned = new HashSet<>();
     state.members().keySet().forEach(id -> assigned.addAll(state.target(id)));
-    return assigned.equals(readable(state.subscribedTopics(), topics));
+    Set<TopicIdPartition> readable = readable(state.subscribedTopics(), topics);
+    return readable.equals(assigned) || readable.equals(offered) && readable.containsAll(assigned);
   }
 
   private Set<TopicIdPartition> readable(Collection<String> names, GroupTopics topics) {
@@ -146,9 +154,10 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
       Set<TopicIdPartition> partitions =
           bySubscription.computeIfAbsent(
               state.member(id).topics(), names -> readable(names, turn.topics()));
-      readers.add(new Reader(id, partitions, state.target(id)));
+      readers.add(new Reader(id, state.member(id).rackId(), partitions, state.target(id)));
     }
-    return SimpleAssignor.assign(readers);
+    offered = readable(state.subscribedTopics(), turn.topics());
+    return assignors.get(null).assign(readers, turn.topics());
   }
 
   // State -----------------------------------------------------------------------------------
@@ -156,7 +165,8 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
   @Override
   protected GroupResponse describe(
       Description<ShareMember, TopicIdPartition> description, GroupTopics topics) {
-    return new Described(description, state.initialized(state.topics().keySet()));
+    return new Described(
+        description, state.initialized(state.topics().keySet()), assignors.nameOrDefault(null));
   }
 
   @Override

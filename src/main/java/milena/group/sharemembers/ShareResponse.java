@@ -53,7 +53,9 @@ public sealed interface ShareResponse extends GroupResponse {
    * @param initialized the partitions with a state
    */
   record Described(
-      Description<ShareMember, TopicIdPartition> description, Set<TopicIdPartition> initialized)
+      Description<ShareMember, TopicIdPartition> description,
+      Set<TopicIdPartition> initialized,
+      String assignor)
       implements ShareResponse {
 
     public Described {

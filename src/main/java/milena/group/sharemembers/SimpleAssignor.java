@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.common.TopicIdPartition;
+import milena.group.sharemembers.ShareAssignor.Reader;
 
 /**
  * Gives all members that read the same topics equally many partitions. Each partition has one
@@ -23,15 +24,6 @@ import milena.common.TopicIdPartition;
 final class SimpleAssignor {
   private static final Comparator<TopicIdPartition> ORDER =
       comparing(TopicIdPartition::topicId).thenComparingInt(TopicIdPartition::partition);
-
-  /**
-   * A member of the group.
-   *
-   * @param partitions all that it may read
-   * @param previous what it should have read until now
-   */
-  record Reader(
-      String memberId, Set<TopicIdPartition> partitions, Set<TopicIdPartition> previous) {}
 
   private final List<TopicIdPartition> partitions;
   private final int readersPerPartition;

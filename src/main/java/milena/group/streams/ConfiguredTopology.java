@@ -23,7 +23,7 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
  * @param missing the internal topics to create
  * @param obstacle why the application can't work; null if it can
  */
-record ConfiguredTopology(
+public record ConfiguredTopology(
     Topology topology,
     long metadataHash,
     SortedMap<String, Integer> tasks,
@@ -132,7 +132,7 @@ record ConfiguredTopology(
     return isReady() ? topology.epoch() : -1;
   }
 
-  boolean has(Task task) {
+  public boolean has(Task task) {
     return task.partition() >= 0 && task.partition() < tasks.getOrDefault(task.subtopology(), 0);
   }
 }

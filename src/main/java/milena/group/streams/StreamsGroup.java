@@ -18,15 +18,20 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.modern.Assignment;
+import milena.group.modern.AssignorFailure;
+import milena.group.modern.Assignors;
 import milena.group.modern.Description;
 import milena.group.modern.Draft;
 import milena.group.modern.ModernGroup;
-import milena.group.streams.StickyAssignor.Candidate;
 import milena.group.streams.StreamsRequest.Heartbeat;
 import milena.group.streams.StreamsResponse.Described;
+import milena.group.streams.TaskAssignor.Application;
+import milena.group.streams.TaskAssignor.Member;
 import milena.group.streams.TopologyView.Endpoints;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The members of a streams group (KIP-1071). They bring the topology whose tasks they divide, and
@@ -35,10 +40,13 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
  * @param <A> how the caller addresses a reply
  */
 public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
+  private static final Logger LOG = LoggerFactory.getLogger(StreamsGroup.class);
   private static final long NEVER = Long.MAX_VALUE;
 
   private final StreamsState state;
   private final TopologyView view;
+  private final Assignors<TaskAssignor> assignors;
+  private final TopologyDescription topologyDescription;
 
   /** Until when a group that was empty waits for more members, in monotonic time. */
   private long firstTargetMs = NEVER;
@@ -46,20 +54,30 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   /** The member that has asked to end the application; null if none has. */
   private String endedBy;
 
-  public StreamsGroup(int maxSize) {
-    this(maxSize, new StreamsState());
+  /**
+   * @param hasDescriptionPlugin whether a plug-in stores the description of the topology
+   */
+  public StreamsGroup(
+      int maxSize, Assignors<TaskAssignor> assignors, boolean hasDescriptionPlugin) {
+    this(maxSize, assignors, hasDescriptionPlugin, new StreamsState());
   }
 
-  private StreamsGroup(int maxSize, StreamsState state) {
+  private StreamsGroup(
+      int maxSize,
+      Assignors<TaskAssignor> assignors,
+      boolean hasDescriptionPlugin,
+      StreamsState state) {
     super(state, maxSize);
     this.state = state;
     this.view = new TopologyView(state);
+    this.assignors = assignors;
+    this.topologyDescription = new TopologyDescription(state, hasDescriptionPlugin);
   }
 
   @Override
   protected GroupResponse answer(GroupRequest request, Draft<StreamsMember, Task> draft) {
     if (!(request instanceof Heartbeat heartbeat)) {
-      return Refused.by(type(), request);
+      return topologyDescription.answer(request, draft);
     }
     Errors error = admission.check(heartbeat);
     if (error == Errors.GROUP_MAX_SIZE_REACHED) {
@@ -70,7 +88,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
       noteEnd(heartbeat);
       leave(heartbeat, draft);
       return new StreamsResponse.Heartbeat(
-          heartbeat.epoch(), 0, List.of(), null, 0, null, List.of());
+          heartbeat.epoch(), 0, List.of(), null, 0, null, List.of(), false);
     }
     // An application that was stopped may come back with another topology.
     Topology topology = isEmpty() ? heartbeat.topology() : state.topology();
@@ -106,6 +124,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     }
     if (!topology.equals(state.topology())) {
       draft.write(new TopologyStored(topology));
+      topologyDescription.topologyChanged(draft);
     }
     noteEnd(request);
     releaseIfMoved(request, draft);
@@ -122,7 +141,8 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
         news,
         endpoints.epoch(),
         endpoints.epoch() == request.endpointEpoch() ? null : endpoints.all(),
-        configured(turn.topics()).missing());
+        configured(turn.topics()).missing(),
+        topologyDescription.asks(request, turn));
   }
 
   private void noteEnd(Heartbeat request) {
@@ -198,7 +218,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   @Override
   protected void updateEpoch(boolean isChanged, Draft<StreamsMember, Task> draft) {
     ConfiguredTopology topology = configured(draft.topics());
-    StreamsInputs inputs = new StreamsInputs(topology.validEpoch(), settings(draft.turn()));
+    StreamsInputs inputs = state.inputs().with(topology.validEpoch(), settings(draft.turn()));
     draft.raiseEpoch(isChanged, topology.metadataHash(), inputs);
   }
 
@@ -222,15 +242,29 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   /** Without valid topics, nobody gets a task. */
   @Override
   protected Map<String, Set<Task>> assign(GroupTurn<?> turn) {
-    SortedMap<String, Candidate> members = new TreeMap<>();
-    for (String id : state.members().keySet()) {
-      members.put(
-          id,
-          new Candidate(
-              state.member(id).processId(), state.target(id), state.offsets(id).offsets()));
-    }
     ConfiguredTopology topology = configured(turn.topics());
-    return topology.isReady() ? StickyAssignor.assign(members, topology, standbys(turn)) : Map.of();
+    if (!topology.isReady()) {
+      return Map.of();
+    }
+    SortedMap<String, Member> members = new TreeMap<>();
+    state
+        .members()
+        .forEach(
+            (id, said) -> members.put(id, new Member(said, state.target(id), state.offsets(id))));
+    List<String> tags = turn.list(GroupDefaults.STREAMS_TAGS);
+    return assignor(turn).assign(new Application(members, topology, standbys(turn), tags));
+  }
+
+  private TaskAssignor assignor(GroupTurn<?> turn) {
+    String chosen = turn.text(GroupDefaults.STREAMS_ASSIGNOR);
+    if (chosen != null && !assignors.has(chosen)) {
+      LOG.warn(
+          "A group's {} is {}, which group.streams.assignors doesn't list; using {}.",
+          GroupDefaults.STREAMS_ASSIGNOR,
+          chosen,
+          assignors.nameOrDefault(chosen));
+    }
+    return assignors.get(chosen);
   }
 
   private static int standbys(GroupTurn<?> turn) {
@@ -265,7 +299,11 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
       if (!isEmpty() && state.topology() != null) {
         Draft<StreamsMember, Task> draft = draft(turn);
         updateEpoch(false, draft);
-        draft.setTarget(assign(turn));
+        try {
+          draft.setTarget(assign(turn));
+        } catch (AssignorFailure e) {
+          LOG.debug("The next heartbeat tries again, so that a member hears of the failure.", e);
+        }
       }
     }
   }
@@ -304,10 +342,17 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     return reader == null ? null : Task.active(reader, offset.partition());
   }
 
+  /** An empty group stays until the plug-in has deleted the description of its topology. */
+  @Override
+  public boolean isVacant() {
+    return isEmpty() && !topologyDescription.mayBeInPlugin();
+  }
+
   @Override
   public void inherit(GroupMembers<A> former) {
     if (former instanceof StreamsGroup<A> same) {
       state.members().keySet().forEach(id -> state.setOffsets(id, same.state.offsets(id)));
+      topologyDescription.inherit(same.topologyDescription);
     }
   }
 

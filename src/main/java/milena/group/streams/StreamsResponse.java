@@ -17,6 +17,7 @@ public sealed interface StreamsResponse extends GroupResponse {
    * @param endpointEpoch is another when the endpoints or their partitions have changed
    * @param endpoints null if the member knows them
    * @param missing topics that must be created for the application
+   * @param asksForDescription whether the member shall send the description of its topology
    */
   record Heartbeat(
       int epoch,
@@ -25,7 +26,8 @@ public sealed interface StreamsResponse extends GroupResponse {
       Set<Task> assigned,
       int endpointEpoch,
       List<EndpointPartitions> endpoints,
-      List<InternalTopic> missing)
+      List<InternalTopic> missing,
+      boolean asksForDescription)
       implements StreamsResponse {
     public Heartbeat {
       statuses = List.copyOf(statuses);

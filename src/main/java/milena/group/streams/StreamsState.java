@@ -101,6 +101,8 @@ final class StreamsState extends GroupState<StreamsMember, Task> {
   protected void apply(ModernEvent event) {
     if (event instanceof TopologyStored stored) {
       topology = stored.value();
+    } else if (event instanceof DescriptionNoted noted) {
+      super.apply(new EpochStored(type(), noted.value()));
     } else {
       super.apply(event);
     }

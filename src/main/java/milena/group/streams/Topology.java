@@ -78,7 +78,7 @@ public record Topology(int epoch, List<Subtopology> subtopologies) {
           + changelogs.size();
     }
 
-    boolean isStateful() {
+    public boolean isStateful() {
       return !changelogs.isEmpty();
     }
   }

@@ -118,7 +118,7 @@ final class Asking {
     return one(LostLetters.of(group, live(cluster.image()), impatient(cluster)));
   }
 
-  private static RequestSender impatient(ClusterAccess cluster) {
+  static RequestSender impatient(ClusterAccess cluster) {
     return (broker, request, version) ->
         cluster
             .ask(broker, request, version)

@@ -7,15 +7,20 @@ import java.util.Map;
 import java.util.Optional;
 import milena.broker.coordinator.Coordinators;
 import milena.common.PartitionOrder;
+import milena.kafka.api.ServedVersions;
 import milena.kafka.lag.GroupDescription;
 import milena.kafka.lag.GroupLag;
+import milena.kafka.lag.GroupListing;
 import milena.kafka.lag.GroupSurvey;
 import milena.kafka.lag.PartitionLag;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.ReadableMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * One group: its members, and its position in each partition.
@@ -23,6 +28,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param nowMs when this was so; a page compares answers to tell how fast members read
  * @param lag records to read on all partitions
  * @param lostLetters the dead letters of a share group that the running brokers have given up
+ * @param topology of a streams group; empty if it has no description
  */
 record GroupPage(
     String name,
@@ -35,6 +41,7 @@ record GroupPage(
     long lostLetters,
     List<Member> members,
     List<Slow> slow,
+    List<Step> topology,
     Rows<Row> rows) {
 
   private static final Map<String, Comparator<PartitionLag>> COLUMNS =
@@ -78,6 +85,20 @@ record GroupPage(
    */
   record Slow(String member, String text, boolean isHeldBack, boolean isLive) {}
 
+  /**
+   * A node of a topology.
+   *
+   * @param reads the topics of a source
+   * @param writes the topic of a sink; null for other nodes, and if each record has its own
+   */
+  record Step(
+      String subtopology,
+      String name,
+      List<String> reads,
+      List<String> stores,
+      String writes,
+      List<String> next) {}
+
   static GroupPage of(ClusterAccess cluster, String name, Query query, long nowMs) {
     int coordinator = coordinator(cluster.image(), name);
     GroupSurvey survey = Asking.groups(cluster);
@@ -116,10 +137,22 @@ record GroupPage(
         lag.group().isShared() ? Asking.lostLetters(cluster, name) : 0,
         group.members().stream().map(GroupPage::member).toList(),
         slow,
+        topology(cluster, coordinator, lag.group()),
         page.with(
             shown.partitions().stream()
                 .map(each -> row(each, starts.get(each.name()), shown.reader(each)))
                 .toList()));
+  }
+
+  /** Earlier releases and older libraries know no descriptions. */
+  private static List<Step> topology(ClusterAccess cluster, int coordinator, GroupListing group) {
+    boolean isKnown =
+        group.type() == GroupType.STREAMS
+            && ServedVersions.newest(ApiKeys.STREAMS_GROUP_DESCRIBE) >= 1
+            && ReadableMetadata.check(
+                    cluster.image(), List.of(coordinator), ReadableMetadata.WITH_KAFKA_4_4)
+                .ok();
+    return isKnown ? TopologySteps.of(cluster, coordinator, group.name()) : List.of();
   }
 
   private static Member member(GroupDescription.Member member) {

@@ -84,7 +84,7 @@ public final class ServedVersions {
       case RENEW_DELEGATION_TOKEN -> 2;
       case EXPIRE_DELEGATION_TOKEN -> 2;
       case DESCRIBE_DELEGATION_TOKEN -> 3;
-      case DELETE_GROUPS -> 2;
+      case DELETE_GROUPS -> 3;
       case ELECT_LEADERS -> 2;
       case INCREMENTAL_ALTER_CONFIGS -> 1;
       case ALTER_PARTITION_REASSIGNMENTS -> 1;
@@ -120,10 +120,11 @@ public final class ServedVersions {
       case DELETE_SHARE_GROUP_STATE -> 0;
       case READ_SHARE_GROUP_STATE_SUMMARY -> 1;
       case STREAMS_GROUP_HEARTBEAT -> 1;
-      case STREAMS_GROUP_DESCRIBE -> 0;
+      case STREAMS_GROUP_DESCRIBE -> 1;
       case DESCRIBE_SHARE_GROUP_OFFSETS -> 1;
       case ALTER_SHARE_GROUP_OFFSETS -> 0;
       case DELETE_SHARE_GROUP_OFFSETS -> 0;
+      case STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE -> 0;
       default -> NONE;
     };
   }

@@ -29,6 +29,7 @@ import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottles;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
+import milena.group.GroupPlugins;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.node.keys.KeyWatch;
@@ -57,6 +58,7 @@ public final class BrokerActors {
   private final ActorContext<NodeGuardian.Command> context;
   private final NodeConfig config;
   private final Directories directories;
+  private final GroupPlugins groupPlugins;
   private final PartitionRegistry registry = new PartitionRegistry();
   private final ReplicationServices replication;
   private final UpkeepSettings upkeep;
@@ -74,13 +76,11 @@ public final class BrokerActors {
 
   /** Starts sharding, which needs only the actor system. */
   BrokerActors(
-      ActorContext<NodeGuardian.Command> context,
-      NodeConfig config,
-      Directories directories,
-      Executor blocking) {
+      ActorContext<NodeGuardian.Command> context, NodeGuardian.Setup setup, Executor blocking) {
     this.context = context;
-    this.config = config;
-    this.directories = directories;
+    this.config = setup.config();
+    this.directories = setup.directories();
+    this.groupPlugins = setup.groupPlugins();
     BrokerConfig broker = config.broker();
     this.replication = new ReplicationServices(broker.replication().maxLagMs());
     this.upkeep = new UpkeepSettings(broker.upkeep());
@@ -112,7 +112,7 @@ public final class BrokerActors {
   /** Called when the controller's gateway, the images and the listeners exist. */
   void begin(NodeCore present, Endpoints shown) {
     core = present;
-    coordinators = CoordinatorActors.of(core, registry);
+    coordinators = CoordinatorActors.of(core, registry, groupPlugins);
     host.settings().follow(core.images(), core.settings());
     core.metrics().add(host.counters());
     core.metrics()

@@ -14,31 +14,39 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.share.state.ShareStateCoordinators;
 import milena.broker.transaction.TransactionCoordinators;
 import milena.common.config.BrokerConfig;
+import milena.group.GroupPlugins;
 import org.apache.kafka.common.utils.Time;
 
 /** A broker's coordinators of groups, of transactions and of share groups' states. */
 public record CoordinatorActors(
     NodeCore core,
     PartitionRegistry replicas,
+    GroupPlugins plugins,
     GroupCoordinators groups,
     TransactionCoordinators transactions,
     ShareStateCoordinators shareStates) {
   private static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("milena.coordinator-dispatcher");
+  private static final DispatcherSelector WAITING =
+      DispatcherSelector.fromConfig("milena.waiting-coordinator-dispatcher");
 
-  static CoordinatorActors of(NodeCore core, PartitionRegistry replicas) {
+  /** The scheduler takes no interval of any length. */
+  private static final long CLEAN_UP_MAX_MS = 86_400_000;
+
+  static CoordinatorActors of(NodeCore core, PartitionRegistry replicas, GroupPlugins plugins) {
     BrokerConfig config = core.config();
 
     GroupCounters counters = new GroupCounters();
     GroupCoordinators groups =
         new GroupCoordinators(
             config.groups(),
-            new GroupContext(Time.SYSTEM, core.images(), core.settings(), counters));
+            new GroupContext(Time.SYSTEM, core.images(), core.settings(), counters, plugins));
     core.metrics().add(new GroupGauges(groups));
     core.metrics().add(counters);
     return new CoordinatorActors(
         core,
         replicas,
+        plugins,
         groups,
         new TransactionCoordinators(Time.SYSTEM, config.transactions().retryMaxMs()),
         new ShareStateCoordinators(Time.SYSTEM, config.shareState().updatesPerSnapshot()));
@@ -54,10 +62,23 @@ public record CoordinatorActors(
     spawn.accept(host(groups, config.offsetsTopic()), "groups");
     spawn.accept(host(transactions, config.transactions().topic()), "transactions");
     spawn.accept(host(shareStates, config.shareState().topic()), "share-states");
+    if (plugins.descriptions().isPresent()) {
+      Duration interval =
+          Duration.ofMillis(
+              Math.min(config.groups().offsets().retentionCheckIntervalMs(), CLEAN_UP_MAX_MS));
+      core.system()
+          .scheduler()
+          .scheduleWithFixedDelay(
+              interval,
+              interval,
+              () -> groups.descriptions().cleanUp(groups.list()),
+              core.system().executionContext());
+    }
   }
 
   private <Q, R, V> Behavior<CoordinatorHost.Command> host(
       Coordinators<Q, R, V> coordinators, BrokerConfig.InternalTopic topic) {
+    boolean mayWait = coordinators == groups && plugins.hasOwnAssignor();
     return CoordinatorHost.create(
         new CoordinatorHost.Setup<>(
             core.config().nodeId(),
@@ -67,6 +88,7 @@ public record CoordinatorActors(
             topic.loadBufferBytes(),
             Duration.ofMillis(topic.writeTimeoutMs()),
             Time.SYSTEM,
-            DISPATCHER));
+            mayWait ? WAITING : DISPATCHER,
+            mayWait));
   }
 }

@@ -148,7 +148,7 @@ final class MetadataActors {
         log,
         ControllerFactory.of(
             controllerSettings,
-            new SettingsRules(config),
+            new SettingsRules(config, setup.groupPlugins().streams().names()),
             () -> System.nanoTime() / 1_000_000,
             new SecureRandom(),
             probe,

@@ -25,6 +25,7 @@ import milena.broker.membership.PeerWatch;
 import milena.broker.raft.MetadataLog;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.group.GroupPlugins;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PreviousStop;
 import milena.metadata.decision.Policies;
@@ -140,6 +141,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       QuorumPeers peers,
       Directories directories,
       Policies policies,
+      GroupPlugins groupPlugins,
       EndListener endListener,
       CompletableFuture<Up> ready) {
 
@@ -172,7 +174,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     this.metadata = new MetadataActors(context, setup, blocking);
     this.broker =
         config.isBroker()
-            ? Optional.of(new BrokerActors(context, setup.config(), setup.directories(), blocking))
+            ? Optional.of(new BrokerActors(context, setup, blocking))
             : Optional.empty();
     context
         .getSystem()

@@ -53,14 +53,15 @@ public final class PolicyPlugins {
    *
    * @throws StartFailure when that fails
    */
-  static <T extends Configurable> T load(
-      BrokerConfig config, String setting, String name, Class<T> type) {
+  static <T> T load(BrokerConfig config, String setting, String name, Class<T> type) {
     try {
       T plugin = Utils.newInstance(name, type);
       Map<String, Object> settings = new HashMap<>(config.layers().given());
       settings.put("node.id", Integer.toString(config.nodeId()));
       settings.put("broker.id", Integer.toString(config.nodeId()));
-      plugin.configure(settings);
+      if (plugin instanceof Configurable configurable) {
+        configurable.configure(settings);
+      }
       if (plugin instanceof Monitorable) {
         Plugin.wrapInstance(plugin, shownByJmx(), setting, "role", "broker");
       }

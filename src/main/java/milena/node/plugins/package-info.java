@@ -1,5 +1,5 @@
 /**
  * Loads, starts and closes the plug-ins that a node's settings name: policies, the authorizer,
- * quotas and reporters of metrics.
+ * quotas, reporters of metrics, and those of groups.
  */
 package milena.node.plugins;

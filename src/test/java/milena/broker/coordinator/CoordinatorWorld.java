@@ -27,6 +27,7 @@ import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.common.TopicIdPartition;
 import milena.common.config.GroupsConfig;
+import milena.group.GroupPlugins;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupRequest.Join;
@@ -88,7 +89,8 @@ public final class CoordinatorWorld implements AutoCloseable {
                 new VirtualTime(clockMs::get),
                 images,
                 new EffectiveSettings(CombinedNode.config(), images),
-                new GroupCounters()));
+                new GroupCounters(),
+                GroupPlugins.BUILT_IN));
     kit.spawn(
         CoordinatorHost.create(
             new CoordinatorHost.Setup<>(
@@ -99,7 +101,8 @@ public final class CoordinatorWorld implements AutoCloseable {
                 1_024,
                 Duration.ofSeconds(5),
                 new VirtualTime(clockMs::get),
-                DispatcherSelector.defaultDispatcher())));
+                DispatcherSelector.defaultDispatcher(),
+                false)));
   }
 
   private static Config systemConfig() {

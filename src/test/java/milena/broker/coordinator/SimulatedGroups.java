@@ -19,6 +19,7 @@ import milena.common.config.GroupsConfig;
 import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.common.config.GroupsConfig.OffsetsConfig;
 import milena.group.GroupConfigs;
+import milena.group.GroupPlugins;
 import milena.group.GroupView;
 import milena.group.consumer.ConsumerRequest;
 import milena.group.consumer.ConsumerResponse;
@@ -99,7 +100,8 @@ final class SimulatedGroups {
   SimulatedGroups(RuntimeWorld world) {
     this.world = world;
     Time clock = new VirtualTime(world.happenings::nowMs);
-    GroupContext context = new GroupContext(clock, IMAGES, SETTINGS, new GroupCounters());
+    GroupContext context =
+        new GroupContext(clock, IMAGES, SETTINGS, new GroupCounters(), GroupPlugins.BUILT_IN);
     leader =
         new SimulatedLeader<>(
             world, new GroupCoordinators(CONFIG, context), this::committed, view -> {});

@@ -44,7 +44,7 @@ public class ImageTopicsTest extends JUnitSuite {
   }
 
   private static long hash(ClusterImage image) {
-    return new ImageTopics(image).hash(Set.of("t"));
+    return new ImageTopics(image, false).hash(Set.of("t"));
   }
 
   @Test
@@ -56,10 +56,14 @@ public class ImageTopicsTest extends JUnitSuite {
             .apply(new TopicCreated(ID, "t", List.of(on(1, 0))));
     ClusterImage moved = before.apply(new PartitionChanged(new TopicIdPartition(ID, 0), on(2, 1)));
     assertEquals(hash(before), hash(moved));
+    assertNotEquals(
+        "unless an assignor may look at racks",
+        new ImageTopics(before, true).hash(Set.of("t")),
+        new ImageTopics(moved, true).hash(Set.of("t")));
     assertSame(
         "so that groups see at once that there is no new topic",
-        new ImageTopics(before).names(),
-        new ImageTopics(moved).names());
+        new ImageTopics(before, false).names(),
+        new ImageTopics(moved, false).names());
     assertNotEquals(hash(moved), hash(moved.apply(new PartitionsAdded(ID, List.of(on(1, 0))))));
     assertEquals(0, hash(moved.apply(new TopicDeleted(ID))));
   }

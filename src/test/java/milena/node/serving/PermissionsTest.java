@@ -122,6 +122,7 @@ public class PermissionsTest extends JUnitSuite {
       CONSUMER_GROUP_DESCRIBE  DESCRIBE GROUP group_ids
       STREAMS_GROUP_HEARTBEAT  READ GROUP group_id, DESCRIBE TOPIC source_topics, DESCRIBE TOPIC repartition_sink_topics, DESCRIBE TOPIC name
       STREAMS_GROUP_DESCRIBE  DESCRIBE GROUP group_ids
+      STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE  READ GROUP group_id
       DELETE_GROUPS         DELETE GROUP groups_names
       OFFSET_COMMIT         READ GROUP group_id, READ TOPIC name
       OFFSET_COMMIT/9       READ GROUP group_id, READ TOPIC name

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import milena.common.ProducerIdAndEpoch;
 import milena.group.Group;
 import milena.group.GroupConfigs;
+import milena.group.GroupPlugins;
 import milena.group.KnownTopics;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.OffsetPending;
@@ -43,7 +44,7 @@ final class SimulatedOffsets extends SimulatedPartition {
 
   @Override
   void restarted() {
-    group = new Group<>(GROUP, GroupConfigs.DEFAULTS);
+    group = new Group<>(GROUP, GroupConfigs.DEFAULTS, GroupPlugins.BUILT_IN);
   }
 
   void commit(

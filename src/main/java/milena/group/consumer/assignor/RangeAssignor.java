@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.common.TopicIdPartition;
+import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 
 /**
  * Gives each member a range of each topic. So partitions with the same number meet at the same
  * member if the topics have equally many, which joins of streams need.
  */
-final class RangeAssignor implements Assignor {
+public final class RangeAssignor implements Assignor {
 
   /** Static members come first, so that dynamic ones don't move their ranges. */
   private static final Comparator<Subscriber> ORDER =
@@ -24,7 +25,7 @@ final class RangeAssignor implements Assignor {
           .thenComparing(Subscriber::memberId);
 
   @Override
-  public Map<String, Set<TopicIdPartition>> assign(List<Subscriber> members) {
+  public Map<String, Set<TopicIdPartition>> assign(List<Subscriber> members, GroupTopics topics) {
     Map<GroupTopic, List<Subscriber>> subscribers = new LinkedHashMap<>();
     Map<String, Set<TopicIdPartition>> target = new HashMap<>();
     for (Subscriber member : members.stream().sorted(ORDER).toList()) {

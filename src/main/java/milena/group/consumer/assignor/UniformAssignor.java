@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.consumer.assignor.Pool.Load;
+import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 
 /**
@@ -17,13 +18,13 @@ import milena.group.message.GroupTopics.GroupTopic;
  * partitions as that takes. Members keep what they had, the rest goes to those with the fewest, and
  * then partitions move from the fullest to the emptiest.
  */
-final class UniformAssignor implements Assignor {
+public final class UniformAssignor implements Assignor {
 
   /** With mixed subscriptions, a move in one pool may make room for moves in another. */
   private static final int MAX_ROUNDS = 16;
 
   @Override
-  public Map<String, Set<TopicIdPartition>> assign(List<Subscriber> members) {
+  public Map<String, Set<TopicIdPartition>> assign(List<Subscriber> members, GroupTopics topics) {
     List<Pool> pools = pools(members);
     pools.sort(Comparator.comparingDouble(Pool::partitionsPerReader).reversed());
     pools.forEach(Pool::handOut);

@@ -5,8 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import milena.broker.group.GroupCoordinators;
+import milena.broker.group.TopologyDescriptions;
+import milena.common.SinceKafka;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupResponse.Deleted;
+import milena.group.message.GroupResponse.Refused;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -27,26 +30,42 @@ record DeleteGroupsHandler(
   @Override
   public CompletionStage<DeleteGroupsResponseData> handle(
       RequestContext context, DeleteGroupsRequestData request) {
-    return Answers.inTurns(new LinkedHashSet<>(request.groupsNames()).stream().map(this::delete))
+    return Answers.inTurns(
+            new LinkedHashSet<>(request.groupsNames())
+                .stream().map(id -> delete(id, context.apiVersion())))
         .thenApply(
             all ->
                 new DeleteGroupsResponseData()
                     .setResults(new DeletableGroupResultCollection(all.iterator())));
   }
 
-  private CompletionStage<DeletableGroupResult> delete(String groupId) {
+  private CompletionStage<DeletableGroupResult> delete(String groupId, short version) {
     return shareStates
         .apply(groupId)
         .thenCompose(
             error ->
                 error == Errors.NONE
-                    ? groups.ask(
+                    ? groups.askForReason(
                         groupId,
                         new Delete(),
                         Deleted.class,
                         deleted -> result(groupId, deleted.error()),
-                        refusal -> result(groupId, refusal))
+                        refused -> refusal(groupId, refused, version))
                     : CompletableFuture.completedFuture(result(groupId, error)));
+  }
+
+  private static DeletableGroupResult refusal(String groupId, Refused refused, short version) {
+    if (!refused.equals(TopologyDescriptions.NOT_DELETED)) {
+      return result(groupId, refused.error());
+    }
+    return version >= 3
+        ? failure(groupId, refused.why())
+        : result(groupId, Errors.UNKNOWN_SERVER_ERROR);
+  }
+
+  @SinceKafka("4.4")
+  private static DeletableGroupResult failure(String groupId, String why) {
+    return result(groupId, Errors.GROUP_DELETION_FAILED).setErrorMessage(why);
   }
 
   private static DeletableGroupResult result(String groupId, Errors error) {

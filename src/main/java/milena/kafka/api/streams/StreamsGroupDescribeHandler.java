@@ -3,8 +3,11 @@ package milena.kafka.api.streams;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import milena.broker.group.GroupCoordinators;
+import milena.common.SinceKafka;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupType;
 import milena.group.modern.Description.DescribedMember;
@@ -31,17 +34,27 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Subtopol
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
+import org.apache.kafka.common.protocol.Errors;
 
 /** StreamsGroupDescribe: the members of applications, their tasks and topologies. */
 record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols protocols)
     implements ApiHandler<StreamsGroupDescribeRequestData> {
+  // The statuses of a topology's description.
+  private static final byte NOT_STORED = 1;
+  private static final byte FAILED = 2;
+  private static final byte AVAILABLE = 3;
 
   @Override
   public CompletionStage<StreamsGroupDescribeResponseData> handle(
       RequestContext context, StreamsGroupDescribeRequestData request) {
     protocols.requireStreamsGroups();
     int operations = AuthorizedOperations.ofGroup(request.includeAuthorizedOperations());
-    return Answers.inTurns(request.groupIds().stream().map(id -> describe(id, operations)))
+    Stream<CompletionStage<DescribedGroup>> described =
+        request.groupIds().stream().map(id -> describe(id, operations));
+    if (context.apiVersion() >= 1) {
+      described = described.map(each -> each.thenCompose(group -> addVersion1(group, request)));
+    }
+    return Answers.inTurns(described)
         .thenApply(all -> new StreamsGroupDescribeResponseData().setGroups(all));
   }
 
@@ -56,6 +69,29 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
                 .setGroupId(groupId)
                 .setErrorCode(error.code())
                 .setErrorMessage(error.message()));
+  }
+
+  @SinceKafka("4.4")
+  private CompletionStage<DescribedGroup> addVersion1(
+      DescribedGroup group, StreamsGroupDescribeRequestData request) {
+    if (group.errorCode() != Errors.NONE.code()) {
+      return CompletableFuture.completedFuture(group);
+    }
+    group.setAssignorName(groups.taskAssignor(group.groupId()));
+    if (!request.includeTopologyDescription()) {
+      return CompletableFuture.completedFuture(group);
+    }
+    return groups
+        .descriptions()
+        .find(group.groupId())
+        .thenApply(
+            found ->
+                found == null
+                    ? group.setTopologyDescriptionStatus(NOT_STORED)
+                    : group
+                        .setTopologyDescription(DescriptionFormat.read(found))
+                        .setTopologyDescriptionStatus(AVAILABLE))
+        .exceptionally(failure -> group.setTopologyDescriptionStatus(FAILED));
   }
 
   private static DescribedGroup answer(String groupId, Described group) {

@@ -86,7 +86,7 @@ record StreamsGroupHeartbeatHandler(
     if (heartbeat.epoch() > 0) {
       answer.setTaskOffsetIntervalMs(TASK_OFFSET_INTERVAL_MS);
       if (version >= 1) {
-        addVersion1(answer);
+        addVersion1(answer, heartbeat);
       }
     }
     if (heartbeat.assigned() != null) {
@@ -105,8 +105,10 @@ record StreamsGroupHeartbeatHandler(
   }
 
   @SinceKafka("4.4")
-  private static void addVersion1(StreamsGroupHeartbeatResponseData answer) {
-    answer.setAcceptableRecoveryLag(ACCEPTABLE_RECOVERY_LAG);
+  private static void addVersion1(StreamsGroupHeartbeatResponseData answer, Heartbeat heartbeat) {
+    answer
+        .setAcceptableRecoveryLag(ACCEPTABLE_RECOVERY_LAG)
+        .setTopologyDescriptionRequired(heartbeat.asksForDescription());
   }
 
   private static CompletionStage<StreamsGroupHeartbeatResponseData> refusal(

@@ -1,22 +1,28 @@
 package milena.kafka.api.streams;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import milena.broker.group.GroupCoordinators;
+import milena.common.SinceKafka;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.permission.Access;
+import milena.kafka.api.permission.PermissionCheck;
 import milena.kafka.api.permission.StreamsPermissions;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Time;
 
 /** The APIs for streams groups (KIP-1071). */
 public final class StreamsWiring {
+  private static final int DESCRIPTION_UPDATE = 93;
+
   private StreamsWiring() {}
 
   public static List<Api<?>> apis(
@@ -26,15 +32,33 @@ public final class StreamsWiring {
             TopicWiring.createTopics(parts),
             (context, names) -> creatable(parts, context, names),
             Time.SYSTEM::hiResClockMs);
-    return List.of(
+    List<Api<?>> apis = new ArrayList<>();
+    apis.add(
         Api.of(
             ApiKeys.STREAMS_GROUP_HEARTBEAT,
             new StreamsGroupHeartbeatHandler(groups, protocols, topics),
-            StreamsPermissions::heartbeat),
+            StreamsPermissions::heartbeat));
+    apis.add(
         Api.of(
             ApiKeys.STREAMS_GROUP_DESCRIBE,
             new StreamsGroupDescribeHandler(groups, protocols),
             StreamsPermissions::describe));
+    if (ApiKeys.hasId(DESCRIPTION_UPDATE)) {
+      apis.add(descriptionUpdate(groups, protocols));
+    }
+    return apis;
+  }
+
+  @SinceKafka("4.4")
+  private static Api<?> descriptionUpdate(GroupCoordinators groups, GroupProtocols protocols) {
+    return Api.of(
+        ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+        new TopologyDescriptionUpdateHandler(groups, protocols),
+        () ->
+            PermissionCheck.whole(
+                AclOperation.READ,
+                ResourceType.GROUP,
+                StreamsGroupTopologyDescriptionUpdateRequestData::groupId));
   }
 
   private static Set<String> creatable(ApiParts parts, RequestContext context, List<String> names) {

@@ -33,7 +33,7 @@ public class AssignorTest extends JUnitSuite {
   }
 
   private static Subscriber member(String id, String instanceId, GroupTopic... topics) {
-    return new Subscriber(id, instanceId, List.of(topics), Set.of());
+    return new Subscriber(id, instanceId, null, List.of(topics), Set.of());
   }
 
   @Test
@@ -42,7 +42,7 @@ public class AssignorTest extends JUnitSuite {
     GroupTopic right = topic(2, 3);
     Map<String, Set<TopicIdPartition>> target =
         new RangeAssignor()
-            .assign(List.of(member("a", null, left, right), member("b", "x", left, right)));
+            .assign(List.of(member("a", null, left, right), member("b", "x", left, right)), null);
     assertEquals(
         Set.of(partition(left, 0), partition(left, 1), partition(right, 0), partition(right, 1)),
         target.get("b")); // static members come first
@@ -77,8 +77,9 @@ public class AssignorTest extends JUnitSuite {
       return before;
     }
     List<Subscriber> members = new ArrayList<>();
-    before.forEach((id, previous) -> members.add(new Subscriber(id, null, topics, previous)));
-    Map<String, Set<TopicIdPartition>> after = new TreeMap<>(new UniformAssignor().assign(members));
+    before.forEach((id, previous) -> members.add(new Subscriber(id, null, null, topics, previous)));
+    Map<String, Set<TopicIdPartition>> after =
+        new TreeMap<>(new UniformAssignor().assign(members, null));
     Set<TopicIdPartition> all = new HashSet<>();
     after.values().forEach(its -> its.forEach(p -> assertTrue("one owner", all.add(p))));
     int total = topics.stream().mapToInt(GroupTopic::partitions).sum();
@@ -112,9 +113,9 @@ public class AssignorTest extends JUnitSuite {
       for (int i = 0; i < 1 + random.nextInt(8); i++) {
         List<GroupTopic> wanted = topics.stream().filter(t -> random.nextBoolean()).toList();
         subscriptions.put("m" + i, wanted);
-        members.add(new Subscriber("m" + i, null, wanted, Set.of()));
+        members.add(new Subscriber("m" + i, null, null, wanted, Set.of()));
       }
-      Map<String, Set<TopicIdPartition>> target = new UniformAssignor().assign(members);
+      Map<String, Set<TopicIdPartition>> target = new UniformAssignor().assign(members, null);
       Set<TopicIdPartition> all = new HashSet<>();
       target.forEach(
           (id, its) ->

@@ -30,7 +30,6 @@ import org.apache.kafka.common.protocol.Errors;
 record ShareGroupDescribeHandler(
     GroupCoordinators groups, GroupProtocols protocols, ImageSource images)
     implements ApiHandler<ShareGroupDescribeRequestData> {
-  private static final String ASSIGNOR = "simple";
 
   @Override
   public CompletionStage<ShareGroupDescribeResponseData> handle(
@@ -64,7 +63,7 @@ record ShareGroupDescribeHandler(
         .setGroupState(group.description().state())
         .setGroupEpoch(group.description().epoch())
         .setAssignmentEpoch(group.description().targetEpoch())
-        .setAssignorName(ASSIGNOR)
+        .setAssignorName(group.assignor())
         .setMembers(
             group.description().members().stream().map(member -> member(member, image)).toList());
   }

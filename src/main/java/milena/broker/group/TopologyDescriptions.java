@@ -1,0 +1,190 @@
+package milena.broker.group;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import milena.broker.group.GroupCounters.Count;
+import milena.group.GroupView;
+import milena.group.message.GroupRequest;
+import milena.group.message.GroupResponse;
+import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupType;
+import milena.group.streams.DescriptionRequest.Expire;
+import milena.group.streams.DescriptionRequest.Find;
+import milena.group.streams.DescriptionRequest.Found;
+import milena.group.streams.DescriptionRequest.Gone;
+import milena.group.streams.DescriptionRequest.Kept;
+import milena.group.streams.DescriptionRequest.Stored;
+import milena.group.streams.DescriptionRequest.ToDelete;
+import milena.group.streams.DescriptionRequest.ToStore;
+import milena.group.streams.DescriptionRequest.Update;
+import milena.group.streams.DescriptionStore;
+import milena.group.streams.DescriptionStore.Failure;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The descriptions of the topologies of this node's streams groups. It calls the plug-in where a
+ * group asks for that, and tells the group the result. Thread-safe.
+ */
+public final class TopologyDescriptions {
+  private static final Logger LOG = LoggerFactory.getLogger(TopologyDescriptions.class);
+
+  /** The answer to a request for which a description had to be deleted, and is still there. */
+  public static final Refused NOT_DELETED =
+      new Refused(
+          Errors.REBALANCE_IN_PROGRESS,
+          "The plug-in could not delete the description of the group's topology.");
+
+  private final BiFunction<String, GroupRequest, CompletionStage<GroupResponse>> groups;
+  private final GroupContext context;
+  private final AtomicBoolean isCleaning = new AtomicBoolean();
+
+  TopologyDescriptions(
+      BiFunction<String, GroupRequest, CompletionStage<GroupResponse>> groups,
+      GroupContext context) {
+    this.groups = groups;
+    this.context = context;
+  }
+
+  /** Completes with {@link Kept}, also if the plug-in keeps it, or with {@link Refused}. */
+  public CompletionStage<GroupResponse> update(String groupId, Update update) {
+    return groups
+        .apply(groupId, update)
+        .thenCompose(
+            response -> {
+              if (response instanceof ToStore due) {
+                return plugin()
+                    .set(groupId, update.topologyEpoch(), update.description())
+                    .thenCompose(failure -> stored(groupId, new Stored(due.topology(), failure)));
+              } else if (response instanceof Kept kept) {
+                countSet(groupId, kept.failure());
+              }
+              return completedFuture(response);
+            });
+  }
+
+  private CompletionStage<GroupResponse> stored(String groupId, Stored result) {
+    countSet(groupId, result.failure());
+    return groups
+        .apply(groupId, result)
+        .thenApply(
+            response -> {
+              if (response instanceof Refused refused
+                  && refused.error() == Errors.GROUP_ID_NOT_FOUND) {
+                delete(groupId); // the group has ended meanwhile
+              }
+              return response instanceof Refused ? response : new Kept(result.failure());
+            });
+  }
+
+  private void countSet(String groupId, Failure failure) {
+    count(failure == null ? Count.SET : Count.NOT_SET);
+    if (failure != null) {
+      LOG.warn("The topology description of group {} was not stored: {}", groupId, failure.why());
+    }
+  }
+
+  /** Completes with null if the group has no description, and fails if the plug-in does. */
+  public CompletionStage<byte[]> find(String groupId) {
+    return groups
+        .apply(groupId, new Find())
+        .thenCompose(
+            response -> {
+              if (!(response instanceof Found found)) {
+                return completedFuture(null);
+              } else if (found.storedEpoch() >= 0) {
+                return get(groupId, found.storedEpoch());
+              } else if (found.kept() != null) {
+                count(Count.GOT);
+              }
+              return completedFuture(found.kept());
+            });
+  }
+
+  private CompletionStage<byte[]> get(String groupId, int topologyEpoch) {
+    return plugin()
+        .get(groupId, topologyEpoch)
+        .whenComplete(
+            (description, failure) -> {
+              count(failure == null ? Count.GOT : Count.NOT_GOT);
+              if (failure != null) {
+                logFailure("read", groupId, failure);
+              } else if (description == null) {
+                groups.apply(groupId, new Gone());
+              }
+            });
+  }
+
+  /** Asks a group for something that may end it, and deletes its description if it says so. */
+  CompletionStage<GroupResponse> askToEnd(String groupId, GroupRequest request) {
+    return groups
+        .apply(groupId, request)
+        .thenCompose(
+            response ->
+                response instanceof ToDelete
+                    ? deleteAndRepeat(groupId, request)
+                    : completedFuture(response));
+  }
+
+  private CompletionStage<GroupResponse> deleteAndRepeat(String groupId, GroupRequest request) {
+    if (request instanceof Expire) {
+      count(Count.EXPIRED);
+    }
+    return delete(groupId)
+        .thenCompose(
+            isDeleted ->
+                isDeleted
+                    ? groups
+                        .apply(groupId, new Gone())
+                        .thenCompose(noted -> groups.apply(groupId, request))
+                    : completedFuture(NOT_DELETED))
+        .thenApply(response -> response instanceof ToDelete ? NOT_DELETED : response);
+  }
+
+  private CompletionStage<Boolean> delete(String groupId) {
+    return plugin()
+        .delete(groupId)
+        .handle(
+            (done, failure) -> {
+              count(failure == null ? Count.DELETED : Count.NOT_DELETED);
+              if (failure != null) {
+                logFailure("deleted", groupId, failure);
+              }
+              return failure == null;
+            });
+  }
+
+  /**
+   * Deletes the descriptions of those groups that have neither members nor offsets, one after
+   * another. Then the groups can expire. It does nothing while the last call is still at work.
+   */
+  public void cleanUp(List<GroupView> all) {
+    if (isCleaning.compareAndSet(false, true)) {
+      count(Count.CLEANED);
+      CompletionStage<?> done = completedFuture(null);
+      for (GroupView group : all) {
+        if (group.type() == GroupType.STREAMS && group.state().equals("Empty")) {
+          done = done.thenCompose(last -> askToEnd(group.groupId(), new Expire()));
+        }
+      }
+      done.whenComplete((last, failure) -> isCleaning.set(false));
+    }
+  }
+
+  private DescriptionStore plugin() {
+    return context.plugins().descriptions().orElseThrow();
+  }
+
+  private void count(Count count) {
+    context.counters().add(count);
+  }
+
+  private static void logFailure(String verb, String groupId, Throwable failure) {
+    LOG.error("The topology description of group {} could not be {}.", groupId, verb, failure);
+  }
+}

@@ -1,0 +1,190 @@
+package milena.group.streams;
+
+import java.util.Objects;
+import milena.group.message.GroupRequest;
+import milena.group.message.GroupRequest.Delete;
+import milena.group.message.GroupRequest.Join;
+import milena.group.message.GroupResponse;
+import milena.group.message.GroupResponse.Acknowledged;
+import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupTurn;
+import milena.group.message.GroupType;
+import milena.group.modern.Draft;
+import milena.group.modern.ModernEvent.GroupEpoch;
+import milena.group.streams.DescriptionRequest.Expire;
+import milena.group.streams.DescriptionRequest.Find;
+import milena.group.streams.DescriptionRequest.Found;
+import milena.group.streams.DescriptionRequest.Gone;
+import milena.group.streams.DescriptionRequest.Kept;
+import milena.group.streams.DescriptionRequest.Stored;
+import milena.group.streams.DescriptionRequest.ToDelete;
+import milena.group.streams.DescriptionRequest.ToStore;
+import milena.group.streams.DescriptionRequest.Update;
+import milena.group.streams.DescriptionStore.Failure;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * What a streams group knows of its topology's description, and when it asks a member for it.
+ *
+ * <p>With a plug-in, the group stores which topology epoch the plug-in has. It stores {@link
+ * #UNSURE} before each call, so that the next coordinator asks again after a crash, and deletes
+ * what may be there. Without a plug-in, the description is only in memory, and the next coordinator
+ * asks again in any case.
+ */
+final class TopologyDescription {
+  /** The largest description that a group keeps in memory. */
+  static final int KEPT_BYTES_MAX = 1 << 20;
+
+  private static final int NONE = -1;
+  private static final int UNSURE = -2;
+  private static final long FIRST_PAUSE_MS = 30_000;
+  private static final long PAUSE_MAX_MS = 3_600_000;
+
+  /** Classic members repeat their joins at once, and each would cause a call of the plug-in. */
+  private static final long JOIN_PAUSE_MS = 5_000;
+
+  private final StreamsState state;
+  private final boolean hasPlugin;
+  private byte[] kept;
+  private boolean isTooLarge;
+  private long pauseMs = FIRST_PAUSE_MS;
+  private long nextQuestionMs = Long.MIN_VALUE;
+  private long nextJoinMs = Long.MIN_VALUE;
+
+  TopologyDescription(StreamsState state, boolean hasPlugin) {
+    this.state = state;
+    this.hasPlugin = hasPlugin;
+  }
+
+  /**
+   * Takes over the description when the members are built anew, unless that has undone its
+   * topology.
+   */
+  void inherit(TopologyDescription former) {
+    if (Objects.equals(state.topology(), former.state.topology())) {
+      kept = former.kept;
+      isTooLarge = former.isTooLarge;
+    }
+  }
+
+  /** Whether the plug-in may have a description, which must not outlast the group. */
+  boolean mayBeInPlugin() {
+    return hasPlugin && storedEpoch() != NONE;
+  }
+
+  /** Whether the answer to this heartbeat asks for the description. If so, a pause begins. */
+  boolean asks(StreamsRequest.Heartbeat request, GroupTurn<?> turn) {
+    int epoch = state.topology().epoch();
+    boolean isSettled =
+        hasPlugin
+            ? epoch == storedEpoch() || epoch == state.inputs().refusedDescription()
+            : kept != null || isTooLarge;
+    return request.version() >= 1
+        && epoch >= 0
+        && !isSettled
+        && state.member(request.memberId()).topologyEpoch() >= epoch
+        && beginPause(turn);
+  }
+
+  /** False if a pause is still going on. The clock's last digits spread the pauses of groups. */
+  private boolean beginPause(GroupTurn<?> turn) {
+    if (turn.nowMs() < nextQuestionMs) {
+      return false;
+    }
+    nextQuestionMs = turn.nowMs() + pauseMs * (80 + turn.wallMs() % 41) / 100;
+    pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS);
+    return true;
+  }
+
+  private void endPauses() {
+    pauseMs = FIRST_PAUSE_MS;
+    nextQuestionMs = Long.MIN_VALUE;
+  }
+
+  /** An empty group has taken another topology, which may have the same epoch as the last. */
+  void topologyChanged(Draft<?, ?> draft) {
+    kept = null;
+    isTooLarge = false;
+    endPauses();
+    note(storedEpoch() == NONE ? NONE : UNSURE, NONE, draft);
+  }
+
+  /** Answers any request but a heartbeat. */
+  GroupResponse answer(GroupRequest request, Draft<?, ?> draft) {
+    boolean isInTheWay = state.members().isEmpty() && mayBeInPlugin();
+    if (request instanceof Update update) {
+      return update(update, draft);
+    } else if (request instanceof Find) {
+      boolean isStored =
+          hasPlugin && state.topology() != null && storedEpoch() == state.topology().epoch();
+      return new Found(kept, isStored ? storedEpoch() : NONE);
+    } else if (request instanceof Stored stored) {
+      stored(stored, draft);
+      return new Acknowledged();
+    } else if (request instanceof Gone) {
+      // A member that has come meanwhile may have sent its own.
+      boolean isSure = storedEpoch() == NONE || isInTheWay && storedEpoch() == UNSURE;
+      noteStored(isSure ? NONE : UNSURE, draft);
+      return new Acknowledged();
+    } else if (isInTheWay && request instanceof Join) {
+      if (draft.turn().nowMs() < nextJoinMs) {
+        return new Refused(Errors.REBALANCE_IN_PROGRESS);
+      }
+      nextJoinMs = draft.turn().nowMs() + JOIN_PAUSE_MS;
+    } else if (!isInTheWay || !(request instanceof Delete || request instanceof Expire)) {
+      return Refused.by(GroupType.STREAMS, request);
+    }
+    noteStored(UNSURE, draft);
+    return new ToDelete();
+  }
+
+  private GroupResponse update(Update update, Draft<?, ?> draft) {
+    Topology topology = state.topology();
+    if (topology == null || state.member(update.memberId()) == null) {
+      return new Refused(Errors.UNKNOWN_MEMBER_ID);
+    } else if (update.topologyEpoch() != topology.epoch()) {
+      return new Refused(
+          Errors.INVALID_REQUEST, "The group has topology epoch " + topology.epoch() + ".");
+    } else if (hasPlugin) {
+      noteStored(UNSURE, draft);
+      return new ToStore(topology);
+    } else if (update.description().length > KEPT_BYTES_MAX) {
+      isTooLarge = true;
+      return new Kept(
+          new Failure(
+              true, "Without a plug-in, a description may have " + KEPT_BYTES_MAX + " bytes."));
+    }
+    kept = update.description();
+    return new Kept(null);
+  }
+
+  private void stored(Stored result, Draft<?, ?> draft) {
+    int epoch = result.topology().epoch();
+    if (!result.topology().equals(state.topology())) {
+      noteStored(UNSURE, draft); // it may have replaced the present topology's
+    } else if (result.failure() == null) {
+      note(epoch, NONE, draft);
+      endPauses();
+    } else if (result.failure().isFinal()) {
+      note(storedEpoch(), epoch, draft);
+    } else {
+      beginPause(draft.turn());
+    }
+  }
+
+  private int storedEpoch() {
+    return state.inputs().storedDescription();
+  }
+
+  private void noteStored(int stored, Draft<?, ?> draft) {
+    note(stored, state.inputs().refusedDescription(), draft);
+  }
+
+  private void note(int stored, int refused, Draft<?, ?> draft) {
+    StreamsInputs before = state.inputs();
+    StreamsInputs after = before.described(stored, refused);
+    if (!after.equals(before)) {
+      draft.write(new DescriptionNoted(new GroupEpoch(state.epoch(), state.metadataHash(), after)));
+    }
+  }
+}

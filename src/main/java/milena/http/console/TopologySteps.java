@@ -1,0 +1,57 @@
+package milena.http.console;
+
+import java.util.List;
+import java.util.stream.Stream;
+import milena.common.SinceKafka;
+import milena.http.console.GroupPage.Step;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescription;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescriptionNode;
+
+/** The topology of a streams group, as its members have described it. */
+@SinceKafka("4.4")
+final class TopologySteps {
+  private static final short DESCRIBE_VERSION = 1;
+  private static final int STEPS_MAX = 500;
+
+  private TopologySteps() {}
+
+  /** The first steps; none if the coordinator has no description, or doesn't answer. */
+  static List<Step> of(ClusterAccess cluster, int coordinator, String group) {
+    var request =
+        new StreamsGroupDescribeRequestData()
+            .setGroupIds(List.of(group))
+            .setIncludeTopologyDescription(true);
+    return Asking.each(
+            List.of(coordinator),
+            broker -> Asking.impatient(cluster).send(broker, request, DESCRIBE_VERSION))
+        .values()
+        .stream()
+        .flatMap(answer -> ((StreamsGroupDescribeResponseData) answer).groups().stream())
+        .flatMap(each -> Stream.ofNullable(each.topologyDescription()))
+        .flatMap(TopologySteps::steps)
+        .limit(STEPS_MAX)
+        .toList();
+  }
+
+  private static Stream<Step> steps(TopologyDescription description) {
+    return Stream.concat(
+        description.subtopologies().stream()
+            .flatMap(each -> each.nodes().stream().map(node -> step(each.subtopologyId(), node))),
+        description.globalStores().stream()
+            .flatMap(
+                each ->
+                    Stream.of(step("global", each.source()), step("global", each.processor()))));
+  }
+
+  private static Step step(String subtopology, TopologyDescriptionNode node) {
+    return new Step(
+        subtopology,
+        node.name(),
+        node.sourceTopics(),
+        node.stores(),
+        node.sinkTopic(),
+        node.successors());
+  }
+}

@@ -1,0 +1,93 @@
+package milena.node.plugins;
+
+import static milena.group.GroupPlugins.BUILT_IN;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.group.GroupPlugins;
+import milena.group.consumer.assignor.Assignor;
+import milena.group.modern.Assignors;
+import milena.group.sharemembers.ShareAssignor;
+import milena.group.streams.DescriptionStore;
+import milena.group.streams.TaskAssignor;
+
+/**
+ * The assignors and the store of topology descriptions that a node's settings name. Kafka's
+ * interfaces for them are loaded only if there is a plug-in. A controller loads only the assignors
+ * of streams groups, whose names it checks in groups' settings.
+ */
+public final class NodeGroupPlugins implements AutoCloseable {
+  /** Kafka's plug-in for tests. Groups do the same without it. */
+  private static final String IN_MEMORY =
+      "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin";
+
+  private final BrokerConfig config;
+  private final List<PluginThreads> opened = new ArrayList<>();
+  private final GroupPlugins plugins;
+
+  /**
+   * @throws StartFailure when one can't be used
+   */
+  public NodeGroupPlugins(BrokerConfig config) {
+    this.config = config;
+    try {
+      Assignors<Assignor> consumer = config.isBroker() ? forConsumers() : BUILT_IN.consumer();
+      Assignors<ShareAssignor> share = config.isBroker() ? forShareGroups() : BUILT_IN.share();
+      Assignors<TaskAssignor> streams = forStreamsGroups();
+      boolean hasOwnAssignor = !opened.isEmpty();
+      this.plugins = new GroupPlugins(consumer, share, streams, hasOwnAssignor, descriptions());
+    } catch (StartFailure e) {
+      close();
+      throw e;
+    }
+  }
+
+  // These have lambdas, since a method reference would load its class at once.
+
+  private Assignors<Assignor> forConsumers() {
+    return loader("group.consumer.assignors")
+        .assignors(
+            BUILT_IN.consumer(), (loader, name) -> PartitionPlugin.forConsumers(loader, name));
+  }
+
+  private Assignors<ShareAssignor> forShareGroups() {
+    PluginLoader ofSetting = loader("group.share.assignors");
+    Assignors<ShareAssignor> all =
+        ofSetting.assignors(
+            BUILT_IN.share(), (loader, name) -> PartitionPlugin.forShareGroups(loader, name));
+    if (all.names().size() > 1) {
+      throw ofSetting.refusal("it must name one assignor, not " + all.names().size());
+    }
+    return all;
+  }
+
+  private Assignors<TaskAssignor> forStreamsGroups() {
+    return loader("group.streams.assignors")
+        .assignors(BUILT_IN.streams(), (loader, name) -> TaskPlugin.load(loader, name));
+  }
+
+  private Optional<DescriptionStore> descriptions() {
+    PluginLoader loader = loader("group.streams.topology.description.plugin.class");
+    return config
+        .layers()
+        .optional(loader.setting())
+        .filter(name -> config.isBroker() && !name.equals(IN_MEMORY))
+        .map(name -> loader.starting(name, () -> DescriptionPlugin.load(loader, name)));
+  }
+
+  private PluginLoader loader(String setting) {
+    return new PluginLoader(config, setting, opened);
+  }
+
+  public GroupPlugins plugins() {
+    return plugins;
+  }
+
+  @Override
+  public void close() {
+    opened.forEach(PluginThreads::close);
+  }
+}
