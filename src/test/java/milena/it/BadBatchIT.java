@@ -165,6 +165,11 @@ public class BadBatchIT extends JUnitSuite {
   }
 
   @Test
+  public void aBatchThatClaimsToBeEncryptedIsInvalid() throws Exception {
+    assertRefused(Errors.INVALID_RECORD, forged(b -> b.put(ATTRIBUTES, (byte) 0x80)));
+  }
+
+  @Test
   public void offsetsThatDoNotFollowEachOtherAreInvalid() throws Exception {
     for (int delta : new int[] {0, 1, 3, -1, 1000}) {
       assertRefused(Errors.INVALID_RECORD, forged(b -> b.putInt(LAST_OFFSET_DELTA, delta)));

@@ -1,5 +1,6 @@
 package milena.broker.partition;
 
+import akka.actor.testkit.typed.javadsl.TestInbox;
 import akka.actor.typed.ActorRef;
 import java.util.concurrent.CopyOnWriteArrayList;
 import milena.common.TopicIdPartition;
@@ -34,7 +35,7 @@ public final class TestReplica implements PartitionHandle {
 
   @Override
   public ActorRef<PartitionReplica.Command> replica() {
-    throw new UnsupportedOperationException();
+    return TestInbox.<PartitionReplica.Command>create().getRef(); // nobody reads it
   }
 
   @Override

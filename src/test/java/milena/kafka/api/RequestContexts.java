@@ -71,12 +71,18 @@ public final class RequestContexts {
     ((TestConnection) context.connection()).onClose.forEach(Runnable::run);
   }
 
+  /** Says how much the node of this request has not sent yet. */
+  public static void setUnsentBytesOfNode(RequestContext context, long bytes) {
+    ((TestConnection) context.connection()).unsentBytesOfNode = bytes;
+  }
+
   private static final class TestConnection implements Connection {
     private static final AtomicInteger COUNT = new AtomicInteger();
 
     private final String id = "127.0.0.1:9092-127.0.0.1:50000-" + COUNT.getAndIncrement();
     private final List<Runnable> onClose = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService eventLoop;
+    private long unsentBytesOfNode;
     private String softwareName = "";
     private String softwareVersion = "";
 
@@ -87,6 +93,11 @@ public final class RequestContexts {
     @Override
     public String id() {
       return id;
+    }
+
+    @Override
+    public long unsentBytesOfNode() {
+      return unsentBytesOfNode;
     }
 
     @Override

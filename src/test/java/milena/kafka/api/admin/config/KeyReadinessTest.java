@@ -1,0 +1,58 @@
+package milena.kafka.api.admin.config;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import milena.common.config.LogConfig;
+import milena.kafka.api.RequestSender;
+import milena.kafka.api.data.LocalTopics;
+import milena.metadata.ConfigChange;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** When a change that names an encryption key is answered. */
+public class KeyReadinessTest extends JUnitSuite {
+  private final Queue<String> shown = new ConcurrentLinkedQueue<>(List.of("", "old", "new", "x"));
+  private final RequestSender broker = (id, request, version) -> completedFuture(showing());
+
+  @Test
+  public void theAnswerWaitsUntilTheBrokerShowsTheKey() {
+    set(broker, LogConfig.ENCRYPTION_KEY).join();
+    assertEquals(List.of("x"), List.copyOf(shown));
+  }
+
+  @Test
+  public void otherSettingsAndBrokersThatAreDownDelayNothing() {
+    assertTrue(set(broker, "retention.ms").isDone());
+    assertEquals(4, shown.size());
+    assertTrue(set(RequestSender.NONE, LogConfig.ENCRYPTION_KEY).isDone());
+  }
+
+  private ApiMessage showing() {
+    DescribeConfigsResult result =
+        new DescribeConfigsResult()
+            .setConfigs(List.of(new DescribeConfigsResourceResult().setValue(shown.remove())));
+    return new DescribeConfigsResponseData().setResults(List.of(result));
+  }
+
+  private static CompletableFuture<Void> set(RequestSender brokers, String setting) {
+    ConfigChange change =
+        new ConfigChange(
+            new ConfigResource(ConfigResource.Type.TOPIC, "t"),
+            false,
+            List.of(new ConfigChange.Op(setting, ConfigChange.Kind.SET, "new")));
+    return new KeyReadiness(new LocalTopics().partitions().images(), brokers)
+        .await(List.of(change))
+        .toCompletableFuture();
+  }
+}
