@@ -129,9 +129,10 @@ public class StreamsGroupIT extends JUnitSuite {
 
   @Test
   public void whatAMemberReportsIsDescribed() throws Exception {
-    var joined = send(join("one").setInstanceId("first").setTaskOffsets(List.of(offset(1, 5))), 1);
+    var joined = send(join("one").setInstanceId("first"), 1);
     assertEquals(60_000, joined.taskOffsetIntervalMs());
     assertEquals(10_000, joined.acceptableRecoveryLag());
+    send(beat("one", joined.memberEpoch()).setTaskOffsets(List.of(offset(1, 5))), 1);
     assertEquals(
         Errors.NONE,
         error(
