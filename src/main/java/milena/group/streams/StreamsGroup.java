@@ -107,7 +107,8 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     if (its != null && its.epoch() >= topology.epoch() && !its.equals(topology)) {
       return new Refused(
           Errors.INVALID_REQUEST,
-          "The members of the group have another topology. To change it, stop all of them first.");
+          "The members of the group have another topology. To change it, stop all of them first."
+              + " Static members count until their sessions end.");
     }
     ConfiguredTopology now = view.configured(topology, topics);
     return request.owned() == null || !now.isReady() || request.owned().stream().allMatch(now::has)
