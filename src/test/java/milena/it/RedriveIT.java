@@ -6,6 +6,7 @@ import static org.junit.Assert.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,7 +15,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -26,13 +29,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.ClassRule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** {@code milena groups redrive}, with letters that the test writes as brokers do. */
+/** {@code milena groups redrive}, mostly with letters that the test writes as brokers do. */
 public class RedriveIT extends JUnitSuite {
   @ClassRule
   public static final BrokerRule kafka =
@@ -50,21 +54,44 @@ public class RedriveIT extends JUnitSuite {
   public void giveTheGroupItsTopics() throws Exception {
     producer = kafka.producer();
     jobs = kafka.topic("jobs", 2);
-    letters = kafka.topic("dlq.jobs", 1);
-    var topic = new ConfigEntry("errors.deadletterqueue.topic.name", letters);
-    kafka
-        .admin()
-        .incrementalAlterConfigs(
-            Map.of(
-                new ConfigResource(ConfigResource.Type.GROUP, group),
-                List.of(new AlterConfigOp(topic, AlterConfigOp.OpType.SET))))
-        .all()
-        .get();
+    letters = kafka.topic("dlq.jobs", 1, Map.of("errors.deadletterqueue.group.enable", "true"));
+    set("errors.deadletterqueue.topic.name", letters);
+  }
+
+  private void set(String name, String value) throws Exception {
+    var change = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+    var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    kafka.admin().incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
   }
 
   @After
   public void close() {
     producer.close();
+  }
+
+  @Test
+  public void aRecordThatIsRejectedAgainWaitsForTheNextCall() throws Exception {
+    set("share.auto.offset.reset", "earliest");
+    producer.send(record(jobs, 1, "poison")).get();
+    var config = kafka.clientConfig("group.id", group, "share.acknowledgement.mode", "explicit");
+    try (var consumer =
+            new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+        var reader = kafka.consumer()) {
+      consumer.subscribe(List.of(jobs));
+      for (int call = 1; call <= 2; call++) {
+        int expected = call;
+        Await.until(
+            "the record is a dead letter",
+            () -> {
+              consumer
+                  .poll(Duration.ofMillis(100))
+                  .forEach(each -> consumer.acknowledge(each, AcknowledgeType.REJECT));
+              return Read.all(reader, new TopicPartition(letters, 0)).size() == expected;
+            });
+        redrive().printed("Sent 1 record back");
+      }
+    }
+    assertEquals(List.of("k=poison [trace]", "k=poison [trace]"), from(jobs, 1));
   }
 
   @Test
