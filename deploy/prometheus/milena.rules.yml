@@ -67,6 +67,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+      - alert: MilenaKeyMissing
+        expr: milena_encryption_keys_missing > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is missing keys of encrypted topics: `milena cluster health` names them."
       - alert: MilenaConsumerGroupBehind
         expr: max by (job, namespace, service, app_kubernetes_io_instance, consumergroup, topic) (kafka_consumergroup_lag_seconds) > 300
         for: 10m

@@ -12,6 +12,7 @@ import milena.cli.client.admin.UsersCommand;
 import milena.cli.client.backup.BackupCommand;
 import milena.cli.client.cluster.ClusterCommand;
 import milena.cli.client.groups.GroupsCommand;
+import milena.cli.client.keys.KeysCommand;
 import milena.cli.client.reassign.ReassignCommand;
 import milena.cli.client.records.ConsumeCommand;
 import milena.cli.client.records.LogCommand;
@@ -51,6 +52,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ClusterCommand.class,
       ReassignCommand.class,
       LogCommand.class,
+      KeysCommand.class,
       ImportCommand.class,
       BackupCommand.class,
       RestoreCommand.class,

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
 import milena.node.Restore;
 import org.slf4j.LoggerFactory;
@@ -69,6 +70,11 @@ final class RestoreCommand implements Callable<Integer> {
             "Restored %d topics of the cluster %s. Start this node with 'milena start --config"
                 + " %s'.%n",
             image.topics().size(), image.clusterId().orElseThrow(), file);
+    if (AnnouncedKeys.isInUse(image)) {
+      spec.commandLine()
+          .getOut()
+          .println("All brokers need a key file with the keys of the backup and of its topics.");
+    }
     return 0;
   }
 }

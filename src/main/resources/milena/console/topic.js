@@ -37,6 +37,7 @@ export const topic = {
           count(data.partitions, 'partition'),
           count(data.replicas, 'replica'),
           data.cleanup && `kept ${kept(data)}`,
+          data.encryptionKey && `encrypted with ${data.encryptionKey}`,
         ),
       isTopic &&
         data.unwritable.length > 0 &&

@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import milena.common.config.LogConfig;
 import milena.http.console.Replicas.Distance;
 import milena.kafka.lag.ClusterOffsets;
+import milena.metadata.AnnouncedKeys;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.TopicPartition;
@@ -20,6 +22,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * One topic: its partitions with their replicas, and why it can't be written.
  *
  * @param cleanup null, like the next two, if the user may not see settings
+ * @param encryptionKey the name of its key; null for none, or if the user may not see settings
  * @param records on all partitions whose leaders answer; compacted ones are counted, too
  * @param size bytes of one copy; null if the user may not see disks
  * @param unwritable the reasons; empty if every partition can be written
@@ -33,6 +36,7 @@ record TopicPage(
     String cleanup,
     Long retentionMs,
     Integer minInSync,
+    String encryptionKey,
     long records,
     Long size,
     List<String> unwritable,
@@ -95,6 +99,7 @@ record TopicPage(
             ? Long.valueOf(settings.retention().enabled() ? settings.retention().ms() : -1)
             : null,
         seesSettings ? settings.minInSyncReplicas() : null,
+        seesSettings ? settings.encryptionKey().orElse(null) : null,
         ends.entrySet().stream()
             .mapToLong(end -> end.getValue() - starts.getOrDefault(end.getKey(), end.getValue()))
             .sum(),
@@ -164,7 +169,26 @@ record TopicPage(
                       : "higher",
                   capital(brokers(missing, " and ")) + (missing.size() == 1 ? " is" : " are")));
     }
+    settings
+        .encryptionKey()
+        .flatMap(key -> withoutKey(cluster, topic, key))
+        .ifPresent(reasons::add);
     return reasons;
+  }
+
+  private static Optional<String> withoutKey(ClusterAccess cluster, TopicImage topic, String key) {
+    TreeSet<Integer> leaders = new TreeSet<>();
+    for (PartitionImage partition : topic.partitions()) {
+      if (partition.hasLeader()
+          && !AnnouncedKeys.of(cluster.image(), partition.leader()).containsKey(key)) {
+        leaders.add(partition.leader());
+      }
+    }
+    return leaders.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Its key is missing or erased on %s. See the key file there."
+                .formatted(brokers(leaders, " and ")));
   }
 
   /** The brokers that have all records of a partition without a leader. */

@@ -24,7 +24,7 @@ public final class DurableFiles {
 
   /** The same for the buffer's remaining bytes. */
   public static void replace(Path file, ByteBuffer content, boolean sync) throws IOException {
-    Path next = file.resolveSibling(file.getFileName() + ".tmp");
+    Path next = temporary(file);
     try (FileChannel channel =
         FileChannel.open(
             next,
@@ -42,6 +42,11 @@ public final class DurableFiles {
     if (sync) {
       forceDirectory(file.getParent());
     }
+  }
+
+  /** Where {@link #replace} writes first. If that file exists, it keeps its owner and mode. */
+  public static Path temporary(Path file) {
+    return file.resolveSibling(file.getFileName() + ".tmp");
   }
 
   /** Creates a directory and its missing parents, and forces their names to disk. */

@@ -16,6 +16,8 @@ import java.util.Optional;
 
 /** The content of a key file: a {@link KeyLine} for each key, empty lines, and comments after #. */
 public final class KeyFile {
+  public static final KeyFile EMPTY = new KeyFile("");
+
   /** Enough for thousands of keys, and small enough to announce their ids in one message. */
   private static final int BYTES_MAX = 1 << 20;
 

@@ -66,7 +66,7 @@ public record KeyLine(String name, Kind kind, String text) {
   }
 
   /** The id in a line of the kind {@link Kind#ERASED}. */
-  KeyId erasedId() {
+  public KeyId erasedId() {
     return KeyId.parse(text);
   }
 

@@ -130,6 +130,18 @@ public class ConsoleTest extends JUnitSuite {
   }
 
   @Test
+  public void aTopicShowsItsKeyAndTheLeadersThatLackIt() throws Exception {
+    cluster.settings =
+        LogConfig.of(Map.of(LogConfig.ENCRYPTION_KEY, "shop-1"), ConfigLayers.of(Map.of()));
+    cluster.create("cards", 1);
+    JsonNode topic = JSON.readTree(get("/api/topic?name=cards").body());
+    assertEquals("shop-1", topic.path("encryptionKey").asText());
+    assertEquals(
+        "Its key is missing or erased on broker 1. See the key file there.",
+        topic.at("/unwritable/0").asText());
+  }
+
+  @Test
   public void nothingChangesUnlessTheNodeAllowsItAndTheConsoleAsks() throws Exception {
     cluster.create("orders", 1);
     assertEquals(403, send("/api/topic/records?name=orders", origin()));

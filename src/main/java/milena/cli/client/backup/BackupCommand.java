@@ -6,12 +6,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Progress;
+import milena.cli.client.UsageError;
+import milena.cli.client.keys.KeyOptions;
 import milena.common.FileErrors;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
@@ -28,6 +32,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -54,19 +59,34 @@ public final class BackupCommand extends ClientCommand {
       })
   private Path controller;
 
+  @Option(
+      names = "--key",
+      paramLabel = "NAME",
+      description = "Encrypts the records of all topics in the copy with this key of --key-file.")
+  private Optional<String> keyName = Optional.empty();
+
+  @Mixin private KeyOptions keys;
+
   @Override
   protected void run() {
+    if (keyName.isEmpty() && keys.isGiven()) {
+      throw new UsageError("Say with --key which key of the file encrypts the copy.");
+    }
+    BackupKey key = new BackupKey(keyName.map(keys::key));
     long nowMs = System.currentTimeMillis();
     Progress progress = new Progress(err());
     Admin admin = admin();
     try {
       // Positions first: what they point at is then in the copy.
       Map<String, Map<TopicPartition, OffsetAndMetadata>> positions = positions(admin);
-      BackupMetadata metadata = BackupMetadata.read(admin, controller, nowMs);
+      BackupMetadata metadata = BackupMetadata.read(admin, controller, keyName.isPresent(), nowMs);
       requireOwn(metadata.image());
+      if (keyName.isEmpty() && !metadata.encrypted().isEmpty()) {
+        warnOfClear(metadata.encrypted());
+      }
       PrivateDirectory.create(directory);
       try (LogDirectory backup = LogDirectory.open(directory)) {
-        RecordsCopy records = new RecordsCopy(backup, metadata, progress, nowMs);
+        RecordsCopy records = new RecordsCopy(backup, metadata, key, progress, nowMs);
         byte[] image = ImageCodec.encode(metadata.image());
         DurableFiles.replace(directory.resolve(Restore.IMAGE), image, true);
         try (var consumer = consumer()) {
@@ -90,6 +110,15 @@ public final class BackupCommand extends ClientCommand {
     } catch (IOException e) {
       throw new CommandFailure("The backup has failed: " + FileErrors.reason(e) + ".");
     }
+  }
+
+  private void warnOfClear(List<String> topics) {
+    err()
+        .printf(
+            "milena: warning: These topics are encrypted, but their copy is in clear: %s. Encrypt"
+                + " it with --key NAME --key-file FILE.%n",
+            String.join(", ", topics));
+    err().flush();
   }
 
   private KafkaConsumer<byte[], byte[]> consumer() {

@@ -15,6 +15,8 @@ import java.util.Set;
 import milena.cli.client.Configs;
 import milena.cli.client.Topics;
 import milena.cli.client.backup.PartitionCopy.Extent;
+import milena.common.config.LogConfig;
+import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
@@ -49,17 +51,22 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
  *
  * @param extents what there is of each partition at this moment
  * @param compacted the topics of which old records may be deleted at any place
+ * @param encrypted the topics whose settings name a key, sorted
  */
 record BackupMetadata(
-    ClusterImage image, Map<TopicPartition, Extent> extents, Set<String> compacted) {
+    ClusterImage image,
+    Map<TopicPartition, Extent> extents,
+    Set<String> compacted,
+    List<String> encrypted) {
   /** The state of transactions and of share groups stays behind. */
   private static final Set<String> LEFT_OUT =
       Set.of(Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME);
 
   /**
    * @param controller the settings of a controller whose files have the users; null for no users
+   * @param hasKey whether the backup is encrypted
    */
-  static BackupMetadata read(Admin admin, Path controller, long nowMs) {
+  static BackupMetadata read(Admin admin, Path controller, boolean hasKey, long nowMs) {
     Set<String> names = Topics.all(admin);
     names.removeAll(LEFT_OUT);
     Collection<TopicDescription> topics =
@@ -75,13 +82,18 @@ record BackupMetadata(
     topics.forEach(topic -> events.add(created(topic, extents)));
     Map<ConfigResource, Config> settings = settings(admin, names);
     settings.forEach((resource, all) -> own(resource, all).ifPresent(events::add));
+    List<String> encrypted = encrypted(settings);
+    if (hasKey || !encrypted.isEmpty()) {
+      events.add(AnnouncedKeys.FIRST_USE);
+    }
     events.addAll(rules(admin));
     if (controller != null) {
       events.addAll(StoredUsers.read(controller, clusterId));
     }
     await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
         .forEach((entity, limits) -> events.add(new QuotaReplaced(entity, limits)));
-    return new BackupMetadata(ClusterImage.EMPTY.applyAll(events), extents, compacted(settings));
+    return new BackupMetadata(
+        ClusterImage.EMPTY.applyAll(events), extents, compacted(settings), encrypted);
   }
 
   private static Map<TopicPartition, Extent> extents(
@@ -171,6 +183,19 @@ record BackupMetadata(
           }
         });
     return compacted;
+  }
+
+  private static List<String> encrypted(Map<ConfigResource, Config> settings) {
+    return settings.keySet().stream()
+        .filter(resource -> resource.type() == ConfigResource.Type.TOPIC)
+        .filter(
+            topic -> {
+              ConfigEntry key = settings.get(topic).get(LogConfig.ENCRYPTION_KEY);
+              return key != null && !key.value().isEmpty();
+            })
+        .map(ConfigResource::name)
+        .sorted()
+        .toList();
   }
 
   private static List<AclCreated> rules(Admin admin) {

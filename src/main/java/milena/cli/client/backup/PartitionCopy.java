@@ -24,6 +24,8 @@ final class PartitionCopy implements Closeable {
   private static final int BATCH_BYTES = 1 << 19;
 
   private final PartitionLog log;
+  private final Uuid topicId;
+  private final BackupKey key;
   private final Extent extent;
   private final long nowMs;
   private BatchBuilder batch;
@@ -39,8 +41,10 @@ final class PartitionCopy implements Closeable {
    */
   record Extent(long start, long end, int epoch) {}
 
-  private PartitionCopy(PartitionLog log, Extent extent, long nowMs) {
+  private PartitionCopy(PartitionLog log, Uuid topicId, BackupKey key, Extent extent, long nowMs) {
     this.log = log;
+    this.topicId = topicId;
+    this.key = key;
     this.extent = extent;
     this.nowMs = nowMs;
   }
@@ -51,7 +55,13 @@ final class PartitionCopy implements Closeable {
    * @param isSound false if an interrupted backup has left it
    */
   static PartitionCopy open(
-      Path directory, TopicPartition name, Uuid topicId, boolean isSound, Extent extent, long nowMs)
+      Path directory,
+      TopicPartition name,
+      Uuid topicId,
+      BackupKey key,
+      boolean isSound,
+      Extent extent,
+      long nowMs)
       throws IOException {
     OpenOptions options =
         new OpenOptions(0, 0, 0, isSound, OpenOptions.NEW.producerIdExpirationMs());
@@ -63,7 +73,7 @@ final class PartitionCopy implements Closeable {
     log.raiseLogStart(extent.start());
     // At the time 0 no record is old: only segments before the start go.
     log.cleanup().delete(log.cleanup().planRetention(0, log.logEndOffset()), nowMs).erase();
-    return new PartitionCopy(log, extent, nowMs);
+    return new PartitionCopy(log, topicId, key, extent, nowMs);
   }
 
   /** Where the copy goes on. */
@@ -121,7 +131,7 @@ final class PartitionCopy implements Closeable {
   /** Writes the records so far. */
   void write() throws IOException {
     if (batch != null) {
-      append(batch.build());
+      append(key.stored(batch.build(), topicId));
       batch = null;
     }
   }

@@ -30,6 +30,7 @@ final class RecordsCopy {
 
   private final LogDirectory backup;
   private final BackupMetadata metadata;
+  private final BackupKey key;
   private final Progress progress;
   private final long nowMs;
 
@@ -42,23 +43,30 @@ final class RecordsCopy {
   private final boolean wasComplete;
 
   /** Removes what the new backup doesn't have, or copies anew. */
-  RecordsCopy(LogDirectory backup, BackupMetadata metadata, Progress progress, long nowMs)
+  RecordsCopy(
+      LogDirectory backup, BackupMetadata metadata, BackupKey key, Progress progress, long nowMs)
       throws IOException {
     this.backup = backup;
     this.metadata = metadata;
+    this.key = key;
     this.progress = progress;
     this.nowMs = nowMs;
     this.wasComplete = backup.takeCleanShutdownMark().isPresent();
+    boolean hasSameKey = key.isOf(backup.path());
     for (PartitionDirectory partition : backup.partitions()) {
       TopicImage topic = metadata.image().topic(partition.name().topic());
       // Deletions of compacted topics are forgotten after a while, so they are copied whole.
-      if (topic != null
+      if (hasSameKey
+          && topic != null
           && topic.id().equals(partition.topicId())
           && !metadata.compacted().contains(topic.name())) {
         earlier.add(partition.name());
       } else {
         backup.erase(backup.markDeleted(partition.name()));
       }
+    }
+    if (!hasSameKey) {
+      key.noteIn(backup.path());
     }
   }
 
@@ -104,6 +112,7 @@ final class RecordsCopy {
         backup.partitionPath(name),
         name,
         metadata.image().topic(name.topic()).id(),
+        key,
         wasComplete || !earlier.contains(name),
         metadata.extents().get(name),
         nowMs);

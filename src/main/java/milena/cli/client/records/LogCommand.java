@@ -3,7 +3,9 @@ package milena.cli.client.records;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,15 +21,23 @@ import milena.cli.client.CommandFailure;
 import milena.cli.client.CommandGroup;
 import milena.cli.client.Json;
 import milena.cli.client.Rows;
+import milena.cli.client.keys.KeyOptions;
 import milena.common.Amounts;
+import milena.log.disk.LogFiles;
+import milena.record.EncryptedBatch;
+import milena.record.KeyId;
+import milena.record.Keys;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,16 +48,26 @@ import picocli.CommandLine.Spec;
     name = "log",
     description = "Shows and verifies segment files. Needs no running node.",
     mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "(show | verify)",
+    synopsisSubcommandLabel = "(show | verify | keys)",
     footer = {
       "",
       "Examples:",
       "  milena log show data/orders-0/00000000000000000000.log --records",
-      "  milena log verify data"
+      "  milena log verify data",
+      "  milena log keys data --key-file /etc/milena/keys"
     },
-    subcommands = {LogCommand.Show.class, LogCommand.Verify.class})
+    subcommands = {LogCommand.Show.class, LogCommand.Verify.class, LogCommand.ListKeys.class})
 public final class LogCommand extends CommandGroup {
   private static final Pattern PARTITION_DIRECTORY = Pattern.compile("(.+)-(\\d{1,9})");
+
+  /** The directory names the partition, unless the segment was copied elsewhere. */
+  private static TopicPartition partitionOf(Path segment) {
+    String directory = segment.toAbsolutePath().getParent().getFileName().toString();
+    Matcher named = PARTITION_DIRECTORY.matcher(directory);
+    return named.matches()
+        ? new TopicPartition(named.group(1), Integer.parseInt(named.group(2)))
+        : new TopicPartition(directory, 0);
+  }
 
   /** Base of the subcommands, which read files and return the exit code. */
   @Command(mixinStandardHelpOptions = true, sortOptions = false)
@@ -69,6 +89,11 @@ public final class LogCommand extends CommandGroup {
 
     PrintWriter out() {
       return spec.commandLine().getOut();
+    }
+
+    /** The keys that the options name. Those that can't be had are complained of. */
+    Keys keys(KeyOptions options) {
+      return options.keys(complaint -> spec.commandLine().getErr().println("milena: " + complaint));
     }
 
     List<Path> segments() throws IOException {
@@ -106,10 +131,19 @@ public final class LogCommand extends CommandGroup {
         description = "Output format: " + RecordFormat.SYNTAX + " (default full).")
     private String format;
 
+    @Mixin private KeyOptions keyOptions;
+
+    private Keys keys;
+
+    /** Of the segment that is being shown; null if its directory doesn't say. */
+    private Uuid topicId;
+
     @Override
     public Integer call() throws IOException {
       RecordFormat shape = RecordFormat.parse(isJson() ? "json" : format);
+      keys = keys(keyOptions);
       for (Path segment : segments()) {
+        topicId = LogFiles.readTopicId(segment.toAbsolutePath().getParent());
         if (!isJson()) {
           out().println(segment);
         }
@@ -139,17 +173,13 @@ public final class LogCommand extends CommandGroup {
     }
 
     private void printRecords(Path segment, RecordBatch batch, RecordFormat shape) {
-      // The directory names the partition, unless the segment was copied elsewhere.
-      String directory = segment.toAbsolutePath().getParent().getFileName().toString();
-      Matcher named = PARTITION_DIRECTORY.matcher(directory);
-      String topic = named.matches() ? named.group(1) : directory;
-      int partition = named.matches() ? Integer.parseInt(named.group(2)) : 0;
-      try (RecordCursor cursor = new RecordCursor().start(batch)) {
+      TopicPartition name = partitionOf(segment);
+      try (RecordCursor cursor = new RecordCursor().start(decrypted(batch))) {
         while (cursor.next()) {
           ConsumerRecord<byte[], byte[]> record =
               new ConsumerRecord<>(
-                  topic,
-                  partition,
+                  name.topic(),
+                  name.partition(),
                   cursor.offset(),
                   cursor.timestamp(),
                   TimestampType.CREATE_TIME,
@@ -166,6 +196,30 @@ public final class LogCommand extends CommandGroup {
       }
     }
 
+    /**
+     * @throws InvalidRecordException if it is encrypted and stays so
+     */
+    private RecordBatch decrypted(RecordBatch batch) {
+      if (!batch.isEncrypted()) {
+        return batch;
+      }
+      KeyId id = EncryptedBatch.keyId(batch);
+      if (keys.withId(id).isEmpty()) {
+        throw new InvalidRecordException(
+            keys.isErased(id) ? "its key is erased" : "name a --key-file with the key " + id);
+      }
+      if (topicId == null) {
+        throw new InvalidRecordException("its directory has no " + LogFiles.PARTITION_METADATA);
+      }
+      ByteBuffer stored = ByteBuffer.allocate(batch.sizeInBytes()).put(batch.slice());
+      ByteBuffer plain = ByteBuffer.allocate(batch.sizeInBytes());
+      if (!EncryptedBatch.decrypt(
+          RecordBatch.at(stored, 0), topicId, keys.withId(id).get(), plain)) {
+        throw new InvalidRecordException("it was changed, or belongs to another topic");
+      }
+      return RecordBatch.at(plain.flip(), 0);
+    }
+
     private static Map<String, Object> describe(RecordBatch batch) {
       Map<String, Object> map = new LinkedHashMap<>();
       map.put("offset", batch.baseOffset());
@@ -177,6 +231,9 @@ public final class LogCommand extends CommandGroup {
       map.put("crc", batch.isCrcValid() ? "ok" : "WRONG");
       if (batch.isCompressed()) {
         map.put("compression", batch.compressionType().name);
+      }
+      if (batch.isEncrypted()) {
+        map.put("key_id", EncryptedBatch.keyId(batch).toString());
       }
       if (batch.hasProducerId()) {
         map.put("producer", batch.producerId());
@@ -197,7 +254,8 @@ public final class LogCommand extends CommandGroup {
       name = "verify",
       description = {
         "Reads whole segments and reports damage: checksums, offset order, records, indexes.",
-        "Exit code 1 if there is any."
+        "It needs no key: encrypted records have only their checksum checked.",
+        "Exit code 1 if there is any damage."
       })
   static final class Verify extends OnFiles {
     @Override
@@ -236,6 +294,41 @@ public final class LogCommand extends CommandGroup {
       }
       out().flush();
       return damaged.isEmpty() ? 0 : 1;
+    }
+  }
+
+  @Command(
+      name = "keys",
+      description = {
+        "Sums up for each topic what each key has encrypted, and what is plain. It needs no key;",
+        "with a key file, it shows the keys' names."
+      })
+  static final class ListKeys extends OnFiles {
+    @Mixin private KeyOptions keyOptions;
+
+    @Override
+    public Integer call() throws IOException {
+      KeyUse use = new KeyUse();
+      for (Path segment : segments()) {
+        String topic = partitionOf(segment).topic();
+        try {
+          SegmentCheck.read(segment, false, batch -> use.add(topic, batch))
+              .problems()
+              .forEach(problem -> spec.commandLine().getErr().println(segment + ": " + problem));
+        } catch (NoSuchFileException e) {
+          // Compaction may have moved its records to a segment that was read already.
+          throw new CommandFailure(
+              "A running node has removed " + segment + ": repeat the command.");
+        }
+      }
+      Rows rows = use.rows(keys(keyOptions));
+      if (isJson()) {
+        out().println(Json.pretty(rows));
+        out().flush();
+      } else {
+        rows.print(out());
+      }
+      return 0;
     }
   }
 }

@@ -37,7 +37,7 @@ record SegmentCheck(Path log, long batches, long records, long bytes, List<Strin
   /**
    * Verifies a segment from its start.
    *
-   * @param deep also reads and decompresses every record
+   * @param deep also reads and decompresses every record that is not encrypted
    * @param seen receives each batch, which is valid during the call only
    */
   static SegmentCheck read(Path log, boolean deep, Consumer<RecordBatch> seen) throws IOException {
@@ -54,7 +54,7 @@ record SegmentCheck(Path log, long batches, long records, long bytes, List<Strin
             "the batch at byte " + batches.position() + " (offset " + batch.baseOffset() + ")";
         if (!batch.isCrcValid()) {
           problems.add(where + " fails its checksum");
-        } else if (deep) {
+        } else if (deep && !batch.isEncrypted()) {
           readRecords(cursor, batch, where, problems);
         }
         if (batch.baseOffset() < next || batch.lastOffset() < batch.baseOffset()) {

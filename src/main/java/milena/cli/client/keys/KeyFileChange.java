@@ -1,0 +1,66 @@
+package milena.cli.client.keys;
+
+import static java.nio.file.attribute.PosixFilePermission.GROUP_READ;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.function.Supplier;
+import milena.cli.client.CommandFailure;
+import milena.common.FileErrors;
+import milena.log.disk.DurableFiles;
+
+/** Replaces a key file whole and on disk, so that neither a node nor a crash meets half of it. */
+final class KeyFileChange {
+  private KeyFileChange() {}
+
+  /**
+   * @param content reads the file and gives its next bytes. Meanwhile other commands can't change
+   *     it, or one of two new keys would be lost
+   */
+  static void make(Path path, Supplier<byte[]> content) {
+    try {
+      Path file = Files.exists(path) ? path.toRealPath() : path;
+      Path next = claim(DurableFiles.temporary(file));
+      try {
+        if (Files.exists(file)) {
+          keepReaders(file, next);
+        }
+        DurableFiles.replace(file, content.get(), true);
+      } catch (IOException | RuntimeException e) {
+        Files.deleteIfExists(next);
+        throw e;
+      }
+    } catch (IOException e) {
+      throw new CommandFailure(path + " can't be written: " + FileErrors.reason(e) + ".");
+    }
+  }
+
+  private static Path claim(Path next) throws IOException {
+    try {
+      return Files.createFile(
+          next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    } catch (FileAlreadyExistsException e) {
+      throw new CommandFailure(
+          "Another command is changing the key file. If none runs, remove " + next + ".");
+    }
+  }
+
+  /**
+   * A node must still read a file that root has changed: as its owner, or by a group of its own.
+   */
+  private static void keepReaders(Path file, Path next) throws IOException {
+    PosixFileAttributes before = Files.readAttributes(file, PosixFileAttributes.class);
+    PosixFileAttributeView after = Files.getFileAttributeView(next, PosixFileAttributeView.class);
+    after.setOwner(before.owner());
+    if (before.permissions().contains(GROUP_READ) && !before.permissions().contains(OTHERS_READ)) {
+      after.setGroup(before.group());
+      after.setPermissions(PosixFilePermissions.fromString("rw-r-----"));
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package milena.cli.client.keys;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import milena.cli.client.CommandFailure;
+import milena.cli.client.UsageError;
+import milena.common.FileErrors;
+import milena.common.StartFailure;
+import milena.node.keys.KeyFile;
+import milena.node.keys.KeyLine;
+import milena.node.keys.KeySettings;
+import milena.node.settings.Settings;
+import milena.record.EncryptionKey;
+import milena.record.KeyId;
+import milena.record.Keys;
+import picocli.CommandLine.Option;
+
+/**
+ * Names a key file and its KMS: by options, or by a node's settings, over which the options win.
+ */
+public final class KeyOptions {
+  @Option(names = "--key-file", paramLabel = "FILE", description = "The file with the keys.")
+  private Path keyFile;
+
+  @Option(
+      names = "--unwrap",
+      paramLabel = "KMS",
+      description = "What unwraps its keys: exec:COMMAND, vault:URL or a class.")
+  private String unwrap;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description = "The file with Vault's token (default: $VAULT_TOKEN).")
+  private Path tokenFile;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "A node's settings, from which these three come otherwise.")
+  private Path config;
+
+  /** Null until a command needs them. */
+  private KeySettings settings;
+
+  /** Whether the user has said where keys are. */
+  public boolean isGiven() {
+    return keyFile != null || config != null;
+  }
+
+  KeySettings settings() {
+    if (settings == null) {
+      try {
+        Settings node = nodeSettings();
+        settings = new KeySettings(node.config(), node.kafkas());
+      } catch (StartFailure e) {
+        throw new CommandFailure(e.getMessage());
+      }
+    }
+    return settings;
+  }
+
+  /** Without a file of either kind, those that {@code milena start} would read. */
+  private Settings nodeSettings() {
+    Map<String, String> given = new HashMap<>();
+    putIfGiven(given, KeySettings.KEY_FILE, keyFile);
+    putIfGiven(given, KeySettings.UNWRAP, unwrap);
+    putIfGiven(given, KeySettings.TOKEN_FILE, tokenFile);
+    if (config != null) {
+      return Settings.read(config, given);
+    }
+    Path standard = Path.of(System.getProperty("milena.application-conf", ""));
+    return keyFile == null && Files.isRegularFile(standard)
+        ? Settings.read(standard, given)
+        : Settings.of(given);
+  }
+
+  private static void putIfGiven(Map<String, String> settings, String name, Object value) {
+    if (value != null) {
+      settings.put(name, value.toString());
+    }
+  }
+
+  Path path() {
+    return settings()
+        .file()
+        .orElseThrow(
+            () ->
+                new UsageError(
+                    "Name the key file with --key-file, or a node's settings that name one with"
+                        + " --config."));
+  }
+
+  /** The key file, which must be sound. */
+  KeyFile read() {
+    try {
+      KeyFile file = KeyFile.read(path());
+      if (file.fault().isPresent()) {
+        throw new CommandFailure("In " + path() + ", " + file.fault().get() + ".");
+      }
+      return file;
+    } catch (IOException e) {
+      throw new CommandFailure(path() + " can't be read: " + FileErrors.reason(e) + ".");
+    }
+  }
+
+  KeyLine line(KeyFile file, String name) {
+    KeyLine line = file.keys().get(name);
+    if (line == null) {
+      throw new CommandFailure(path() + " has no key " + name + ".");
+    }
+    return line;
+  }
+
+  /**
+   * The key of this name.
+   *
+   * @throws CommandFailure if it is not there or can't be unwrapped
+   */
+  public EncryptionKey key(String name) {
+    return await(name, "can't be had", settings().open(line(read(), name)));
+  }
+
+  /**
+   * All keys that can be had; none unless {@link #isGiven}.
+   *
+   * @param complaints gets a sentence for each of the others
+   */
+  public Keys keys(Consumer<String> complaints) {
+    if (!isGiven()) {
+      return Keys.NONE;
+    }
+    Map<String, EncryptionKey> present = new HashMap<>();
+    Map<String, KeyId> erased = new HashMap<>();
+    for (KeyLine line : read().keys().values()) {
+      try {
+        if (line.kind() == KeyLine.Kind.ERASED) {
+          erased.put(line.name(), line.erasedId());
+        } else {
+          present.put(line.name(), await(line.name(), "can't be had", settings().open(line)));
+        }
+      } catch (CommandFailure e) {
+        complaints.accept(e.getMessage());
+      }
+    }
+    return new Keys(present, erased);
+  }
+
+  /**
+   * Waits for a call of {@link KeySettings}.
+   *
+   * @param failure follows the key's name if the call fails
+   */
+  static <T> T await(String name, String failure, CompletableFuture<T> call) {
+    try {
+      return call.join();
+    } catch (CompletionException e) {
+      throw new CommandFailure(
+          "The key %s %s: %s.".formatted(name, failure, e.getCause().getMessage()));
+    }
+  }
+}
