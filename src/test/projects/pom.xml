@@ -13,6 +13,7 @@
     <module>boot4</module>
     <module>akka</module>
     <module>pekko</module>
+    <module>streams</module>
   </modules>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

@@ -31,26 +31,33 @@ final class BrokerRule extends ExternalResource {
   /** Null for the shared broker. */
   private final Map<String, String> ownSettings;
 
+  private final TestBroker.Kind ownKind;
   private TestBroker own;
   private Admin admin;
 
-  private BrokerRule(Map<String, String> ownSettings) {
+  private BrokerRule(TestBroker.Kind ownKind, Map<String, String> ownSettings) {
+    this.ownKind = ownKind;
     this.ownSettings = ownSettings;
   }
 
   /** The broker that classes share. */
   static BrokerRule shared() {
-    return new BrokerRule(null);
+    return new BrokerRule(null, null);
   }
 
   /** A broker that only the class has, with these settings. */
   static BrokerRule own(Map<String, String> settings) {
-    return new BrokerRule(settings);
+    return own(TestBroker.KIND, settings);
+  }
+
+  /** The same, of one kind, whatever {@code -Dbroker} says. */
+  static BrokerRule own(TestBroker.Kind kind, Map<String, String> settings) {
+    return new BrokerRule(kind, settings);
   }
 
   @Override
   protected void before() {
-    own = ownSettings == null ? null : TestBroker.start(ownSettings);
+    own = ownSettings == null ? null : TestBroker.start(ownKind, ownSettings);
     admin = Admin.create(clientConfig());
   }
 

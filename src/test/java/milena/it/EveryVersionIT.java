@@ -65,6 +65,10 @@ public class EveryVersionIT extends JUnitSuite {
 
   @Test
   public void everyAdvertisedVersionAnswersItsExample() throws Exception {
+    tryEveryVersion(kafka, examples);
+  }
+
+  static void tryEveryVersion(BrokerRule kafka, WireExamples examples) throws Exception {
     for (var entry : advertised(kafka).entrySet()) {
       ApiKeys api = entry.getKey();
       WireExamples.Example example = examples.of(api);

@@ -67,10 +67,11 @@ public class ProjectsIT extends JUnitSuite {
     maven(ALL);
   }
 
+  /** The versions are those that earlier releases told their users to pin. */
   @Test
   public void theSameTestsPassWithTheBrokerInsideTheJvm() throws Exception {
     maven(
-        List.of("junit5", "junit4", "boot3"),
+        List.of("junit5", "junit4", "boot3", "streams"),
         "-Dmilena.artifact=milena",
         "-Dkafka.version=4.3.1",
         "-Dnetty.version=4.2.22.Final");

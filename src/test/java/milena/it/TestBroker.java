@@ -1,5 +1,6 @@
 package milena.it;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.node.FreePorts;
+import milena.testing.OldestKafka;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
@@ -31,7 +33,7 @@ final class TestBroker implements AutoCloseable {
   /** The stock tools' jars, put there by the build before the integration tests. */
   static final Path KAFKA_JARS = PROJECT.resolve("target/kafka-tools");
 
-  private static final Kind KIND =
+  static final Kind KIND =
       "kafka".equals(System.getProperty("broker")) ? Kind.APACHE_KAFKA : Kind.MILENA;
   private static final Duration STOP_LIMIT = Await.LIMIT;
   private static final String CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
@@ -39,6 +41,7 @@ final class TestBroker implements AutoCloseable {
   /** Whose broker it is. */
   enum Kind {
     MILENA,
+    MILENA_WITH_OLDEST_KAFKA,
     APACHE_KAFKA
   }
 
@@ -78,7 +81,7 @@ final class TestBroker implements AutoCloseable {
     all.put("group.streams.min.heartbeat.interval.ms", "100");
     all.put("group.streams.heartbeat.interval.ms", "100");
     all.put("group.streams.initial.rebalance.delay.ms", "0");
-    if (kind == Kind.MILENA) {
+    if (kind != Kind.APACHE_KAFKA) {
       all.put("milena.http.listener", "127.0.0.1:0");
     } else {
       all.put(
@@ -254,10 +257,27 @@ final class TestBroker implements AutoCloseable {
     }
   }
 
-  private List<String> startCommand() {
-    return kind == Kind.APACHE_KAFKA
-        ? kafkaCommand(List.of("-Xmx512m", "-Dlevel=INFO"), "kafka.Kafka", config.toString())
-        : List.of(PROJECT.resolve("bin/milena").toString(), "start", "--config", config.toString());
+  private List<String> startCommand() throws IOException {
+    String[] start = {"start", "--config", config.toString()};
+    return switch (kind) {
+      case MILENA -> Stream.concat(Stream.of(PROJECT + "/bin/milena"), Stream.of(start)).toList();
+      case MILENA_WITH_OLDEST_KAFKA ->
+          kafkaCommand(List.of("-Xmx512m"), withOldestKafka(), "milena.cli.Launch", start);
+      case APACHE_KAFKA ->
+          kafkaCommand(List.of("-Xmx512m", "-Dlevel=INFO"), "kafka.Kafka", config.toString());
+    };
+  }
+
+  /** A class path without milena.jar, whose manifest would add the newer jars. */
+  private static String withOldestKafka() throws IOException {
+    try (Stream<Path> libraries = Files.list(PROJECT.resolve("target/lib"))) {
+      return Stream.of(
+              Stream.of(PROJECT.resolve("target/classes")),
+              libraries.filter(jar -> !jar.getFileName().toString().startsWith("kafka-")),
+              OldestKafka.jars().stream())
+          .flatMap(entries -> entries.map(Object::toString))
+          .collect(Collectors.joining(File.pathSeparator));
+    }
   }
 
   private void formatStorage() throws IOException {

@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.kafka.api.RequestSender;
+import milena.kafka.api.ServedVersions;
 import milena.kafka.api.share.state.ShareStateMessages.Question;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest;
@@ -67,7 +68,7 @@ final class RemoteShareStates {
         .send(
             line.broker(),
             ShareStateMessages.request(questions),
-            questions.get(0).api().latestVersion())
+            ServedVersions.newest(questions.get(0).api()))
         .thenApply(ShareStateMessages::answers)
         .whenComplete(
             (answers, failure) -> {
