@@ -87,13 +87,7 @@ public class DeadLetterIT extends JUnitSuite {
     set("share.delivery.count.limit", "2");
     set("errors.deadletterqueue.topic.name", letters);
     set("errors.deadletterqueue.copy.record.enable", Boolean.toString(copies));
-    String topic = kafka.topic("jobs", 6);
-    kafka
-        .admin()
-        .alterShareGroupOffsets(group, Map.of(new TopicPartition(topic, 5), 0L))
-        .all()
-        .get();
-    return topic;
+    return kafka.topic("jobs", 6);
   }
 
   private void set(String name, String value) throws Exception {
@@ -110,6 +104,8 @@ public class DeadLetterIT extends JUnitSuite {
         producer.send(new ProducerRecord<>(topic, 5, "key", value)).get();
       }
     }
+    // Apache Kafka's coordinator refuses this while it is starting.
+    Await.until("the group's start offset", () -> beginAtTheStart(topic));
     try (var consumer =
         new KafkaShareConsumer<>(
             kafka.clientConfig("group.id", group, "share.acknowledgement.mode", "explicit"),
@@ -122,6 +118,19 @@ public class DeadLetterIT extends JUnitSuite {
           left--;
         }
       }
+    }
+  }
+
+  private boolean beginAtTheStart(String topic) throws InterruptedException {
+    try {
+      kafka
+          .admin()
+          .alterShareGroupOffsets(group, Map.of(new TopicPartition(topic, 5), 0L))
+          .all()
+          .get();
+      return true;
+    } catch (ExecutionException e) {
+      return false;
     }
   }
 

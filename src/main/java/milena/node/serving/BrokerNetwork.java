@@ -75,6 +75,7 @@ public final class BrokerNetwork {
   private volatile Map<String, Endpoint> advertised = Map.of();
   private volatile Optional<Authorizer> started = Optional.empty();
   private volatile ApiTable apis;
+  private volatile ApiRegistry unchecked;
 
   /**
    * Starts to bind the ports on another thread.
@@ -163,6 +164,7 @@ public final class BrokerNetwork {
     started = authorizer.start(core, advertised, config.listeners().interBroker());
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
     apis = wiring.table(telemetry, new ServerCertificates(server()), this::askSelf);
+    unchecked = apis.unchecked();
     wiring.startActors();
     ApiRegistry forClients =
         filter.apply(apis.forClients().as(Addressee.broker(config.nodeId(), core.images())), parts);
@@ -177,18 +179,17 @@ public final class BrokerNetwork {
   /** Serves a request of this broker to itself, without network and permissions. */
   private CompletionStage<ApiMessage> askSelf(int nodeId, ApiMessage request, short version) {
     return connection("broker-" + nodeId, Requester.anonymous(InetAddress.getLoopbackAddress()))
-        .send(apis.unchecked()::find, "broker-" + nodeId, version, request)
+        .send(unchecked::find, "broker-" + nodeId, version, request)
         .thenApply(answer -> answer);
   }
 
   private LocalBroker localBroker(BrokerParts parts) {
-    ApiRegistry handlers = apis.unchecked();
     InProcessConnection streams =
         connection("streams", Requester.anonymous(InetAddress.getLoopbackAddress()));
     return new LocalBroker(
         config.nodeId(),
         parts.registry(),
-        (clientId, version, request) -> streams.send(handlers::find, clientId, version, request),
+        (clientId, version, request) -> streams.send(unchecked::find, clientId, version, request),
         config.network().fetchMaxBytes(),
         parts.core().forRequests());
   }

@@ -27,8 +27,8 @@ import milena.kafka.api.group.GroupWiring;
 import milena.kafka.api.share.delivery.ShareWiring;
 import milena.kafka.api.share.group.GroupStates;
 import milena.kafka.api.share.group.ShareGroupWiring;
+import milena.kafka.api.share.letters.DeadLetterSender;
 import milena.kafka.api.share.letters.LetterCounters;
-import milena.kafka.api.share.letters.LetterSender;
 import milena.kafka.api.share.letters.LetterTopics;
 import milena.kafka.api.share.state.ShareStateClient;
 import milena.kafka.api.share.state.ShareStateWiring;
@@ -134,8 +134,8 @@ public final class BrokerWiring {
     core.metrics().add(letterCounts);
     LetterTopics letterTopics =
         new LetterTopics(parts.nodeId(), parts.images(), parts.settings(), forLetters(self));
-    LetterSender letters =
-        new LetterSender(letterTopics, forLetters(self), ids::take, readAhead, letterCounts);
+    DeadLetterSender letters =
+        new DeadLetterSender(letterTopics, forLetters(self), ids::take, readAhead, letterCounts);
     FindCoordinatorHandler findCoordinator =
         new FindCoordinatorHandler(
             parts.images(),

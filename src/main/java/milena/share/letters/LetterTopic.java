@@ -27,7 +27,8 @@ public record LetterTopic(
       return because(
           "doesn't exist, and errors.deadletterqueue.auto.create.topics.enable is false");
     } else if (!name.startsWith(prefix)) {
-      return because("doesn't begin with errors.deadletterqueue.topic.name.prefix, " + prefix);
+      return because(
+          "doesn't begin with %s (errors.deadletterqueue.topic.name.prefix)".formatted(prefix));
     } else if (name.equals(source)) {
       return because("is their own topic, where they would go round for ever");
     }

@@ -20,6 +20,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
+import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -151,6 +152,11 @@ public final class LetterTopics {
     Keyed.add(request.topics(), wanted);
     return creator
         .send(nodeId, request, CREATE_VERSION)
+        .exceptionally(
+            failure -> {
+              // A refused login passes, too, though its own error says otherwise.
+              throw new NetworkException(topic.name() + " can't be created yet", failure);
+            })
         .thenAccept(answer -> ((CreateTopicsResponseData) answer).topics().forEach(this::require));
   }
 

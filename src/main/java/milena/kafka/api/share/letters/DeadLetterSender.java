@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * with a batch for each partition that has letters waiting. A request's letters are made from the
  * log just before it leaves, so a node holds at most one request for each broker in memory.
  */
-public final class LetterSender implements DeadLetters {
+public final class DeadLetterSender implements DeadLetters {
   /** The first version that names topics by id: a topic that was created anew hasn't agreed. */
   private static final short VERSION = 13;
 
@@ -59,7 +59,7 @@ public final class LetterSender implements DeadLetters {
   private record Sent(Job job, LetterBatch letters) {}
 
   private final RateLimitedLog log =
-      new RateLimitedLog(LoggerFactory.getLogger(LetterSender.class));
+      new RateLimitedLog(LoggerFactory.getLogger(DeadLetterSender.class));
   private final LetterTopics topics;
   private final RequestSender brokers;
   private final Supplier<CompletionStage<Long>> producerIds;
@@ -73,7 +73,7 @@ public final class LetterSender implements DeadLetters {
    * @param brokers reaches all brokers, this one too, as the broker's user
    * @param disk runs blocking reads
    */
-  public LetterSender(
+  public DeadLetterSender(
       LetterTopics topics,
       RequestSender brokers,
       Supplier<CompletionStage<Long>> producerIds,
@@ -201,7 +201,7 @@ public final class LetterSender implements DeadLetters {
         return letters;
       }
       job.receipt().complete(letters.receipt(Errors.NONE, ""));
-    } catch (IOException | RuntimeException | OutOfMemoryError e) {
+    } catch (IOException | RuntimeException e) {
       job.receipt().complete(unsent(job.parcel(), e));
     }
     return null;

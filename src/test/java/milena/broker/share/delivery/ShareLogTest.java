@@ -1,0 +1,60 @@
+package milena.broker.share.delivery;
+
+import static org.junit.Assert.assertEquals;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import milena.broker.partition.FilePartition;
+import milena.common.TopicIdPartition;
+import milena.share.delivery.DeadRecords;
+import milena.share.letters.LetterBatch;
+import milena.share.letters.Parcel;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Time;
+import org.junit.After;
+import org.junit.Assert;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Dead letters for records at the edges of the log. */
+public class ShareLogTest extends JUnitSuite {
+  private final FilePartition partition =
+      new FilePartition(new TopicIdPartition(new Uuid(1, 1), 0), "jobs");
+  private final ShareLog log = new ShareLog(partition, Time.SYSTEM);
+
+  @After
+  public void nothingStaysOpen() throws Exception {
+    assertEquals(0, partition.openSlices.get());
+    partition.close();
+  }
+
+  /** The sizes of the letters' values. */
+  private List<Integer> letters(long first, long last) throws IOException {
+    var dead = List.of(new DeadRecords(first, last, 1, true));
+    LetterBatch batch =
+        log.letters(
+            new Parcel(dead, Parcel.Form.MANY, 7, (short) 0, 0),
+            new LetterBatch.Format("workers", log.partition(), true, false, 10_000));
+    List<Integer> sizes = new ArrayList<>();
+    MemoryRecords.readableRecords(batch.build())
+        .records()
+        .forEach(each -> sizes.add(each.valueSize()));
+    return sizes;
+  }
+
+  @Test
+  public void recordsThatLeftTheLogGetLettersWithoutContent() throws IOException {
+    partition.append("a").append("bb").append("ccc").startsAt(1);
+    assertEquals(List.of(-1, 2, 3, -1), letters(0, 3));
+  }
+
+  @Test
+  public void aNewLeaderWaitsUntilItKnowsThatTheRecordsAreCommitted() throws IOException {
+    partition.append("a").write("bb", 1).publish(1, 1);
+    Assert.assertThrows(IOException.class, () -> letters(0, 1));
+    partition.publish(2, 2);
+    assertEquals(List.of(1, 2), letters(0, 1));
+  }
+}
