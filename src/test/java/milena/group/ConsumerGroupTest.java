@@ -197,6 +197,15 @@ public class ConsumerGroupTest extends JUnitSuite {
   }
 
   @Test
+  public void choosingAnotherAssignorRebalances() {
+    group.play("topic t 2");
+    group.act("a joins t");
+    var heartbeat =
+        new Heartbeat("a", 1, null, null, "client", "/127.0.0.1", -1, null, null, "range", null);
+    assertEquals(2, ((ConsumerResponse.Heartbeat) group.driver.ask(heartbeat)).epoch());
+  }
+
+  @Test
   public void inALargeGroupMembersThatWaitComeBackEarly() {
     group.play("topic t 100");
     group.act("a joins t");

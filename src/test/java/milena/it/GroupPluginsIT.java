@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import milena.it.OwnGroupPlugins.Descriptions;
 import milena.it.OwnGroupPlugins.FirstOnly;
 import milena.it.OwnGroupPlugins.LastTask;
+import milena.node.FreePorts;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -80,6 +81,7 @@ public class GroupPluginsIT extends JUnitSuite {
   private static TestBroker broker;
   private static Admin admin;
   private static WireClient client;
+  private static String http;
 
   private static TopologyDescriptionNode node(String name, int type) {
     return new TopologyDescriptionNode().setName(name).setNodeType((byte) type);
@@ -102,10 +104,13 @@ public class GroupPluginsIT extends JUnitSuite {
         Files.copy(file, classes.resolve(file.getFileName()));
       }
     }
+    http = "127.0.0.1:" + FreePorts.some(1).get(0);
     broker =
         TestBroker.start(
             TestBroker.Kind.MILENA,
             Map.of(
+                "milena.http.listener",
+                http,
                 "own.directory",
                 FOLDER.getRoot().getPath(),
                 "broker.rack",
@@ -116,8 +121,6 @@ public class GroupPluginsIT extends JUnitSuite {
                 "200",
                 "share.coordinator.state.topic.num.partitions",
                 "1",
-                "group.share.assignment.interval.ms",
-                "0",
                 "group.consumer.assignors",
                 "uniform," + FirstOnly.class.getName(),
                 "group.share.assignors",
@@ -305,6 +308,19 @@ public class GroupPluginsIT extends JUnitSuite {
     assertEquals(Errors.NONE, update("shown", "one", 0, DESCRIPTION));
     assertEquals(3, describe("shown").topologyDescriptionStatus());
     assertEquals(DESCRIPTION.toString(), describe("shown").topologyDescription().toString());
+  }
+
+  @Test
+  public void theConsoleShowsTheTopology() throws Exception {
+    Installed.require("chromium", "--version");
+    joinStreams("drawn");
+    update("drawn", "one", 0, DESCRIPTION);
+    try (Browser browser = new Browser(FOLDER.newFolder("browser").toPath())) {
+      browser.open("http://" + http + "/#group?name=drawn");
+      browser.awaitText("store b, store a");
+      browser.awaitText("writes counts");
+      assertEquals(List.of(), browser.complaints());
+    }
   }
 
   @Test

@@ -36,7 +36,7 @@ public record ConsumerMember(
 
   @Override
   public Object subscription() {
-    return Arrays.asList(topics, pattern);
+    return Arrays.asList(topics, pattern, assignor);
   }
 
   @Override

@@ -127,13 +127,23 @@ final class TopologyDescription {
       noteStored(isSure ? NONE : UNSURE, draft);
       return new Acknowledged();
     } else if (isInTheWay && request instanceof Join) {
-      if (draft.turn().nowMs() < nextJoinMs) {
-        return new Refused(Errors.REBALANCE_IN_PROGRESS);
-      }
-      nextJoinMs = draft.turn().nowMs() + JOIN_PAUSE_MS;
-    } else if (!isInTheWay || !(request instanceof Delete || request instanceof Expire)) {
-      return Refused.by(GroupType.STREAMS, request);
+      return join(draft);
+    } else if (isInTheWay && (request instanceof Delete || request instanceof Expire)) {
+      return beginDeletion(draft);
     }
+    return Refused.by(GroupType.STREAMS, request);
+  }
+
+  /** A classic member wants the name of the empty group. */
+  private GroupResponse join(Draft<?, ?> draft) {
+    if (draft.turn().nowMs() < nextJoinMs) {
+      return new Refused(Errors.REBALANCE_IN_PROGRESS);
+    }
+    nextJoinMs = draft.turn().nowMs() + JOIN_PAUSE_MS;
+    return beginDeletion(draft);
+  }
+
+  private ToDelete beginDeletion(Draft<?, ?> draft) {
     noteStored(UNSURE, draft);
     return new ToDelete();
   }

@@ -1,5 +1,6 @@
 package milena.http.console;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import milena.common.SinceKafka;
@@ -14,6 +15,8 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Topology
 final class TopologySteps {
   private static final short DESCRIBE_VERSION = 1;
   private static final int STEPS_MAX = 500;
+  private static final Comparator<TopologyDescriptionNode> SOURCES_FIRST =
+      Comparator.comparing(TopologyDescriptionNode::nodeType);
 
   private TopologySteps() {}
 
@@ -38,7 +41,11 @@ final class TopologySteps {
   private static Stream<Step> steps(TopologyDescription description) {
     return Stream.concat(
         description.subtopologies().stream()
-            .flatMap(each -> each.nodes().stream().map(node -> step(each.subtopologyId(), node))),
+            .flatMap(
+                each ->
+                    each.nodes().stream()
+                        .sorted(SOURCES_FIRST)
+                        .map(node -> step(each.subtopologyId(), node))),
         description.globalStores().stream()
             .flatMap(
                 each ->

@@ -11,6 +11,7 @@ import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.config.ConfigWiring;
 import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.data.DataWiring;
+import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.group.GroupWiring;
 import milena.kafka.api.share.delivery.ShareWiring;
 import milena.kafka.api.share.group.ShareGroupWiring;
@@ -56,7 +57,7 @@ final class IdleApis {
             ClusterWiring.ofDirectories(parts, List.of(), null, null),
             GroupWiring.apis(parts, null, null, null, null, null),
             GroupWiring.ofOffsets(parts, null, (id, producer, partitions, mode) -> null),
-            StreamsWiring.apis(parts, null, null),
+            StreamsWiring.apis(parts, null, new GroupProtocols(images, List.of("streams"))),
             ShareGroupWiring.apis(parts, null, null, null, null, null),
             ShareWiring.apis(parts, null, null, null, null, new Metrics()),
             ShareStateWiring.apis(null),

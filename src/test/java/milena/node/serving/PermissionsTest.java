@@ -34,6 +34,7 @@ import milena.kafka.api.wiring.ApiTable;
 import milena.metadata.PartitionImage;
 import milena.metadata.SecurityEvent;
 import milena.metadata.TopicEvent;
+import milena.metadata.decision.FeatureLevels;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -207,6 +208,7 @@ public class PermissionsTest extends JUnitSuite {
     PartitionImage partition =
         new PartitionImage(List.of(1), List.of(new Uuid(3, 4)), List.of(1), List.of(), 1, 0, 0);
     images.apply(new TopicEvent.TopicCreated(TOPIC_ID, "name", List.of(partition)));
+    images.apply(FeatureLevels.withGroupProtocols());
   }
 
   /** One line of the table. */

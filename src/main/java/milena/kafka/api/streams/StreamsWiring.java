@@ -9,12 +9,10 @@ import milena.kafka.api.RequestContext;
 import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.permission.Access;
-import milena.kafka.api.permission.PermissionCheck;
 import milena.kafka.api.permission.StreamsPermissions;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Time;
@@ -55,10 +53,11 @@ public final class StreamsWiring {
         ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
         new TopologyDescriptionUpdateHandler(groups, protocols),
         () ->
-            PermissionCheck.whole(
-                AclOperation.READ,
-                ResourceType.GROUP,
-                StreamsGroupTopologyDescriptionUpdateRequestData::groupId));
+            (access, request, handler) -> {
+              protocols.requireStreamsGroups(); // this error comes first
+              access.require(AclOperation.READ, ResourceType.GROUP, request.groupId());
+              return handler.apply(request);
+            });
   }
 
   private static Set<String> creatable(ApiParts parts, RequestContext context, List<String> names) {
