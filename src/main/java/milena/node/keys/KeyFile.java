@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +24,17 @@ public final class KeyFile {
 
   private final List<String> lines;
   private final Map<String, KeyLine> keys = new LinkedHashMap<>();
-  private final Map<String, Integer> indexes = new LinkedHashMap<>();
-  private final List<String> faults = new ArrayList<>();
+  private final Map<String, Integer> indexes = new HashMap<>();
+  private String fault;
 
-  /** Parses the lines that it can, and notes the others. */
+  /** Parses the lines that it can, and notes the first of the others. */
   KeyFile(String text) {
     this.lines = text.lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       try {
         add(i, lines.get(i).strip());
       } catch (KeyFailure e) {
-        faults.add("line " + (i + 1) + " is wrong: " + e.getMessage());
+        fault = fault != null ? fault : "line " + (i + 1) + " is wrong: " + e.getMessage();
       }
     }
   }
@@ -71,7 +72,7 @@ public final class KeyFile {
 
   /** What is wrong with the first line that couldn't be parsed. It never quotes the line. */
   public Optional<String> fault() {
-    return faults.stream().findFirst();
+    return Optional.ofNullable(fault);
   }
 
   /** The file's bytes with these lines, in the place of those of the same name or at the end. */

@@ -8,12 +8,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import milena.common.StartFailure;
 import milena.common.config.ConfigProviders;
 import milena.common.config.SettingsException;
@@ -24,8 +19,7 @@ import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
  * The settings under {@code milena.encryption}: where the key file is, and who gives the keys that
  * it doesn't have in clear. Thread-safe.
  *
- * <p>Calls to providers and the KMS run on threads of their own, which exist only meanwhile. Their
- * futures fail with nothing but a {@link KeyFailure}, after {@link Kms#TIMEOUT_SECONDS} at most.
+ * <p>Its futures fail with nothing but a {@link KeyFailure}.
  */
 public final class KeySettings {
   public static final String KEY_FILE = "milena.encryption.key-file";
@@ -34,24 +28,10 @@ public final class KeySettings {
 
   private static final String PROVIDERS = "config.providers";
 
-  /** Further calls wait for their turn. */
-  private static final int CALLS_MAX = 8;
-
   private final Optional<Path> file;
   private final Optional<Kms> kms;
   private final ConfigProviders providers;
-  private final ThreadPoolExecutor threads =
-      new ThreadPoolExecutor(
-          CALLS_MAX,
-          CALLS_MAX,
-          1,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          task -> {
-            Thread thread = new Thread(task, "milena-keys");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final SecretCalls calls = new SecretCalls(Kms.TIMEOUT_MS);
 
   /**
    * @param own the settings under {@code milena}
@@ -68,7 +48,6 @@ public final class KeySettings {
     } catch (KeyFailure e) {
       throw new StartFailure(UNWRAP + ": " + e.getMessage() + ".");
     }
-    threads.allowCoreThreadTimeOut(true);
   }
 
   private static Optional<Path> path(Config own, String setting) {
@@ -96,7 +75,7 @@ public final class KeySettings {
 
   /** The key of a line that is not erased. */
   public CompletableFuture<EncryptionKey> open(KeyLine line) {
-    return call(() -> new EncryptionKey(secret(line)));
+    return calls.run(() -> new EncryptionKey(secret(line)));
   }
 
   private byte[] secret(KeyLine line) throws Exception {
@@ -132,12 +111,12 @@ public final class KeySettings {
    * @param command wraps a key, as that of {@code exec:} unwraps it
    */
   public CompletableFuture<KeyLine> wrap(String name, byte[] secret, Optional<String> command) {
-    return call(() -> wrapped(name, secret, command));
+    return calls.run(() -> wrapped(name, secret, command));
   }
 
   /** A wrapped line, wrapped anew: by the command, or else by Vault. */
   public CompletableFuture<KeyLine> rewrap(KeyLine line, Optional<String> command) {
-    return call(
+    return calls.run(
         () -> {
           if (command.isPresent()) {
             return wrapped(line.name(), unwrap(line), command);
@@ -171,30 +150,5 @@ public final class KeySettings {
       throw new KeyFailure("the wrapped key is not one line of text");
     }
     return new KeyLine(name, KeyLine.Kind.WRAPPED, text);
-  }
-
-  private <T> CompletableFuture<T> call(Callable<T> work) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    Runnable giveUp =
-        () ->
-            result.completeExceptionally(
-                new KeyFailure("there was no answer within " + Kms.TIMEOUT_SECONDS + " s"));
-    Future<?> task =
-        threads.submit(
-            () -> {
-              CompletableFuture.delayedExecutor(
-                      Kms.TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
-                  .execute(giveUp);
-              try {
-                result.complete(work.call());
-              } catch (KeyFailure e) {
-                result.completeExceptionally(e);
-              } catch (Throwable e) { // its message may have secrets
-                result.completeExceptionally(
-                    new KeyFailure("it failed with " + e.getClass().getName()));
-              }
-            });
-    result.whenComplete((value, failure) -> task.cancel(failure != null));
-    return result;
   }
 }

@@ -37,6 +37,9 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final int CONTROLLER_TIMEOUT_MS = 5000;
 
+  /** A start waits no longer for its KMS. */
+  private static final long KMS_WAIT_MS = 2000;
+
   private static final Family MISSING =
       Family.own(
           Family.Kind.GAUGE,
@@ -77,6 +80,7 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   private final Keyring ring = new Keyring();
   private final KeyProblems problems;
   private final KeyReports reports;
+  private final long startMs = nowMs();
   private boolean isReading;
   private boolean isAsking;
 
@@ -193,7 +197,7 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
     published.publish(problems.review(image, setup.settings().broker(image), nowMs()));
     if (isRegistered(image) && problems.hasReadFile()) {
       announce(image);
-      if (!isAsking && ring.hasTriedAll()) {
+      if (!isAsking && (ring.hasTriedAll() || nowMs() - startMs >= KMS_WAIT_MS)) {
         published.announced().complete(null);
       }
     }

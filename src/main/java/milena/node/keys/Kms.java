@@ -11,7 +11,7 @@ import org.apache.kafka.common.utils.Utils;
 /** A key management service, which has the key that wraps a node's keys. Its calls block. */
 interface Kms {
   /** The longest that one call may take. */
-  int TIMEOUT_SECONDS = 10;
+  int TIMEOUT_MS = 10_000;
 
   /** The most that is read of an answer. */
   int ANSWER_BYTES_MAX = 32 * 1024;

@@ -14,8 +14,8 @@ import milena.record.Keys;
 
 /** A broker's keys, as its {@link KeyWatch} has published them. Thread-safe. */
 public final class NodeKeys implements KeySource {
-  /** A start waits no longer for its KMS. */
-  private static final long START_WAIT_MS = 2000;
+  /** A start goes on after that even if the key file's disk or the controller hangs. */
+  private static final long START_WAIT_MS = 10_000;
 
   /** Further ids that readers miss are not reported until some are found. */
   private static final int MISSED_MAX = 100;

@@ -67,8 +67,8 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
   private byte[] post(String address, byte[] body) throws IOException {
     HttpURLConnection call = (HttpURLConnection) URI.create(address).toURL().openConnection();
     try {
-      call.setConnectTimeout(TIMEOUT_SECONDS * 1000);
-      call.setReadTimeout(TIMEOUT_SECONDS * 1000);
+      call.setConnectTimeout(TIMEOUT_MS);
+      call.setReadTimeout(TIMEOUT_MS);
       call.setInstanceFollowRedirects(false); // the token goes to no other server
       call.setRequestProperty("X-Vault-Token", token());
       call.setRequestProperty("Content-Type", "application/json");

@@ -21,8 +21,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import milena.common.StartFailure;
 import milena.node.settings.Settings;
 import milena.record.EncryptionKey;
@@ -103,6 +106,21 @@ public class KeySettingsTest extends JUnitSuite {
     assertFails("has not given", open(Map.of(UNWRAP, "exec:cat #"), "a = wrapped " + SECRET));
     assertFails("not found", open(Map.of(UNWRAP, "exec:" + script + "x"), "a = wrapped x"));
     assertFails(UNWRAP + " is not set", open(Map.of(), "a = wrapped " + SECRET));
+  }
+
+  @Test
+  public void aCallThatHangsIsEnded() throws InterruptedException {
+    CountDownLatch ended = new CountDownLatch(1);
+    Callable<String> silent =
+        () -> {
+          try {
+            return new CommandKms("sleep 600 #").run("a", SECRET);
+          } finally {
+            ended.countDown();
+          }
+        };
+    assertFails("no answer within", new SecretCalls(100).run(silent));
+    assertTrue(ended.await(1, TimeUnit.MINUTES));
   }
 
   @Test
