@@ -220,7 +220,7 @@ public class MoveInIT extends JUnitSuite {
         .get();
     var batch =
         new StateBatch().setLastOffset(1).setDeliveryState((byte) 3).setDeliveryCount((short) 1);
-    var partition = new PartitionData().setStateEpoch(-1).setStateBatches(List.of(batch));
+    var partition = new PartitionData().setStateEpoch(1).setStateBatches(List.of(batch));
     var request =
         new WriteShareGroupStateRequestData()
             .setGroupId(group.name())

@@ -49,7 +49,6 @@ public record GroupDefaults(
         new ArrayList<>(
             List.of(
                 "share.record.lock.duration.ms",
-                "share.delivery.count.limit",
                 "share.partition.max.record.locks",
                 "streams.num.standby.replicas",
                 "streams.num.warmup.replicas",
@@ -72,6 +71,9 @@ public record GroupDefaults(
                 .doc("Whether dead letters have the key and value of their records."),
             Setting.text(STREAMS_ASSIGNOR, null)
                 .doc("The task assignor; default the first of group.streams.assignors."),
+            BrokerSettings.find(BROKER + "share.delivery.count.limit")
+                .named("share.delivery.count.limit")
+                .atLeast(2), // a group may go beyond the broker's own range
             Setting.text("share.auto.offset.reset", "latest")
                 .valid(FirstOffset.VALID)
                 .doc("Where a share group begins: latest, earliest or by_duration:PnDTnHnMnS."),

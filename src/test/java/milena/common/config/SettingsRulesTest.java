@@ -227,6 +227,14 @@ public class SettingsRulesTest extends JUnitSuite {
   }
 
   @Test
+  public void aGroupMayDeliverAsOftenAsTheBrokersBoundAllows() {
+    ConfigResource group = new ConfigResource(Type.GROUP, "g");
+    refuses(Errors.INVALID_CONFIG, "at most 10", group, "share.delivery.count.limit", "20");
+    BrokerConfig generous = node("group.share.max.delivery.count.limit", "25");
+    assertTrue(change(generous, group, "share.delivery.count.limit", "20").ok());
+  }
+
+  @Test
   public void knowsListsAndDefaults() {
     SettingsRules rules = new SettingsRules(node("log.cleanup.policy", "compact"));
     assertTrue(rules.isList(Type.TOPIC, "cleanup.policy"));

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertTrue;
 
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,11 @@ import milena.metadata.decision.FeatureLevels;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.junit.Assert;
 import org.junit.Test;
@@ -119,6 +123,32 @@ public class KafkaClusterTest extends JUnitSuite {
     later.put(type, (byte) 99);
     later.putInt(RecordBatch.CRC, (int) RecordBatch.at(later, 0).computeCrc());
     refuses(later, "Records of type 99 are from a later version of Kafka");
+  }
+
+  @Test
+  public void kafka44IsTheLastThatIsTakenOver() {
+    KafkaCluster cluster = new KafkaCluster();
+    byte[] controller3Unregistered = {1, 29, 0, 0, 0, 0, 3, 0};
+    cluster.readSnapshot(batch(controller3Unregistered), new OffsetAndEpoch(0, 0));
+    cluster.readSnapshot(batch(metadataVersion(33)), new OffsetAndEpoch(0, 0));
+    assertEquals(33, FeatureLevels.metadataVersion(image(cluster)));
+    cluster.readSnapshot(batch(metadataVersion(34)), new OffsetAndEpoch(0, 0));
+    String said =
+        Assert.assertThrows(IllegalArgumentException.class, () -> image(cluster)).getMessage();
+    assertTrue(said, said.contains("after 4.4"));
+  }
+
+  private static byte[] metadataVersion(int level) {
+    byte[] name = "metadata.version".getBytes(StandardCharsets.UTF_8);
+    return ByteBuffer.allocate(name.length + 7)
+        .put(new byte[] {1, 12, 0, (byte) (name.length + 1)})
+        .put(name)
+        .putShort((short) level)
+        .array();
+  }
+
+  private static ByteBuffer batch(byte[] value) {
+    return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value)).buffer();
   }
 
   private static void refuses(ByteBuffer log, String why) {
