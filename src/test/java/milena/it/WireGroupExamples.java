@@ -174,7 +174,7 @@ final class WireGroupExamples {
             .setTopicPartitions(List.of());
     var response = client.call(ConsumerGroupHeartbeatResponseData.class, request, version);
     assertEquals(topicId, response.assignment().topicPartitions().get(0).topicId());
-    assertEquals(1, response.memberEpoch());
+    assertTrue(response.memberEpoch() > 0); // Apache Kafka begins with 2
     return response;
   }
 
