@@ -79,3 +79,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}."
+      # A group's series begins with its first letter, and increase() misses that first step.
+      - alert: MilenaDeadLettersLost
+        expr: >-
+          increase(kafka_server_sharegroupmetrics_deadletterqueuelostrecordcount[10m]) > 0
+          or (kafka_server_sharegroupmetrics_deadletterqueuelostrecordcount > 0
+          unless kafka_server_sharegroupmetrics_deadletterqueuelostrecordcount offset 10m)
+        labels: {severity: critical}
+        annotations:
+          summary: "Share group {{ $labels.group }} has lost dead letters: the log of {{ $labels.instance }} says why."
+      - alert: MilenaDeadLettersWait
+        expr: rate(kafka_server_sharegroupmetrics_deadletterqueuefailedproducerequests_total[2m]) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} can't write the dead letters of share group {{ $labels.group }}."

@@ -146,6 +146,29 @@ public class DeadLetterFaultsIT extends JUnitSuite {
   }
 
   @Test
+  public void lettersWaitForALeaderUntilTheGroupIsResetOrDeleted() throws Exception {
+    create(letters, Map.of(0, List.of(3)), Map.of(ENABLE, "true"));
+    begin(1, Map.of());
+    cluster.stopNode(3);
+    answer("bad", "bad");
+    worker.close();
+    admin.alterShareGroupOffsets(group, Map.of(new TopicPartition(jobs, 0), 1L)).all().get();
+    Await.until("the reset", () -> log.containing("lost 2 dead letters").size() == 1);
+    join();
+    work(1);
+    worker.close();
+    admin.deleteShareGroups(List.of(group)).all().get();
+    Await.until("the deletion", () -> log.containing("lost 1 dead letters").size() == 1);
+
+    admin.alterShareGroupOffsets(group, Map.of(new TopicPartition(jobs, 0), 2L)).all().get();
+    join();
+    answer("bad");
+    cluster.startNode(3);
+    awaitStartOffset(3);
+    assertEquals(List.of("2=bad"), read(letters, -1));
+  }
+
+  @Test
   public void lettersThatNoTopicTakesAreCountedAndLogged() throws Exception {
     create(letters, Map.of(0, List.of(1)), Map.of());
     create(letters + ".closed", Map.of(0, List.of(1)), Map.of(ENABLE, "true"));

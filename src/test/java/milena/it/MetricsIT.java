@@ -200,6 +200,7 @@ public class MetricsIT extends JUnitSuite {
           .forEach(asked::add);
     }
     asked.remove("milena_certificate_expiry_timestamp_seconds"); // only for listeners with TLS
+    asked.removeIf(each -> each.contains("_deadletterqueue")); // only after a letter
     Await.until(
         "boards find what they ask for",
         () -> {

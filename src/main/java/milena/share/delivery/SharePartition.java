@@ -323,6 +323,13 @@ public final class SharePartition {
     return writing;
   }
 
+  /** Whether the stored state that this one came from was reset or deleted since. */
+  public boolean isOutdatedBy(ShareStateResponse.Summary stored) {
+    return stored.stateEpoch() != stateEpoch
+        || stored.startOffset() == ShareStateRequest.NO_START_OFFSET
+            && storedStart != ShareStateRequest.NO_START_OFFSET;
+  }
+
   /** What must be stored now; null for nothing, or while another write is unfinished. */
   public ShareStateRequest.Write write() {
     if (writing) {

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.common.ClientText;
 import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.Demand;
 import milena.share.delivery.SharePartition;
@@ -51,6 +53,10 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   /** Maximum of old records in one response. */
   private static final int OLD_BYTES_MAX = 4 << 20;
 
+  /** The answers to a write after the group's offsets were reset or deleted. */
+  private static final Set<Errors> STATE_IS_GONE =
+      Set.of(Errors.FENCED_STATE_EPOCH, Errors.INVALID_REQUEST);
+
   sealed interface Command {}
 
   record Fetch(Demand demand, int maxBytes, int decryptedMax, CompletableFuture<Delivery> reply)
@@ -64,9 +70,15 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   /** The stored state has been read, and the group's first offset was found if it has none. */
   private record Loaded(ShareStateResponse state, long firstOffset) implements Command {}
 
+  /** The log couldn't be searched for the group's first offset. */
+  private record NotFound(Throwable cause) implements Command {}
+
   private record Written(ShareStateResponse answer) implements Command {}
 
   private record Sent(Receipt receipt) implements Command {}
+
+  /** The coordinator's answer to the question whether the stored state is still this leader's. */
+  private record Checked(ShareStateResponse summary) implements Command {}
 
   /** Old records of a fetch are in the page cache. */
   private record InCache(Fetch fetch) implements Command {}
@@ -94,6 +106,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private SharePartition state; // null until it has been read
   private Outbox outbox; // likewise
   private boolean isPausing;
+  private boolean wasNotFound;
 
   /** The replies to acknowledgements that are in the unfinished write, and to later ones. */
   private List<CompletableFuture<Errors>> inWrite = List.of();
@@ -160,7 +173,9 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
         .onMessage(Release.class, this::onRelease)
         .onMessage(Written.class, this::onWritten)
         .onMessage(Sent.class, this::onSent)
+        .onMessage(Checked.class, this::onChecked)
         .onMessage(Loaded.class, this::onLoaded)
+        .onMessage(NotFound.class, this::onNotFound)
         .onMessageEquals(Signal.LOCK_ENDS, this::onLockEnds)
         .onMessageEquals(Signal.RESEND, this::onResend)
         .onMessageEquals(Signal.LOAD, this::load)
@@ -191,12 +206,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
         .ask(key, new ShareStateRequest.Read(leaderEpoch))
         .thenApplyAsync(read -> new Loaded(read, log.firstOffset(read, settings)), setup.disk())
         .whenComplete(
-            (loaded, failure) ->
-                self.tell(
-                    failure == null
-                        ? loaded
-                        : new Loaded(
-                            new ShareStateResponse.Refused(Errors.COORDINATOR_NOT_AVAILABLE), -1)));
+            (loaded, failure) -> self.tell(failure == null ? loaded : new NotFound(failure)));
     return this;
   }
 
@@ -207,8 +217,24 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       return next();
     }
     Errors error = error(loaded.state());
-    if (error != Errors.COORDINATOR_NOT_AVAILABLE) {
-      return end(error);
+    return error == Errors.COORDINATOR_NOT_AVAILABLE ? loadAgain() : end(error);
+  }
+
+  private Behavior<Command> onNotFound(NotFound failure) {
+    if (!wasNotFound) {
+      wasNotFound = true;
+      LOG.warn(
+          "The share group {} gets no records of {} until its first offset can be found: {}",
+          ClientText.escaped(key.groupId()),
+          log.partition(),
+          Errors.maybeUnwrapException(failure.cause()).getMessage());
+    }
+    return loadAgain();
+  }
+
+  private Behavior<Command> loadAgain() {
+    if (isUnused && leaders.retire(key, handle)) {
+      return Behaviors.stopped();
     }
     timers.startSingleTimer(Signal.LOAD, RETRY);
     return this;
@@ -243,6 +269,9 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     Errors error = error(written.answer());
     boolean goesOn = error == Errors.NONE || error == Errors.COORDINATOR_NOT_AVAILABLE;
     state.written(error == Errors.NONE);
+    if (STATE_IS_GONE.contains(written.answer().error())) {
+      loseLetters();
+    }
     List<CompletableFuture<Errors>> replies = inWrite;
     // First, so that a client that hears of an end doesn't find this leader again.
     Behavior<Command> next = goesOn ? next() : end(error);
@@ -353,9 +382,33 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     return next();
   }
 
+  /**
+   * Waiting letters keep this leader alive without consumers and without writes. So it has to ask
+   * whether the group's offsets were reset or deleted.
+   */
   private Behavior<Command> onResend() {
+    setup
+        .states()
+        .ask(key, new ShareStateRequest.ReadSummary())
+        .thenAccept(summary -> self.tell(new Checked(summary)));
+    return this;
+  }
+
+  private Behavior<Command> onChecked(Checked checked) {
+    if (checked.summary() instanceof ShareStateResponse.Summary now && state.isOutdatedBy(now)) {
+      loseLetters();
+      return end(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
     isPausing = false;
     return next();
+  }
+
+  /** No later leader will find the letters that are due. */
+  private void loseLetters() {
+    if (state.hasLettersDue()) {
+      String reason = "its offsets were reset or deleted while they waited";
+      setup.letters().lost(key.groupId(), log.partition(), state.lettersDue(), reason);
+    }
   }
 
   // After each change -----------------------------------------------------------------------

@@ -142,7 +142,7 @@ final class DescribeGroupCommand extends ClientCommand {
             .put("coordinator", listing.coordinator())
             .put("members", members)
             .put("lag", lag.records())
-            .put("lostLetters", lostLetters)
+            .put("lost_letters", lostLetters)
             .putPOJO("partitions", partitions)
             .putPOJO("standings", standings));
     if (!json && !standings.isEmpty()) {

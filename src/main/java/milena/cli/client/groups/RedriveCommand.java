@@ -76,12 +76,12 @@ final class RedriveCommand extends ClientCommand {
     ConfigEntry topic =
         Configs.of(admin(), new ConfigResource(ConfigResource.Type.GROUP, group))
             .get(GroupDefaults.DEAD_LETTER_TOPIC);
-    if (topic == null || topic.value() == null || topic.value().isEmpty()) {
+    if (topic == null || topic.value() == null || topic.value().isBlank()) {
       throw new CommandFailure(
           "Group %s has no dead-letter topic: its setting %s is empty."
               .formatted(group, GroupDefaults.DEAD_LETTER_TOPIC));
     }
-    return topic.value();
+    return topic.value().strip();
   }
 
   /** Stores the positions again, so that nothing is sent by a user who may not store them. */

@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,6 +36,7 @@ import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.Acknowledgement.Type;
 import milena.share.delivery.ShareSettings;
 import milena.share.state.SharePartitionKey;
+import milena.testing.LogLines;
 import milena.testing.ShownMetrics;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -309,6 +311,19 @@ public class ShareApisTest extends JUnitSuite {
     CompletableFuture<ShareFetchAnswer> waiting = new Consumer("b").ask(WAIT_MS);
     RequestContexts.disconnect(a.context);
     assertEquals(List.of("5-9 x 2"), acquired(waiting));
+  }
+
+  @Test
+  public void aFirstOffsetThatCantBeFoundIsLoggedAndSoughtOnlyForConsumers() throws Exception {
+    settings = begin(new FirstOffset.Ago(Duration.ofSeconds(Long.MAX_VALUE)), false); // overflows
+    try (LogLines log = new LogLines(Class.forName("milena.broker.share.delivery.ShareLeader"))) {
+      Consumer a = new Consumer("a");
+      assertEquals(List.of(), acquired(a.ask(1)));
+      await(() -> assertEquals(1, log.containing("group g gets no records of t-0").size()));
+      RequestContexts.disconnect(a.context);
+      await(() -> assertNull(leaders.find(new SharePartitionKey("g", partition.id()))));
+      assertEquals(1, log.containing("gets no records").size());
+    }
   }
 
   /** It would go on from where it was, whatever offsets an administrator sets meanwhile. */

@@ -1,8 +1,14 @@
 package milena.kafka.api.share.letters;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import milena.testing.LogLines;
 import milena.testing.ShownMetrics;
 import org.junit.Test;
@@ -27,6 +33,19 @@ public class LetterCountersTest extends JUnitSuite {
             NAME.formatted("totalproducerequests_total"), 2.0,
             NAME.formatted("failedproducerequests_total"), 1.0),
         ShownMetrics.by(counters));
+  }
+
+  @Test
+  public void theBoardAndTheAlertsFindTheirMetrics() throws IOException {
+    counters.lost("g", 1);
+    Pattern name = Pattern.compile("_deadletterqueue(\\w+)");
+    for (String file : List.of("grafana/milena.json", "prometheus/milena.rules.yml")) {
+      String text = Files.readString(Path.of(System.getProperty("basedir", ""), "deploy", file));
+      List<String> asked =
+          name.matcher(text).results().map(m -> NAME.formatted(m.group(1))).toList();
+      assertTrue(file, asked.contains(NAME.formatted("lostrecordcount")));
+      assertTrue(file, ShownMetrics.by(counters).keySet().containsAll(asked));
+    }
   }
 
   @Test
