@@ -59,6 +59,7 @@ public final class EncryptedBatch {
     into.put(at + RECORDS, plain.bytes(), plain.position() + HEADER_SIZE, length);
     int records = into.arrayOffset() + at + RECORDS;
     try {
+      CipherWarmUp.before(length);
       Cipher cipher = key.cipher(Cipher.ENCRYPT_MODE, nonce);
       cipher.updateAAD(additionalData(topicId, into, at));
       cipher.doFinal(into.array(), records, length, into.array(), records);
@@ -84,6 +85,7 @@ public final class EncryptedBatch {
     byte[] nonce = new byte[EncryptionKey.NONCE_BYTES];
     from.get(encrypted.position() + NONCE, nonce);
     try {
+      CipherWarmUp.before(length);
       Cipher cipher = key.cipher(Cipher.DECRYPT_MODE, nonce);
       cipher.updateAAD(additionalData(topicId, from, encrypted.position()));
       cipher.doFinal(

@@ -87,6 +87,9 @@ public class EncryptedTopicsIT extends JUnitSuite {
         MilenaCluster.builder()
             .nodes(2)
             .directory(FILES.newFolder("nodes").toPath())
+            .config("group.share.min.heartbeat.interval.ms", "100")
+            .config("group.share.heartbeat.interval.ms", "100")
+            .config("group.share.assignment.interval.ms", "0")
             .config("milena.http.listener", "127.0.0.1:0");
     for (int node = 1; node <= 2; node++) {
       Files.write(keyFile(node), KEYS.stream().map(EncryptedTopicsIT::line).toList());
