@@ -1,6 +1,7 @@
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,12 +29,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * What a fault of one of three brokers costs a producer: {@code Failover SYSTEM ID=HOST:PORT,...
- * ID=PID,... BRIDGE FAULT} prints a line of JSON. A stock producer writes 200 records a second to a
- * partition of three replicas; after five seconds the fault strikes its leader, or a follower.
+ * What a fault of one of three brokers costs a producer: {@code Failover SERVERS PIDS BRIDGE FAULT}
+ * prints fields of JSON, with the victim's id as the last. A stock producer writes 200 records a
+ * second to a partition of three replicas; after three seconds the fault strikes its leader, or a
+ * follower. The victim is the controller only where the fault says so.
  *
  * <pre>
  *   kill-leader term-leader     the process gets the signal, and stays away
+ *   kill-controller             the same, for a leader that is also the controller
  *   stop-leader stop-follower   SIGSTOP, and SIGCONT when all is measured
  *   cut-leader cut-follower     its link leaves the bridge: packets vanish, both ways
  * </pre>
@@ -45,11 +48,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
  */
 public final class Failover {
   private static final int RATE = 200;
-  private static final int BEFORE = 5 * RATE;
+  private static final int BEFORE = 3 * RATE;
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
-  private static final long WATCH_AT_LEAST = 15 * SECOND;
+  private static final long WATCH_AT_LEAST = 6 * SECOND;
   private static final long WATCH_AT_MOST = 110 * SECOND;
-  private static final long FLOWING = 5 * SECOND;
+  private static final long FLOWING = 3 * SECOND;
   private static final long FRESH_EVERY_MS = 200;
   private static final String FRESH = "fresh";
 
@@ -78,14 +81,14 @@ public final class Failover {
   }
 
   public static void main(String[] args) throws Exception {
-    System.out.println(new Failover(args[1], args[2], args[3]).measure(args[0], args[4]));
+    System.out.println(new Failover(args[0], args[1], args[2]).measure(args[3]));
     System.exit(0);
   }
 
   private static Map<Integer, String> byId(String list) {
     Map<Integer, String> found = new TreeMap<>();
-    for (String each : list.split(",")) {
-      found.put(Integer.parseInt(each.split("=")[0]), each.split("=")[1]);
+    for (String each : list.split("[, ]")) {
+      found.put(found.size() + 1, each);
     }
     return found;
   }
@@ -100,35 +103,33 @@ public final class Failover {
     return String.join(",", servers.values());
   }
 
-  private String measure(String system, String fault) throws Exception {
+  private String measure(String fault) throws Exception {
     try (Admin admin = Admin.create(config(allServers()));
         KafkaProducer<String, String> producer =
             new KafkaProducer<>(
                 config(allServers()), new StringSerializer(), new StringSerializer())) {
       awaitBrokers(admin);
-      admin.createTopics(List.of(new NewTopic(topic, 1, (short) 3))).all().get();
+      int controller = controller(admin);
+      List<Integer> replicas = new ArrayList<>(servers.keySet());
+      // The first replica leads. The controller comes last, unless it is to be struck.
+      Collections.rotate(replicas, (fault.endsWith("controller") ? 1 : 0) - controller);
+      admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)))).all().get();
       awaitInSync(admin);
       long began = System.nanoTime();
       int sent = send(producer, 0, BEFORE, began);
-      TopicPartitionInfo partition = describe(admin);
-      int leader = partition.leader().id();
-      int controller = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
-      int victim =
-          fault.endsWith("leader")
-              ? leader
-              : partition.replicas().stream()
-                  .map(each -> each.id())
-                  .filter(id -> id != leader)
-                  .findFirst()
-                  .orElseThrow();
+      if (describe(admin).leader().id() != replicas.get(0) || controller(admin) != controller) {
+        throw new IllegalStateException("The leader or the controller changed before the fault");
+      }
+      int victim = replicas.get(fault.endsWith("follower") ? 1 : 0);
       long struck = System.nanoTime();
       strike(fault, victim);
       ExecutorService fresh = Executors.newCachedThreadPool(Failover::daemon);
       Thread maker = daemon(() -> makeFresh(fresh, victim));
-      if (fault.matches("(stop|cut)-leader")) {
+      boolean hangs = fault.matches("(stop|cut)-leader");
+      if (hangs) {
         maker.start();
       }
-      while (!isOver(struck)) {
+      while (freshAck.get() == 0 && !isOver(struck)) {
         sent = send(producer, sent, sent + 1, began);
       }
       final long watchedUntil = System.nanoTime();
@@ -138,17 +139,21 @@ public final class Failover {
       if (!fault.matches("(kill|term)-.*")) {
         awaitInSync(admin);
       }
-      return "{\"system\":\"%s\",\"fault\":\"%s\",\"gap_ms\":%.1f,\"before_ms\":%.1f,\"fresh_ms\":%s,"
-              .formatted(
-                  system,
-                  fault,
-                  longestGap(struck - SECOND, watchedUntil),
-                  longestGap(began + SECOND, struck),
-                  freshAck.get() == 0 ? "null" : "%.1f".formatted((freshAck.get() - struck) / 1e6))
-          + "\"sent\":%d,\"acked\":%d,\"refused\":%d,\"lost\":%d,\"victim\":%d,\"controller\":%b}"
-              .formatted(
-                  sent, acknowledged.size(), refused.get(), lost(), victim, victim == controller);
+      if (hangs && freshAck.get() == 0) {
+        throw new IllegalStateException("No new producer has written");
+      }
+      return "\"%s\":%.1f,\"refused\":%d,\"lost\":%d,\"victim\":%d"
+          .formatted(
+              hangs ? "fresh_ms" : "gap_ms",
+              hangs ? (freshAck.get() - struck) / 1e6 : longestGap(struck - SECOND, watchedUntil),
+              refused.get(),
+              lost(),
+              victim);
     }
+  }
+
+  private static int controller(Admin admin) throws Exception {
+    return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
   }
 
   private static Thread daemon(Runnable work) {
@@ -232,7 +237,7 @@ public final class Failover {
 
   private void strike(String fault, int victim) throws Exception {
     switch (fault) {
-      case "kill-leader" -> run("kill", "-KILL", pids.get(victim));
+      case "kill-leader", "kill-controller" -> run("kill", "-KILL", pids.get(victim));
       case "term-leader" -> run("kill", "-TERM", pids.get(victim));
       case "stop-leader", "stop-follower" -> run("kill", "-STOP", pids.get(victim));
       case "cut-leader", "cut-follower" -> run("ip", "link", "set", bridge + victim, "nomaster");

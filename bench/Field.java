@@ -103,10 +103,17 @@ final class Field {
   }
 
   private static List<Node> leaders(Admin admin, String topic) throws Exception {
-    return admin.describeTopics(List.of(topic)).topicNameValues().get(topic).get().partitions()
-        .stream()
-        .map(TopicPartitionInfo::leader)
-        .toList();
+    try {
+      return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions()
+          .stream()
+          .map(TopicPartitionInfo::leader)
+          .toList();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RetriableException) {
+        return List.of(); // The broker that was asked has not heard of the topic yet.
+      }
+      throw e;
+    }
   }
 
   String topic(int partition) {

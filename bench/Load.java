@@ -34,7 +34,7 @@ public final class Load {
   public static void main(String[] args) throws Exception {
     String server = args[1];
     switch (args[0]) {
-      case "first" -> first(server, args.length > 2 ? Long.parseLong(args[2]) : 0);
+      case "first" -> first(server, Long.parseLong(args[2]));
       case "topics" -> topics(server, args[2].split(","), number(args[3]), args);
       case "latency" ->
           latency(server, args[2], number(args[3]), number(args[4]), number(args[5]), args[6]);
@@ -63,7 +63,7 @@ public final class Load {
     return config;
   }
 
-  private static KafkaProducer<byte[], byte[]> producer(String server, Object... more) {
+  static KafkaProducer<byte[], byte[]> producer(String server, Object... more) {
     return new KafkaProducer<>(
         config(server, more), new ByteArraySerializer(), new ByteArraySerializer());
   }
@@ -83,13 +83,10 @@ public final class Load {
   }
 
   /** Until the port answers, and until a new topic has acknowledged a record with acks=all. */
-  private static void first(String server, long launchedAtEpochNanos) throws Exception {
-    long sinceLaunch =
-        launchedAtEpochNanos == 0
-            ? 0
-            : System.currentTimeMillis() - launchedAtEpochNanos / 1_000_000;
-    long start = System.nanoTime() - sinceLaunch * 1_000_000;
-    String[] parts = server.split(":");
+  private static void first(String server, long launchedAtEpochMs) throws Exception {
+    long start = System.nanoTime() - (System.currentTimeMillis() - launchedAtEpochMs) * 1_000_000;
+    String[] nodes = server.split(",");
+    String[] parts = nodes[0].split(":");
     while (true) {
       try (Socket socket = new Socket()) {
         socket.connect(new InetSocketAddress(parts[0], number(parts[1])), 100);
@@ -101,6 +98,10 @@ public final class Load {
     double port = msSince(start);
     try (Admin admin = Admin.create(config(server));
         KafkaProducer<byte[], byte[]> producer = producer(server, "acks", "all", "linger.ms", 0)) {
+      // Or the nodes that are up first would lead more partitions than the others.
+      while (nodes.length > 1 && admin.describeCluster().nodes().get().size() < nodes.length) {
+        Thread.sleep(20);
+      }
       String topic = "first-" + start;
       createUntilDone(admin, topic, 1);
       producer.send(new ProducerRecord<>(topic, new byte[100])).get();

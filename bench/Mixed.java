@@ -121,11 +121,10 @@ public final class Mixed {
     acknowledged.end();
     consumed.end();
     System.out.printf(
-        "{\"system\":\"%s\",\"row\":\"%smixed, %,d connections, %,d partitions\","
+        "{\"system\":\"%s\",\"row\":\"mixed, %,d connections, %,d partitions\","
             + "\"seconds\":%.0f,\"written_per_s\":%.0f,\"read_per_s\":%.0f%s%s,\"cpu_s_per_gb\":%.4g,"
             + "\"rss_start_mib\":%d,\"rss_middle_mib\":%d,\"rss_end_mib\":%d}%n",
         system,
-        wire.brokers() > 1 ? "three nodes, " : "",
         2 * pairs,
         partitions,
         took,

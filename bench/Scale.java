@@ -2,7 +2,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,7 +31,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
  * Gives fresh brokers many of one thing, and prints the time that they take, their CPU time, and
  * how much more of their heaps is in use afterwards.
  *
- * <pre>Scale SYSTEM SERVERS "PIDS" members|ids|groups|names|partitions COUNT</pre>
+ * <pre>Scale SYSTEM SERVERS "PIDS" members|ids|groups|names|connections|partitions COUNT ROW</pre>
  */
 public final class Scale {
   private static final String TOPIC = "scale";
@@ -59,7 +58,7 @@ public final class Scale {
       NewTopic topic = new NewTopic(TOPIC, part.equals("members") ? count : 1, (short) 1);
       admin.createTopics(List.of(topic)).all().get();
     }
-    if (!part.equals("partitions")) {
+    if (!part.equals("partitions") && !part.equals("connections")) {
       scale.openCoordinators();
     }
     double heapBefore = scale.heapMiB();
@@ -70,6 +69,7 @@ public final class Scale {
       case "ids" -> scale.each(count, i -> transactionalId("id-" + i));
       case "groups" -> scale.each(count, i -> commit("group-" + i));
       case "names" -> scale.names(count);
+      case "connections" -> scale.connections(count);
       case "partitions" -> partitions(servers, count);
       default -> throw new IllegalArgumentException(part);
     }
@@ -77,10 +77,11 @@ public final class Scale {
     double cpu = scale.cpuSeconds() - cpuBefore;
     System.out.printf(
         Locale.ROOT,
-        "{\"system\":\"%s\",\"row\":\"%d %s\",\"s\":%.1f,\"cpu_s\":%.1f,\"heap_mib\":%.1f}%n",
+        "{\"system\":\"%s\",\"row\":\"scale: %s\",\"x\":%d,\"s\":%.2f,\"cpu_s\":%.2f,"
+            + "\"heap_mib\":%.1f}%n",
         args[0],
+        args[5],
         count,
-        part,
         seconds,
         cpu,
         (scale.heapMiB() - heapBefore) / scale.pids.length);
@@ -156,6 +157,17 @@ public final class Scale {
             sendFrom(peer, next + CONNECTIONS, count, asks, done);
           });
     }
+  }
+
+  /** Each connection opens, fetches once without a session, and stays. */
+  private void connections(int count) throws Exception {
+    Ask fetch = fetchSession("");
+    ((FetchRequestData) fetch.body()).setSessionEpoch(-1);
+    CountDownLatch done = new CountDownLatch(count);
+    for (int i = 0; i < count; i++) {
+      insist(wire.connect(), fetch, answer -> done.countDown());
+    }
+    await(done);
   }
 
   /** Each client has a connection, a group, a transactional id and a fetch session. */
@@ -289,10 +301,7 @@ public final class Scale {
     return bytes / (1 << 20);
   }
 
-  private double cpuSeconds() {
-    return Arrays.stream(pids)
-        .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow().info().totalCpuDuration())
-        .mapToDouble(time -> time.orElseThrow().toMillis() / 1e3)
-        .sum();
+  private double cpuSeconds() throws IOException {
+    return new Broker(String.join(" ", pids)).cpu();
   }
 }

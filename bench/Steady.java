@@ -24,11 +24,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * brokers: {@code Steady SYSTEM SERVERS PIDS LOAD...} prints a line of JSON for each measured load.
  *
  * <pre>
- *   warm:SECONDS                      produce in default batches, half as long in large, unmeasured
+ *   warm:SECONDS                      produce in default batches, a quarter as long in large, unmeasured
  *   produce:BYTES:ACKS:BATCHING:SECONDS   as fast as it goes; BATCHING is default or large; the
  *                                     topic of the one before is deleted
  *   latency:LINGER:SECONDS            5,000 records of 1 KiB a second, acks=all
- *   consume:BYTES:RECORDS             what was produced, from its begin
+ *   consume:BYTES                     what was produced, from its begin to its end
  * </pre>
  *
  * Rates and the brokers' CPU time are taken over the same window, after a second of the same load.
@@ -40,14 +40,12 @@ public final class Steady {
   private final String system;
   private final String servers;
   private final Broker brokers;
-  private final int nodes;
   private final Map<Integer, String> topics = new HashMap<>();
 
   private Steady(String system, String servers, String pids) {
     this.system = system;
     this.servers = servers;
     this.brokers = new Broker(pids);
-    this.nodes = servers.split(",").length;
   }
 
   public static void main(String[] args) throws Exception {
@@ -63,14 +61,14 @@ public final class Steady {
     switch (load[0]) {
       case "warm" -> {
         produce(100, "all", "default", number(load[1]), false);
-        produce(1024, "all", "large", number(load[1]) / 2, false);
+        produce(1024, "all", "large", number(load[1]) / 4, false);
       }
       case "produce" -> {
         renew(number(load[1]));
         produce(number(load[1]), load[2], load[3], number(load[4]), true);
       }
       case "latency" -> latency(load[1], number(load[2]));
-      case "consume" -> consume(number(load[1]), number(load[2]));
+      case "consume" -> consume(number(load[1]));
       default -> throw new IllegalArgumentException(load[0]);
     }
   }
@@ -89,10 +87,6 @@ public final class Steady {
 
   private void createTopics() throws Exception {
     try (Admin admin = Admin.create(config())) {
-      // Or those that are up first lead more partitions than the others.
-      while (admin.describeCluster().nodes().get().size() < nodes) {
-        Thread.sleep(100);
-      }
       for (int bytes : new int[] {100, 1024}) {
         create(admin, bytes);
       }
@@ -125,8 +119,7 @@ public final class Steady {
   }
 
   private void row(String name, String figures) {
-    System.out.printf(
-        "{\"system\":\"%s\",\"row\":\"three nodes: %s\",%s}%n", system, name, figures);
+    System.out.printf("{\"system\":\"%s\",\"row\":\"%s\",%s}%n", system, name, figures);
   }
 
   private void produce(int bytes, String acks, String batching, int seconds, boolean measured)
@@ -223,7 +216,7 @@ public final class Steady {
             cpu));
   }
 
-  private void consume(int bytes, int records) throws IOException {
+  private void consume(int bytes) throws IOException {
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(config(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       List<TopicPartition> partitions = new ArrayList<>();
@@ -233,13 +226,12 @@ public final class Steady {
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
       partitions.forEach(consumer::position);
+      long records = consumer.endOffsets(partitions).values().stream().mapToLong(n -> n).sum();
       double cpuBefore = brokers.cpu();
       long begun = System.nanoTime();
       long got = 0;
-      int last = 1;
-      while (got < records && last > 0) {
-        last = consumer.poll(Duration.ofSeconds(2)).count();
-        got += last;
+      while (got < records) {
+        got += consumer.poll(Duration.ofSeconds(2)).count();
       }
       row(
           "consume " + bytes + " B",

@@ -1,6 +1,8 @@
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
@@ -8,12 +10,14 @@ import java.util.function.LongConsumer;
 /**
  * What a record costs the broker as one thing grows and all else stays the same.
  *
- * <pre>Sweep SYSTEM SERVER PID KIND WARM-SECONDS SECONDS VALUE...</pre>
+ * <pre>Sweep SYSTEM SERVERS PIDS KIND WARM-SECONDS SECONDS VALUE...</pre>
  *
  * <p>KIND is {@code partitions} (batches of 100 records as fast as they go), {@code batch} (the
  * same to 6 partitions, with so many records in a batch), {@code connections} (4,000 batches of 10
- * records a second over them all) or {@code groups} (500 commits and 500 heartbeats a second over
- * them all). Prints a row of JSON for each value.
+ * records a second over them all), {@code groups} (500 commits and 500 heartbeats a second over
+ * them all) or {@code readers} (each fetches batches of 100 records from 6 partitions in the page
+ * cache, as fast as they come). Only the first two work with several servers. Prints a row of JSON
+ * for each value.
  */
 public final class Sweep {
   private static final int BYTES = 100;
@@ -22,6 +26,7 @@ public final class Sweep {
   private static final int UNDER_WAY = 5;
   private static final int BATCHES_A_SECOND = 4000;
   private static final int CALLS_A_SECOND = 1000;
+  private static final int BATCHES_TO_READ = 2000;
 
   private final String system;
   private final String server;
@@ -54,11 +59,11 @@ public final class Sweep {
   private void point(String name, int value, double seconds, boolean measured) throws Exception {
     done.set(0);
     failures.set(0);
-    int connections = kind.equals("connections") || kind.equals("groups") ? value : PEERS;
+    int connections = kind.equals("partitions") || kind.equals("batch") ? PEERS : value;
     try (Wire wire = new Wire(server)) {
       List<Wire.Peer> peers = new ArrayList<>();
-      for (int i = 0; i < connections; i++) {
-        peers.add(wire.connect());
+      for (int i = 0; i < connections * wire.brokers(); i++) {
+        peers.add(wire.connect(i % wire.brokers()));
       }
       wire.start();
       Run run =
@@ -67,6 +72,7 @@ public final class Sweep {
             case "batch" -> flood(wire, peers, new Field(server, name, FEW), value);
             case "connections" -> steady(wire, peers, new Field(server, name, FEW));
             case "groups" -> groups(wire, peers, name);
+            case "readers" -> readers(wire, peers, new Field(server, name, FEW));
             default -> throw new IllegalArgumentException(kind);
           };
       sending = true;
@@ -131,35 +137,59 @@ public final class Sweep {
   /** The same number of requests under way at any time, each connection going round its share. */
   private Run flood(Wire wire, List<Wire.Peer> peers, Field field, int records) throws Exception {
     Field.Writer writer = field.writer(records, BYTES);
-    writer.fill(wire, peers);
+    int brokers = wire.brokers();
+    int[] leaders = field.spread(server, brokers);
+    writer.fill(wire, partition -> peers.get(partition % PEERS * brokers + leaders[partition]));
     LongConsumer counted = counted();
     return new Run("record", records) {
       @Override
       void send() {
-        for (int i = 0; i < peers.size(); i++) {
-          for (int k = 0; k < UNDER_WAY; k++) {
-            next(peers.get(i), i + k * peers.size());
-          }
+        for (int number = 0; number < UNDER_WAY * PEERS; number++) {
+          next(number);
         }
         while (sending) {
           LockSupport.parkNanos(1_000_000);
         }
       }
 
-      private void next(Wire.Peer peer, int number) {
+      private void next(int number) {
+        int partition = number % field.partitions();
         try {
           writer.send(
-              peer,
-              number % field.partitions(),
+              peers.get(number % PEERS * brokers + leaders[partition]),
+              partition,
               nanos -> {
                 counted.accept(nanos);
                 if (sending) {
-                  next(peer, number + UNDER_WAY * peers.size());
+                  next(number + UNDER_WAY * PEERS);
                 }
               });
         } catch (IOException e) {
           throw new IllegalStateException(e);
         }
+      }
+    };
+  }
+
+  /** Each connection reads all partitions, again and again. */
+  private Run readers(Wire wire, List<Wire.Peer> peers, Field field) throws Exception {
+    int records = 100;
+    Field.Writer writer = field.writer(records, BYTES);
+    for (int i = 0; i < BATCHES_TO_READ; i++) {
+      writer.fill(wire, peers);
+    }
+    Map<Integer, Long> beginnings = new HashMap<>();
+    for (int partition = 0; partition < FEW; partition++) {
+      beginnings.put(partition, 0L);
+    }
+    for (Wire.Peer peer : peers) {
+      new Fetches(field, peer, 500, beginnings, (partition, first, last) -> done.incrementAndGet())
+          .startInCircles(BATCHES_TO_READ * records);
+    }
+    return new Run("record", records) {
+      @Override
+      void send() {
+        // Each answer brings about the next request.
       }
     };
   }

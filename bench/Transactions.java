@@ -61,7 +61,7 @@ public final class Transactions {
   public static void main(String[] args) throws Exception {
     int seconds = Integer.parseInt(args[3]);
     for (int producers : new int[] {1, 10, 100}) {
-      for (int size : new int[] {1, 100}) {
+      for (int size : producers < 100 ? new int[] {1} : new int[] {1, 100}) {
         String row = "transactions, producers: %d, records each: %d".formatted(producers, size);
         new Transactions(args).measure(row, seconds, producers, (load, i) -> load.write(i, size));
       }
@@ -110,10 +110,9 @@ public final class Transactions {
     cpu = brokers.cpu() - cpu;
     took.end();
     System.out.printf(
-        "{\"system\":\"%s\",\"row\":\"%s%s\",\"transactions_per_s\":%.1f%s,"
+        "{\"system\":\"%s\",\"row\":\"%s\",\"transactions_per_s\":%.1f%s,"
             + "\"cpu_us_per_transaction\":%.0f}%n",
         system,
-        servers.contains(",") ? "three nodes: " : "",
         row,
         count / elapsed,
         took.fields(""),

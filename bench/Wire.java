@@ -210,7 +210,8 @@ final class Wire implements AutoCloseable {
         }
         int wanted = in.remaining() >= 4 ? 4 + in.getInt(in.position()) : 0;
         if (wanted > in.capacity()) {
-          in = ByteBuffer.allocate(wanted).put(in);
+          // Outside the heap, large answers are not copied again. The next may be a little larger.
+          in = ByteBuffer.allocateDirect(wanted + wanted / 8).put(in);
         } else {
           in.compact();
         }

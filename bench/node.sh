@@ -1,17 +1,20 @@
-# Sourced by the scripts that measure one node of each system: how to start, watch and stop them.
+# Sourced by the scripts that measure: how to start, watch and stop one node of each system, or three.
 # shellcheck shell=bash
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 home=$(cd "$here/.." && pwd)
 work=${BENCH_DIR:-/tmp/milena-bench}
+out=$work/$(basename "$0" .sh)-$(date +%Y%m%d-%H%M%S).jsonl
 kafka_version=$(sed -n 's|.*<kafka.version>\(.*\)<.*|\1|p' "$here/kafka/pom.xml")
 libs=${KAFKA_LIBS:-$work/kafka-$kafka_version}
+profiler_version=4.6
+profiler=$work/libasyncProfiler.so
 heap=${HEAP:-1g}
+nodes=${NODES:-1}
+rounds=${ROUNDS:-3}
 declare -A port=([milena]=${MILENA_PORT:-29092} [kafka]=${KAFKA_PORT:-29192} [nothing]=${NOTHING_PORT:-29292})
-declare -A pid=([milena]=${MILENA_PID:-} [kafka]=${KAFKA_PID:-} [nothing]=)
-declare -A given=([milena]=${MILENA_PID:-} [kafka]=${KAFKA_PID:-} [nothing]=)
+# The process of each SYSTEM-NODE, and all processes of each SYSTEM with blanks between them.
+declare -A process=() pid=([milena]="" [kafka]="" [nothing]="")
 mkdir -p "$work"
-# shellcheck source=bench/pages.sh
-. "$here/pages.sh"
 
 # What is measured, and with what.
 
@@ -21,121 +24,230 @@ prepare() {
     mvn -q -B -f "$here/kafka/pom.xml" dependency:copy-dependencies \
       -DincludeScope=runtime -DoutputDirectory="$libs"
   fi
-  if [ -f "$home/pom.xml" ] && [ ! -f "$home/target/milena.jar" ]; then
+  if [ ! -f "$home/target/milena.jar" ]; then
     echo "Building Milena ..."
     mvn -q -B -f "$home/pom.xml" -DskipTests package
   fi
-  mkdir -p "$work/classes"
-  javac -cp "$libs/*" -d "$work/classes" "$here"/*.java
+  if ! cat "$here"/*.java | cmp -s - "$work/classes/sources"; then
+    javac -proc:none -cp "$libs/*" -d "$work/classes" "$here"/*.java
+    cat "$here"/*.java >"$work/classes/sources"
+  fi
+  [ -z "${PROFILE:-}" ] || [ -f "$profiler" ] || fetch_profiler
+  make_archive
 }
 
-client() { # CLASS ARGS...: a JVM of the client's side
-  timeout -k 5 "${LIMIT:-300}" java -Xmx512m -Dlog4j2.configurationFile="$here/kafka/log4j2.properties" \
-    -cp "$work/classes:$libs/*" "$@" 2>>"$work/clients.log"
+fetch_profiler() {
+  local platform=linux-x64
+  [ "$(uname -m)" != aarch64 ] || platform=linux-arm64
+  mvn -q -B -f "$here/kafka/pom.xml" dependency:copy \
+    -Dartifact=tools.profiler:async-profiler:$profiler_version -DoutputDirectory="$work"
+  (cd "$work" && jar xf async-profiler-$profiler_version.jar $platform && mv $platform/*.so "$profiler")
 }
-tool() { local class=$1; shift; client "org.apache.kafka.tools.$class" "$@"; }
+
+# The first node of a build makes the class-data archive. No measured node should do that, or lack it.
+make_archive() {
+  local nodes=1 REPLICAS=1 sum
+  sum=$(cksum <"$home/target/milena.jar")
+  for _ in $(seq 300); do
+    if compgen -G "$home/target/milena-*-${sum%% *}.jsa" >/dev/null; then
+      drop milena
+      return
+    fi
+    up milena
+    sleep 0.5
+  done
+  fail "Milena has made no class-data archive, see $work/milena-1.log"
+}
+
+fail() { echo "$1" >&2 && exit 1; }
+
+client() { # CLASS ARGS...: a JVM of the client's side
+  timeout --foreground -k 5 "${LIMIT:-300}" java -Xmx512m -Dlog4j2.configurationFile="$here/kafka/log4j2.properties" \
+    -cp "$work/classes:$libs/*" "$@" 2>>"$work/clients.log" || {
+    echo "$1 has failed, see $work/clients.log" >&2
+    return 1
+  }
+}
+tool() { client "org.apache.kafka.tools.$1" "${@:2}"; }
 load() { client Load "$@"; }
-address() { echo "127.0.0.1:${port[$1]}"; }
+topics() { load topics "$(address "$1")" "${@:2}"; } # SYSTEM NAMES PARTITIONS [SETTING=VALUE]
+
+# A virtual machine may have given each free page back to its host, and then the first write to it
+# costs up to ten times the write itself. A broker that has run for a day has no free pages.
+fill_cache() {
+  local kib file
+  kib=$(awk '/^MemFree/ {print $2 - 1048576}' /proc/meminfo)
+  [[ ${FILL_CACHE:-1} = 1 && $kib -gt 262144 ]] || return 0
+  file=$(mktemp "$work/cached.XXXXXX")
+  truncate -s "${kib}K" "$file"
+  cat "$file" >/dev/null
+}
 
 # Figures.
 
-cpu() { awk -v hz="$(getconf CLK_TCK)" '{sub(/.*\) /, ""); print ($12 + $13) / hz}' "/proc/${pid[$1]}/stat"; }
-calc() { awk "BEGIN {printf \"%.4g\", $1}"; }
-record() { # SYSTEM ROW FIELDS: into the file $out
-  [ -z "${WARMING:-}" ] || return 0
-  echo "{\"system\":\"$1\",\"row\":\"$2\",$3}" | tee -a "$out"
+total() { # SYSTEM FILE PROGRAM: what awk adds up in "sum" over this file of each process
+  local p
+  for p in ${pid[$1]}; do cat "/proc/$p/$2"; done | awk -v hz="$(getconf CLK_TCK)" "$3 END {print sum}"
 }
-# SYSTEM NAMES PARTITIONS [SETTING=VALUE]
-topics() { load topics "$(address "$1")" "${@:2}"; }
+cpu() { total "$1" stat "{sub(/.*\) /, \"\"); sum += (\$12 + \$13) / hz}"; }
+rss() { total "$1" status "/^VmRSS/ {sum += int(\$2 / 1024)}"; }
+calc() { awk "BEGIN {printf \"%.4g\", $1}"; }
+now() { date +%s%3N; }
 
-# The systems in turn, the first one of them changing from round to round.
-both() { # ROUND FUNCTION ARGS...
-  local order="milena kafka"
-  [ $(($1 % 2)) = 0 ] || order="kafka milena"
+keep() { # adds the lines of JSON that it reads to the results
+  local prefix="" line
+  [ "$nodes" = 1 ] || prefix="three nodes: "
+  while read -r line; do
+    [ -n "${WARMING:-}" ] || echo "${line/\"row\":\"/\"at\":\"$(date +%H%M%S)\",\"row\":\"$prefix}" | tee -a "$out"
+  done
+}
+record() { # SYSTEM ROW FIELDS
+  [[ $3 = \"* ]] || fail "$1 has no result for: $2"
+  echo "{\"system\":\"$1\",\"row\":\"$2\",$3}" | keep
+}
+measure() { client "$2" "$1" "$(address "$1")" "${pid[$1]}" "${@:3}" | keep; } # SYSTEM CLASS ARGS...
+report() { "$here/report.py" "$out"; }
+
+both() { # ROUND FUNCTION ARGS...: for each system in turn, the first one changing from round to round
+  local order=${SYSTEMS:-kafka milena} system
+  [ $(($1 % 2)) = 1 ] || order=$(tr ' ' '\n' <<<"$order" | tac)
   for system in $order; do "$2" "$system" "${@:3}"; done
 }
+repeat() { # FUNCTION ARGS...: the same in each round
+  local round
+  for round in $(seq "$rounds"); do both "$round" "$@"; done
+}
 
-# Brokers.
+# Brokers. A script may replace the first three functions.
 
-# SYSTEM: more of its settings, one a line, which replace those of the same name
-more() { :; }
+more() { :; }              # SYSTEM: more of its settings, one a line, which replace those of the same name
+host() { echo 127.0.0.1; } # NODE
+run_as() { exec "${@:2}"; } # NODE COMMAND...
 
-wipe() { rm -rf "$work/data-$1"; mkdir -p "$work/data-$1"; [ "$1" != kafka ] || format; }
+endpoint() { echo "$(host "$2"):$((port[$1] + 10 * ($2 - 1) + ${3:-0}))"; } # SYSTEM NODE [1 for the controller's]
+address() { # SYSTEM
+  local node
+  for node in $(seq "$nodes"); do endpoint "$1" "$node"; done | paste -sd,
+}
 
-format() {
-  local controller=$((port[kafka] + 1))
-  cat >"$work/kafka.properties" <<P
+settings() { # SYSTEM NODE
+  local node replicas=${REPLICAS:-$nodes}
+  cat <<P
 process.roles=broker,controller
-node.id=1
-controller.quorum.voters=1@127.0.0.1:$controller
-listeners=PLAINTEXT://$(address kafka),CONTROLLER://127.0.0.1:$controller
+node.id=$2
+controller.quorum.voters=$(for node in $(seq "$nodes"); do echo "$node@$(endpoint "$1" "$node" 1)"; done | paste -sd,)
+listeners=PLAINTEXT://$(endpoint "$1" "$2"),CONTROLLER://$(endpoint "$1" "$2" 1)
 controller.listener.names=CONTROLLER
-log.dirs=$work/data-kafka
+log.dirs=$work/data-$1/$2
 group.initial.rebalance.delay.ms=0
-offsets.topic.replication.factor=1
-transaction.state.log.replication.factor=1
-transaction.state.log.min.isr=1
-share.coordinator.state.topic.replication.factor=1
-share.coordinator.state.topic.min.isr=1
+default.replication.factor=$replicas
+min.insync.replicas=$((replicas > 1 ? 2 : 1))
+offsets.topic.replication.factor=$nodes
+transaction.state.log.replication.factor=$nodes
+transaction.state.log.min.isr=$((nodes / 2 + 1))
+share.coordinator.state.topic.replication.factor=$nodes
+share.coordinator.state.topic.min.isr=$((nodes / 2 + 1))
 P
-  more kafka >>"$work/kafka.properties"
-  client kafka.tools.StorageTool format -t NKHvVs2SRnW7cJ8rmpVDdA -c "$work/kafka.properties" >/dev/null
+  more "$1"
 }
 
-launch() { # SYSTEM
-  if [ "$1" = milena ]; then
-    local controller=$((port[milena] + 1)) line sets=()
-    while IFS= read -r line; do sets+=(--set "$line"); done < <(more milena)
-    MILENA_HEAP=$heap nohup "$home/bin/milena" start --config "$home/config/server.properties" \
-      --set node.id=1 --set process.roles=broker,controller \
-      --set "listeners=PLAINTEXT://$(address milena),CONTROLLER://127.0.0.1:$controller" \
-      --set controller.listener.names=CONTROLLER \
-      --set "controller.quorum.voters=1@127.0.0.1:$controller" \
-      --set "log.dirs=$work/data-milena" --set offsets.topic.replication.factor=1 \
-      --set group.initial.rebalance.delay.ms=0 "${sets[@]}" \
-      >>"$work/milena.log" 2>&1 </dev/null &
-  elif [ "$1" = nothing ]; then
-    nohup java -Xmx256m -XX:+UseSerialGC -cp "$work/classes:$libs/*" Nothing "${port[nothing]}" \
-      >>"$work/nothing.log" 2>&1 </dev/null &
-  else
-    # As bin/kafka-server-start.sh runs it.
-    nohup java "-Xmx$heap" "-Xms$heap" -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 \
-      -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -Djava.awt.headless=true \
-      -Dlog4j2.configurationFile="$here/kafka/log4j2.properties" -cp "$libs/*" \
-      kafka.Kafka "$work/kafka.properties" >>"$work/kafka.log" 2>&1 </dev/null &
-  fi
-  pid[$1]=$!
+wipe() { # SYSTEM: gives its nodes their settings and empty directories
+  local node config formatted
+  rm -rf "$work/data-$1"
+  mkdir -p "$work/data-$1"
+  for node in $(seq "$nodes"); do
+    config=$work/$1-$node.properties
+    settings "$1" "$node" | tac | awk -F= '!seen[$1]++' >"$config"
+    [ "$1" = kafka ] || continue
+    # A copy is faster than the JVM that formats.
+    formatted=$work/formatted-$kafka_version-$(grep -E '^(node.id|min.insync)' "$config" | paste -sd-)
+    if [ -d "$formatted" ]; then
+      cp -r "$formatted" "$work/data-kafka/$node"
+    else
+      client kafka.tools.StorageTool format -t NKHvVs2SRnW7cJ8rmpVDdA -c "$config" >/dev/null
+      cp -r "$work/data-kafka/$node" "$formatted"
+    fi
+  done
 }
 
-halt() { # SYSTEM
-  local p=${pid[$1]}
-  [ -n "$p" ] && [ "$p" != "${given[$1]}" ] || return 0
-  kill "$p" 2>/dev/null || true
-  for _ in $(seq 300); do kill -0 "$p" 2>/dev/null || break; sleep 0.1; done
-  kill -9 "$p" 2>/dev/null || true
-  wait "$p" 2>/dev/null || true
+launch() { # SYSTEM NODE...
+  local node config command options
+  for node in "${@:2}"; do
+    config=$work/$1-$node.properties options=${MILENA_OPTS:-}
+    if [ -n "${PROFILE:-}" ]; then
+      mkdir -p "$work/flames"
+      options+=" -agentpath:$profiler=start,event=cpu,interval=2ms,loop=10s,file=$work/flames/%t-node$node.html"
+    fi
+    case $1 in
+      milena) command=(env "MILENA_HEAP=$heap" "MILENA_OPTS=$options" "$home/bin/milena" start --config "$config") ;;
+      nothing) command=(java -Xmx256m -XX:+UseSerialGC -cp "$work/classes:$libs/*" Nothing "${port[nothing]}") ;;
+      # As bin/kafka-server-start.sh runs it.
+      kafka) command=(java "-Xmx$heap" "-Xms$heap" -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20
+        -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -Djava.awt.headless=true
+        "-Dlog4j2.configurationFile=$here/kafka/log4j2.properties" -cp "$libs/*" kafka.Kafka "$config") ;;
+    esac
+    run_as "$node" "${command[@]}" >>"$work/$1-$node.log" 2>&1 </dev/null &
+    process[$1-$node]=$!
+    disown
+  done
+  pid[$1]=$(for node in $(seq "$nodes"); do echo "${process[$1-$node]}"; done | paste -sd' ')
+}
+
+stop() { # SIGNAL SYSTEM NODE...: returns when they have ended
+  local node
+  for node in "${@:3}"; do kill "-$1" "${process[$2-$node]:-}" 2>/dev/null || true; done
+  for node in "${@:3}"; do
+    while kill -0 "${process[$2-$node]:-}" 2>/dev/null; do sleep 0.05; done
+    unset "process[$2-$node]"
+  done
+}
+
+drop() { # SYSTEM: its processes and its data
+  # The profiler writes its last graph when the JVM ends in order.
+  [[ -z ${PROFILE:-} || $1 != milena ]] || stop TERM "$1" 1 2 3
+  stop KILL "$1" 1 2 3
   pid[$1]=""
-}
-trap 'halt milena; halt kafka; halt nothing; empty_cache' EXIT
-trap 'exit 1' INT TERM
-
-drop() { # SYSTEM: its process at once, and its data
-  [ "${pid[$1]}" = "${given[$1]}" ] || kill -9 "${pid[$1]}" 2>/dev/null || true
-  halt "$1" 2>/dev/null
   rm -rf "$work/data-$1"
 }
+clean_up() {
+  drop milena; drop kafka; drop nothing
+  rm -f "$work"/cached.*
+}
+trap clean_up EXIT
+trap 'exit 1' INT TERM
 
-up() { # SYSTEM
-  if [ -z "${pid[$1]}" ]; then
-    wipe "$1"
-    launch "$1"
-    # What does nothing makes no topics either; its clients wait for its port.
-    [ "$1" = nothing ] || load first "$(address "$1")" >/dev/null
-  fi
+up() { # SYSTEM: unless it runs. Leaves the figures of its start in $start.
+  [ -z "${pid[$1]}" ] || return 0
+  local all began
+  mapfile -t all < <(seq "$nodes")
+  wipe "$1"
+  began=$(now)
+  launch "$1" "${all[@]}"
+  # What does nothing makes no topics either; its clients wait for its port.
+  [ "$1" = nothing ] || start=$(load first "$(address "$1")" "$began")
 }
 
-forget() { # FILE PATTERN: takes these rows out of the results, before they are measured anew
-  [ -f "$1" ] || return 0
-  grep -v -- "$2" "$1" >"$1.new" || true
-  mv "$1.new" "$1"
+# Rows of one node and of three.
+
+started() { # SYSTEM ROW
+  drop "$1"
+  up "$1"
+  start+=",\"cpu_s\":$(cpu "$1")"
+  sleep 3
+  record "$1" "$2" "$start,\"rss_mib\":$(rss "$1")"
+}
+
+idle() { # SYSTEM ROW
+  local before seconds=${IDLE:-30}
+  sleep $((seconds / 3))
+  before=$(cpu "$1")
+  sleep "$seconds"
+  record "$1" "$2" "\"rss_mib\":$(rss "$1"),\"cpu_s_per_min\":$(calc "($(cpu "$1") - $before) * 60 / $seconds")"
+}
+
+idle_and_grow() { # SYSTEM
+  idle "$1" idle
+  record "$1" "create 1,000 partitions" "$(load create "$(address "$1")" a 1 1000)"
+  record "$1" "create 5,000 more partitions" "$(load create "$(address "$1")" b 5 1000)"
+  idle "$1" "idle with 6,000 partitions"
 }

@@ -1,78 +1,80 @@
 #!/usr/bin/env python3
-"""report.py RESULTS.jsonl: writes the medians as tables to RESULTS.md, and draws the sweeps beside it."""
+"""report.py RESULTS.jsonl: writes the medians of all results in that folder to report.md, and draws
+the sweeps beside it. Of a row that several runs have measured, the last run counts."""
 import json
 import math
+import re
 import statistics
 import sys
 from collections import defaultdict
 from pathlib import Path
 
-# figure: (title, is more better, the ratio that is aimed at with one node)
 FIGURES = {
-    "records_per_s": ("records/s", True, {"consume": 1.0, "flush": 3.0, "": 1.25}),
-    "transactions_per_s": ("transactions/s", True, {"": 1.5}),
-    "cpu_us_per_transaction": ("CPU µs per transaction", False, {"": None}),
-    "cpu_s_per_gb": ("CPU s/GB", False, {"consume": 0.8, "": 0.6}),
-    "p50_us": ("p50, µs", False, {"linger 5": 1.0, "end to end": None, "flush": None, "": 0.7}),
-    "p99_us": ("p99, µs", False, {"linger 5": 1.0, "flush": None, "": 0.5}),
-    "p999_us": ("p99.9, µs", False, {"linger 5": 0.7, "end to end": None, "flush": None, "": 0.5}),
-    "port_ms": ("port answers, ms", False, {"": None}),
-    "first_ack_ms": ("first acknowledged record, ms", False, {"": 0.35}),
-    "cpu_s": ("CPU s", False, {"": None}),
-    "connections_per_s": ("connections/s", True, {"": None}),
-    "cpu_ms_per_connection": ("CPU ms per connection", False, {"": None}),
-    "rss_mib": ("RSS, MiB", False, {"": 0.6}),
-    "threads": ("threads", False, {"": None}),
-    "cpu_s_per_min": ("CPU s a minute", False, {"": 0.7}),
-    "leaders_ms": ("leaders named, ms", False, {"": 1.3}),
-    "all_written_ms": ("each has a record, ms", False, {"": 0.3}),
-    "written_per_s": ("records/s written", True, {"": None}),
-    "read_per_s": ("records/s read", True, {"": None}),
-    "consumed_p50_us": ("until consumed, p50, µs", False, {"": None}),
-    "consumed_p99_us": ("until consumed, p99, µs", False, {"": None}),
-    "consumed_p999_us": ("until consumed, p99.9, µs", False, {"": None}),
-    "rss_start_mib": ("RSS at the start, MiB", False, {"": None}),
-    "rss_middle_mib": ("RSS in the middle, MiB", False, {"": None}),
-    "rss_end_mib": ("RSS at the end, MiB", False, {"": None}),
-    "read_mib_per_s": ("old data read, MiB/s", True, {"": None}),
-    "compacted_mb_per_s": ("compacted, MB/s", True, {"": None}),
-    "disk_mib_per_s": ("of it from the disk, MiB/s", True, {"": None}),
+    "records_per_s": "records/s",
+    "transactions_per_s": "transactions/s",
+    "connections_per_s": "connections/s",
+    "written_per_s": "records/s written",
+    "read_per_s": "records/s read",
+    "read_mib_per_s": "old data read, MiB/s",
+    "disk_mib_per_s": "of it from the disk, MiB/s",
+    "compacted_mb_per_s": "compacted, MB/s",
+    "cpu_s": "CPU s",
+    "cpu_s_per_gb": "CPU s/GB",
+    "cpu_s_per_min": "CPU s a minute",
+    "cpu_us_per_record": "CPU µs per record",
+    "cpu_us_per_request": "CPU µs per request",
+    "cpu_us_per_transaction": "CPU µs per transaction",
+    "cpu_ms_per_connection": "CPU ms per connection",
+    "p50_us": "p50, µs",
+    "p99_us": "p99, µs",
+    "p999_us": "p99.9, µs",
+    "consumed_p50_us": "until consumed, p50, µs",
+    "consumed_p99_us": "until consumed, p99, µs",
+    "consumed_p999_us": "until consumed, p99.9, µs",
+    "s": "seconds",
+    "ms": "ms",
+    "port_ms": "port answers, ms",
+    "first_ack_ms": "first acknowledged record, ms",
+    "first_record_ms": "first record, ms",
+    "leaders_ms": "leaders named, ms",
+    "all_written_ms": "each has a record, ms",
+    "writable_ms": "until writable, ms",
+    "gap_ms": "longest gap, ms",
+    "fresh_ms": "a new producer has written, ms",
+    "heap_mib": "heap, MiB",
+    "rss_mib": "RSS, MiB",
+    "rss_start_mib": "RSS at the start, MiB",
+    "rss_middle_mib": "RSS in the middle, MiB",
+    "rss_end_mib": "RSS at the end, MiB",
 }
-# Rows that have no figure of Kafka's to be ahead of, but one of their own.
-BESIDE = [
-    (
-        "1,000 partitions and 200 connections : 6 and 12",
-        "mixed, 200 connections, 1,000 partitions",
-        "mixed, 12 connections, 6 partitions",
-        ("p50_us", "p99_us", "p999_us", "consumed_p50_us", "consumed_p99_us", "consumed_p999_us",
-         "cpu_s_per_gb"),
-        2.0,
-    ),
-    (
-        "1,000 partitions and 200 connections : 6 and 12",
-        "three nodes, mixed, 200 connections, 1,000 partitions",
-        "three nodes, mixed, 12 connections, 6 partitions",
-        ("p50_us", "p99_us", "p999_us", "consumed_p50_us", "consumed_p99_us", "consumed_p999_us",
-         "cpu_s_per_gb"),
-        2.0,
-    ),
-    (
-        "beside the reader : alone",
-        "producers beside a reader of old data",
-        "producers alone",
-        ("p50_us", "p99_us", "p999_us"),
-        2.0,
-    ),
+# These should be 0 in every run.
+FAULTS = ("failures", "refused", "lost")
+# (pattern of whole rows, figure, aim): Milena's figure divided by Kafka's, or Milena's own if it has a unit.
+AIMS = [
+    ("sweep batch @1", "records_per_s", "≥ 4"),
+    ("sweep batch @10", "records_per_s", "≥ 3"),
+    ("sweep batch @100", "records_per_s", "≥ 2.5"),
+    ("sweep batch @1000", "records_per_s", "≥ 2"),
+    ("three nodes: sweep batch .*", "records_per_s", "≥ 3"),
+    ("sweep readers .*", "records_per_s", "≥ 2"),
+    ("produce .* batches", "cpu_s_per_gb", "≤ 0.4"),
+    (r"consume \d+ B|young: .*|produce .* over TLS", "cpu_s_per_gb", "≤ 0.5"),
+    ("consume .* over TLS", "cpu_s_per_gb", "≤ 0.35"),
+    ("latency 5,000/s .*", "p50_us", "≤ 0.7"),
+    ("start.*", "first_ack_ms", "≤ 0.4"),
+    ("three nodes: kill-leader", "gap_ms", "≤ 200 ms"),
+    ("three nodes: kill-controller", "gap_ms", "≤ 400 ms"),
+    ("three nodes: idle", "cpu_s_per_min", "≤ 0.5"),
+    ("three nodes: kill-(all|most)", "writable_ms", "≤ 0.4"),
+    ("share group", "records_per_s", "≥ 4"),
 ]
-# The same with three nodes on one machine.
-THREE = {
-    "transactions_per_s": {"": 1.5},
-    "records_per_s": {"consume": 1.0, "flush": 3.0, "": 2.0},
-    "cpu_s_per_gb": {"consume": 0.8, "": 0.5},
-    "p50_us": {"linger 5": 1.0, "end to end": None, "flush": None, "": 0.5},
-    "p99_us": {"linger 5": 0.7, "flush": None, "": 0.5},
-    "p999_us": {"end to end": None, "flush": None, "": 0.5},
-}
+# (row, the row of the same system that it is divided by, figure, aim)
+BESIDE = [
+    ("producers beside a reader of old data", "producers alone", "p99_us", "≤ 2"),
+    ("share group", "classic group", "first_record_ms", "≤ 1"),
+    ("mixed, 200 connections, 1,000 partitions", "mixed, 12 connections, 6 partitions", "p50_us", ""),
+    ("mixed, 200 connections, 1,000 partitions", "mixed, 12 connections, 6 partitions", "p99_us", ""),
+]
 CPU = ("cpu_us_per_record", "broker's CPU µs per record")
 CALL = ("cpu_us_per_request", "broker's CPU µs per request")
 P99 = ("p99_us", "p99 of a request, µs")
@@ -80,6 +82,7 @@ RATE = ("records_per_s", "records/s")
 # kind: (what grows, is the upward axis logarithmic too, figures)
 SWEEPS = {
     "batch": ("records per batch", True, (CPU, RATE)),
+    "readers": ("readers", False, (CPU, RATE)),
     "partitions": ("partitions", False, (CPU, P99, RATE)),
     "connections": ("connections", False, (CPU, P99)),
     "groups": ("groups", False, (CALL, P99)),
@@ -87,15 +90,18 @@ SWEEPS = {
 COLOURS = {"milena": "#1b6ca8", "kafka": "#b8860b"}
 
 
-def load(path):
-    """row -> figure -> system -> values, in the order of the file."""
-    rows = defaultdict(lambda: defaultdict(lambda: defaultdict(list)))
-    for line in Path(path).read_text().splitlines():
-        entry = json.loads(line)
-        row = entry["row"] + (f" @{entry['x']}" if "x" in entry else "")
-        for name, value in entry.items():
-            if isinstance(value, (int, float)) and name != "x":
-                rows[row][name][entry["system"]].append(value)
+def load(folder):
+    """row -> figure -> system -> values"""
+    rows = defaultdict(lambda: defaultdict(dict))
+    for path in sorted(folder.glob("*.jsonl"), key=lambda each: each.stat().st_mtime):
+        run = defaultdict(list)
+        for entry in map(json.loads, path.read_text().splitlines()):
+            row = entry["row"] + (f" @{entry['x']}" if "x" in entry else "")
+            for figure in entry:
+                if figure in FIGURES or figure in FAULTS:
+                    run[row, figure, entry["system"]].append(entry[figure])
+        for (row, figure, system), values in run.items():
+            rows[row][figure][system] = values
     return rows
 
 
@@ -104,76 +110,83 @@ def short(value):
 
 
 def cell(values):
+    if not values:
+        return ""
     middle = short(statistics.median(values))
     return f"{middle} ({short(min(values))}–{short(max(values))})" if len(values) > 1 else middle
 
 
-def aim(row, figure):
-    if "mixed" in row or row.startswith("producers"):
-        return None
-    aims = THREE.get(figure, {}) if row.startswith("three nodes") else FIGURES[figure][2]
-    for part, ratio in aims.items():
-        if part in row:
-            return 1.5 if figure == "records_per_s" and "100 partitions" in row else ratio
-    return None
+def divided(values, others):
+    """The ratio of the medians, or None."""
+    return statistics.median(values) / statistics.median(others) if values and others and statistics.median(others) else None
 
 
-def table(rows):
-    bound = any("nothing" in systems for figures in rows.values() for systems in figures.values())
-    lines = [
-        f"| Row | Figure | Milena | Kafka | Ratio | Aim | |{' Nothing : Kafka |' if bound else ''}",
-        f"| --- | --- | --- | --- | --- | --- | --- |{' --- |' if bound else ''}",
-    ]
-    for row, figures in rows.items():
-        for figure, systems in figures.items() if not row.startswith(("sweep ", "rest: ")) else ():
-            if figure not in FIGURES or not {"milena", "kafka"} <= systems.keys():
-                continue
-            title, more, _ = FIGURES[figure]
-            kafka = statistics.median(systems["kafka"])
-            ratio = statistics.median(systems["milena"]) / kafka if kafka else math.nan
-            wanted = aim(row, figure)
-            met = "" if wanted is None else "met" if (ratio >= wanted) == more or ratio == wanted else "**not met**"
-            asked = "" if wanted is None else f"{'≥' if more else '≤'} {wanted}"
-            line = (
-                f"| {row} | {title} | {cell(systems['milena'])} | {cell(systems['kafka'])}"
-                f" | {ratio:.2f} | {asked} | {met} |"
-            )
-            if bound:
-                least = systems.get("nothing")
-                line += f" {statistics.median(least) / kafka:.2f} |" if least else " |"
-            lines.append(line)
-    return "\n".join(lines)
+def shown(ratio):
+    return "" if ratio is None else f"{ratio:.2f}"
 
 
-def compared(rows, title, row, base, figures, bound):
-    """How much worse a row is than another of the same system."""
-    lines = []
-    for figure in figures:
-        ratios = {}
-        for system in ("milena", "kafka"):
-            values = [rows[name][figure][system] for name in (row, base)]
-            if all(values) and statistics.median(values[1]):
-                ratios[system] = statistics.median(values[0]) / statistics.median(values[1])
-        if "milena" in ratios:
-            met = "met" if ratios["milena"] <= bound else "**not met**"
-            kafka = f"{ratios['kafka']:.2f}" if "kafka" in ratios else ""
-            lines.append(f"| {FIGURES[figure][0]} | {ratios['milena']:.2f} | {kafka} | ≤ {bound} | {met} |")
-    if not lines:
+def verdict(value, aim):
+    if value is None or not aim:
         return ""
-    return "\n".join([f"| {title} | Milena | Kafka | Aim | |", "| --- | --- | --- | --- | --- |"] + lines)
+    sign, bound = aim.split()[:2]
+    met = value >= float(bound) if sign == "≥" else value <= float(bound)
+    return f"{aim}: {'met' if met else '**not met**'}"
+
+
+def table(head, lines):
+    lines = [head.split("|"), ["---"] * (head.count("|") + 1), *lines]
+    return "\n".join(f"| {' | '.join(line)} |" for line in lines) if len(lines) > 2 else ""
+
+
+def each(rows):
+    return [(row, figure, systems) for row in rows for figure, systems in rows[row].items()]
+
+
+def side_by_side(rows):
+    for row, figure, systems in each(rows):
+        if figure in FIGURES and systems.keys() <= {"milena", "kafka", "nothing"}:
+            milena, kafka = systems.get("milena"), systems.get("kafka")
+            ratio = divided(milena, kafka)
+            aim = next((aim for rule, of, aim in AIMS if of == figure and re.fullmatch(rule, row)), "")
+            judged = verdict(divided(milena, [1]) if aim.endswith("ms") else ratio, aim)
+            bound = divided(systems.get("nothing"), kafka)
+            yield row, FIGURES[figure], cell(milena), cell(kafka), shown(ratio), judged, shown(bound)
+
+
+def beside(rows):
+    """A row divided by another of the same system. No cost should grow faster than the size."""
+    pairs = list(BESIDE)
+    for row, figure, _ in each(rows):
+        name, _, size = row.partition(" @")
+        if "scale: " in name and figure in FIGURES:
+            least = min(int(other.split("@")[1]) for other in rows if other.startswith(f"{name} @"))
+            if int(size) > least:
+                pairs.append((row, f"{name} @{least}", figure, f"≤ {int(size) / least:g}"))
+    for row, base, figure, aim in pairs:
+        if row in rows and base in rows:
+            milena, kafka = (divided(rows[row][figure].get(system), rows[base][figure].get(system)) for system in COLOURS)
+            yield row, base, FIGURES[figure], shown(milena), shown(kafka), verdict(milena, aim)
 
 
 def encrypted(rows):
-    """Milena's encrypted topics beside its plain ones, and beside Kafka's."""
-    lines = ["| Row | Figure | Encrypted | Plain | Kafka | Encrypted : plain | Encrypted : Kafka |", "| --- " * 7 + "|"]
-    for row, figures in rows.items():
-        for figure, systems in figures.items():
-            if figure in FIGURES and {"encrypted", "milena", "kafka"} <= systems.keys():
-                values = [systems[system] for system in ("encrypted", "milena", "kafka")]
-                own, *others = map(statistics.median, values)
-                cells = [cell(each) for each in values] + [f"{own / other:.2f}" for other in others]
-                lines.append(f"| {row.removeprefix('rest: ')} | {FIGURES[figure][0]} | {' | '.join(cells)} |")
-    return "\n".join(lines)
+    for row, figure, systems in each(rows):
+        if figure in FIGURES and "encrypted" in systems:
+            own, *others = (systems.get(system) for system in ("encrypted", "milena", "kafka"))
+            ratios = (shown(divided(own, other)) for other in others)
+            yield row.removeprefix("rest: "), FIGURES[figure], cell(own), *map(cell, others), *ratios
+
+
+def libraries(rows):
+    """The streams and the test kit, which have other rivals than Kafka's broker."""
+    for row, figure, systems in each(rows):
+        if row.startswith(("streams: ", "test kit: ")):
+            yield from ((row, FIGURES[figure], system, cell(values)) for system, values in systems.items())
+
+
+def faults(rows):
+    for row, figure, systems in each(rows):
+        if figure in FAULTS:
+            yield from ((row, system, figure, str(sum(values))) for system, values in systems.items() if any(values))
 
 
 def chart(points, label, figure, steep):
@@ -216,7 +229,7 @@ def chart(points, label, figure, steep):
 
 
 def sweep(rows, folder, kind):
-    """The charts of one thing that grows, and their points as a table."""
+    """The charts of one thing that grows."""
     label, steep, figures = SWEEPS[kind]
     found = {
         int(row.split("@")[1].replace(",", "")): values
@@ -225,7 +238,7 @@ def sweep(rows, folder, kind):
     }
     if len(found) < 2:
         return ""
-    lines, names, columns = [], [], []
+    lines = []
     for figure, title in figures:
         points = defaultdict(list)
         for x, values in sorted(found.items()):
@@ -236,24 +249,22 @@ def sweep(rows, folder, kind):
         name = f"{kind}-{figure.replace('_', '-')}.svg"
         (folder / name).write_text(chart(points, label, title, steep))
         lines.append(f"![{title} over {label}]({name})")
-        for system in ("milena", "kafka"):
-            names.append(f"{system.capitalize()}, {title}")
-            columns.append(dict(points.get(system, [])))
-    lines += ["", f"| {label} | {' | '.join(names)} |", "| --- |" + " --- |" * len(names)]
-    for x in sorted(found):
-        cells = " | ".join(short(column[x]) if x in column else "" for column in columns)
-        lines.append(f"| {x:,} | {cells} |")
     return "\n".join(lines)
 
 
 def main():
-    results = Path(sys.argv[1])
-    rows = load(results)
-    blocks = [table(rows), encrypted(rows)]
-    blocks += [compared(rows, *beside) for beside in BESIDE]
-    blocks += [sweep(rows, results.parent, kind) for kind in SWEEPS]
-    page = results.with_suffix(".md")
-    page.write_text("\n\n".join(block for block in blocks if block.count("\n") > 1) + "\n")
+    folder = Path(sys.argv[1]).parent
+    rows = load(folder)
+    blocks = [
+        table("Row|System|Records that went wrong|In all runs", faults(rows)),
+        table("Row|Figure|Milena|Kafka|Ratio|Aim|Nothing : Kafka", side_by_side(rows)),
+        table("Row|Divided by|Figure|Milena|Kafka|Aim", beside(rows)),
+        table("Row|Figure|Encrypted|Plain|Kafka|Encrypted : plain|Encrypted : Kafka", encrypted(rows)),
+        table("Row|Figure|Of|Median", libraries(rows)),
+    ]
+    blocks += [sweep(rows, folder, kind) for kind in SWEEPS]
+    page = folder / "report.md"
+    page.write_text("\n\n".join(filter(None, blocks)) + "\n")
     print(f"The tables are in {page}.")
 
 

@@ -1,35 +1,59 @@
 #!/usr/bin/env bash
-# Measures one node with many members, ids, groups or long names in a small heap. See README.md.
+# Gives fresh nodes many of one thing, and a tenth of that. See README.md.
 set -euo pipefail
 HEAP=${HEAP:-512m}
+ROUNDS=${ROUNDS:-1}
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
-out=$work/scale.jsonl
 
 # Thousands connect at once, and a connection that finds the queue full waits for a second.
 more() { echo socket.listen.backlog.size=4096; }
 
-counts() { # PART: a fifth, and the whole
+crashed() { # SYSTEM MIB
+  local began fields
+  measure "$1" OldData fill "$2" || return
+  stop KILL "$1" 1
+  # The larger log doesn't fit into the page cache, so neither may be there.
+  "$here/uncache.py" "$work/data-$1" old-
+  began=$(now)
+  launch "$1" 1
+  fields=$(client Writable "$(address "$1")" old-0 "$began") || return
+  record "$1" "scale: MiB of log after a crash" "\"x\":$2,$fields,\"cpu_s\":$(cpu "$1")"
+}
+
+scale() { # SYSTEM PART COUNT: a system that fails has no row, and the others go on
+  local LIMIT=${LIMIT:-900}
+  up "$1"
+  case $2 in
+    log) crashed "$1" "$3" ;;
+    partitions) measure "$1" Scale "$2" "$3" "partitions, replicas: $REPLICAS" ;;
+    *) measure "$1" Scale "$2" "$3" "$2" ;;
+  esac || true
+  drop "$1"
+}
+
+part() { # NAME
+  local counts count nodes=1 REPLICAS=${REPLICAS:-}
   case $1 in
-    members) echo "${COUNTS:-1000 5000}" ;;
-    ids) echo "${COUNTS:-20000 100000}" ;;
-    groups) echo "${COUNTS:-2000 10000}" ;;
-    names) echo "${COUNTS:-400 2000}" ;;
-    *) echo "there is no part '$1'" >&2 && exit 1 ;;
+    members | connections) counts=(500 5000) ;;
+    ids) counts=(10000 100000) ;;
+    groups) counts=(1000 10000) ;;
+    names) counts=(200 2000) ;;
+    partitions) counts=(5000 50000) ;;
+    log) counts=(3000 30000) ;;
+    *) fail "there is no part '$1'" ;;
   esac
+  [ -z "${COUNTS:-}" ] || read -ra counts <<<"$COUNTS"
+  if [ "$1" = partitions ]; then
+    # Kafka keeps a file open for each replica.
+    local fit=$((3 * ($(ulimit -Hn) - 1000) / counts[-1]))
+    nodes=3 REPLICAS=${REPLICAS:-$((fit > 3 ? 3 : fit < 1 ? 1 : fit))}
+    [ "${counts[-1]}" -le 20000 ] || local heap=2g
+  fi
+  for count in "${counts[@]}"; do repeat scale "$1" "$count"; done
 }
 
 prepare
-[ $# -gt 0 ] || set -- members ids groups names
-for part; do
-  list=$(counts "$part")
-  for count in $list; do
-    for system in ${SYSTEMS:-kafka milena}; do
-      forget "$out" "\"system\":\"$system\",\"row\":\"$count $part\""
-      up "$system"
-      client Scale "$system" "$(address "$system")" "${pid[$system]}" "$part" "$count" |
-        tee -a "$out" || echo "$system: no result for $count $part, see $work/clients.log"
-      drop "$system"
-    done
-  done
-done
+[ $# -gt 0 ] || set -- members ids groups names connections partitions log
+for name; do part "$name"; done
+report

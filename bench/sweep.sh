@@ -3,29 +3,26 @@
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
-out=$work/sweep.jsonl
 
-values() { # PART
-  case $1 in
-    partitions) echo "${PARTITIONS:-1 10 100 1000 10000}" ;;
-    connections) echo "${CONNECTIONS:-1 10 100 500 2000}" ;;
-    groups) echo "${MEMBERS:-1 10 100 1000}" ;;
-    batch) echo "${BATCH:-1 10 100 1000}" ;;
-    *) echo "there is no part '$1'" >&2 && exit 1 ;;
-  esac
+sweep() { # SYSTEM PART VALUE...
+  up "$1"
+  fill_cache
+  LIMIT=400 measure "$1" Sweep "$2" "${WARM:-12}" "${SECONDS_EACH:-4}" "${@:3}" || true
+  drop "$1"
 }
 
 prepare
-for part in ${*:-batch connections groups partitions}; do
-  list=$(values "$part")
-  for system in ${SYSTEMS:-kafka milena}; do
-    forget "$out" "\"system\":\"$system\",\"row\":\"sweep $part\""
-    up "$system"
-    # The values are a list of words.
-    # shellcheck disable=SC2086
-    LIMIT=400 client Sweep "$system" "$(address "$system")" "${pid[$system]}" "$part" \
-      "${WARM:-12}" "${SWEEP:-4}" $list | tee -a "$out" || echo "$system: no more points of $part, see $work/clients.log"
-    drop "$system"
-  done
-  "$here/report.py" "$out"
+[ $# -gt 0 ] || set -- batch readers connections groups partitions
+for part; do
+  case $part in
+    batch) values=(1 10 100 1000) ;;
+    readers) values=(1 50) ;;
+    connections) values=(10 500 5000) ;;
+    groups) values=(10 100 1000) ;;
+    partitions) values=(1 100 1000 10000) ;;
+    *) fail "there is no part '$part'" ;;
+  esac
+  [ -z "${COUNTS:-}" ] || read -ra values <<<"$COUNTS"
+  repeat sweep "$part" "${values[@]}"
 done
+report

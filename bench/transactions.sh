@@ -3,19 +3,9 @@
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
-out=$work/transactions.jsonl
-systems=${*:-kafka milena}
 
 prepare
-for system in $systems; do
-  [ -n "${KEEP:-}" ] || forget "$out" "\"system\":\"$system\""
-  up "$system"
-done
-# In turns, since the machine's speed changes. The first round only warms the brokers.
-for round in $(seq 0 "${ROUNDS:-3}"); do
-  for system in $systems; do
-    client Transactions "$system" "$(address "$system")" "${pid[$system]}" "${SECONDS_EACH:-5}" |
-      if [ "$round" = 0 ]; then cat >/dev/null; else tee -a "$out"; fi
-  done
-done
-"$here/report.py" "$out"
+both 1 up
+WARMING=1 both 0 measure Transactions 1
+repeat measure Transactions "${SECONDS_EACH:-5}"
+report

@@ -5,7 +5,7 @@ import os
 import sys
 from pathlib import Path
 
-for log in Path(sys.argv[1]).glob(f"{sys.argv[2]}*/*.log"):
+for log in Path(sys.argv[1]).rglob(f"{sys.argv[2]}*/*.log"):
     file = os.open(log, os.O_RDONLY)
     os.fsync(file)
     os.posix_fadvise(file, 0, 0, os.POSIX_FADV_DONTNEED)
