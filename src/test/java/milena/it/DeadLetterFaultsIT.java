@@ -200,7 +200,7 @@ public class DeadLetterFaultsIT extends JUnitSuite {
     assertEquals(List.of("4=bad"), read(letters + ".new", 1));
     awaitStartOffset(5);
     ToolProcess.milena("", "groups", "describe", group, "--bootstrap", cluster.bootstrapServers())
-        .printed("4 dead letters lost");
+        .printed("lost dead letters 4");
   }
 
   @Test

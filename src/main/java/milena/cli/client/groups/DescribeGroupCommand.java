@@ -133,7 +133,7 @@ final class DescribeGroupCommand extends ClientCommand {
                 assignor.isEmpty() ? "none" : assignor,
                 listing.coordinator(),
                 lag.records(),
-                lostLetters == 0 ? "" : ", %d dead letters lost".formatted(lostLetters)),
+                lostLetters == 0 ? "" : ", lost dead letters " + lostLetters),
         partitions,
         Json.object()
             .put("group", group)
