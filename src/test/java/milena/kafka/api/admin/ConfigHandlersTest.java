@@ -60,7 +60,7 @@ public class ConfigHandlersTest extends JUnitSuite {
     for (int version = 1; version <= 4; version++) {
       Map<String, DescribeConfigsResourceResult> configs =
           entries(describe(version, Type.TOPIC, "words"));
-      assertEquals(33, configs.size());
+      assertEquals(37, configs.size());
       DescribeConfigsResourceResult retention = configs.get("retention.ms");
       assertEquals("7200000", retention.value());
       // The broker has it in hours, which kafka-topics doesn't list among a topic's settings.
