@@ -40,7 +40,8 @@ public final class Load {
           latency(server, args[2], number(args[3]), number(args[4]), number(args[5]), args[6]);
       case "turn" -> turn(server, args[2], number(args[3]), number(args[4]));
       case "flush" -> flush(server, args[2], number(args[3]), number(args[4]), number(args[5]));
-      case "create" -> create(server, args[2], number(args[3]), number(args[4]));
+      case "create" ->
+          System.out.println(create(server, args[2], number(args[3]), number(args[4])));
       default -> throw new IllegalArgumentException(args[0]);
     }
     System.exit(0);
@@ -270,7 +271,7 @@ public final class Load {
   }
 
   /** Topics of so many partitions: until all leaders are named, and until each has a record. */
-  static long create(String server, String prefix, int topics, int partitions) throws Exception {
+  static String create(String server, String prefix, int topics, int partitions) throws Exception {
     try (Admin admin = Admin.create(config(server));
         KafkaProducer<byte[], byte[]> producer =
             producer(server, "acks", "all", "delivery.timeout.ms", 400_000)) {
@@ -294,10 +295,10 @@ public final class Load {
         }
       }
       producer.flush();
-      System.out.printf(
-          "\"leaders_ms\":%.0f,\"all_written_ms\":%.0f,\"failures\":%d%n",
-          led, msSince(start), failures.get());
-      return failures.get();
+      if (failures.get() > 0) {
+        throw new IllegalStateException(failures + " partitions have taken no record");
+      }
+      return String.format("\"leaders_ms\":%.0f,\"all_written_ms\":%.0f", led, msSince(start));
     }
   }
 
