@@ -13,6 +13,7 @@ import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
 import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.BrokerSessions;
+import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.MembershipDecisions;
 import milena.metadata.decision.NodeSessions;
 import milena.metadata.decision.Proposal;
@@ -94,7 +95,16 @@ final class LivenessDecisions {
       nodes.heard(node.uid(), nowMs);
     }
     probe(image);
-    return MembershipDecisions.announce(image, node, metadataVersion, claim);
+    Proposal<Outcome> announced = MembershipDecisions.announce(image, node, metadataVersion, claim);
+    if (FeatureLevels.areOf44(image)
+        && !FeatureLevels.areOf44(image.applyAll(announced.events()))) {
+      LOG.warn(
+          "Node {} runs an earlier release, so the cluster returns to the feature levels of Kafka"
+              + " 4.3. When all nodes are upgraded, run kafka-features.sh upgrade"
+              + " --release-version 4.4",
+          node.id());
+    }
+    return announced;
   }
 
   /** Another node suspects that this run is dead. */

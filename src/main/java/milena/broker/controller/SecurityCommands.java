@@ -2,6 +2,7 @@ package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
 import java.util.List;
+import milena.common.AddressRange;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
@@ -52,6 +53,14 @@ public final class SecurityCommands {
     @Override
     public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
       return SecurityDecisions.createAcls(image, rules).map(Altered::all);
+    }
+
+    /** An earlier controller would store a range for nodes that ignore it. */
+    @Override
+    public int since() {
+      return rules.stream().anyMatch(rule -> AddressRange.isMeant(rule.entry().host()))
+          ? ReadableMetadata.WITH_KAFKA_4_4
+          : Change.super.since();
     }
   }
 

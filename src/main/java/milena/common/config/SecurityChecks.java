@@ -137,7 +137,9 @@ final class SecurityChecks {
         Stream.of("audience", "issuer")
             .filter(claim -> ofTokens(listener, OAUTH + "expected." + claim).isEmpty())
             .filter(
-                claim -> !ofTokens(listener, OAUTH + "allow.unverified." + claim).equals("true"))
+                claim ->
+                    !ofTokens(listener, OAUTH + "allow.unverified." + claim)
+                        .equalsIgnoreCase("true"))
             .toList();
     if (!unchecked.isEmpty()) {
       problems.add(

@@ -30,6 +30,7 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
       }
       if (outcome.ok()) {
         KeyDecisions.prepare(delta, change.resource(), verdict.settings());
+        FeatureLevels.prepare(delta, change.resource(), verdict.settings());
         if (delta.replaceConfig(change.resource(), verdict.settings())) {
           new PartitionSweep(elections, delta).settingsChangedSince(before);
         }

@@ -6,10 +6,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import milena.common.AddressRange;
 import milena.common.Outcome;
+import milena.common.config.GroupDefaults;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.FinalLevels;
 import milena.metadata.MetadataEvent;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -19,7 +23,9 @@ import org.apache.kafka.common.config.ConfigResource;
  * can read the metadata.
  *
  * <p>A new cluster has the newest levels. Elsewhere an operator raises them, which takes nodes that
- * all know them.
+ * all know them. The levels of Kafka 4.4 become final ({@link FinalLevels}) when they are raised or
+ * first used. Until then, a node of an earlier release lowers them, because a new cluster can't
+ * tell which releases its nodes will run.
  */
 public final class FeatureLevels {
   public static final String TRANSACTION_VERSION = "transaction.version";
@@ -159,14 +165,42 @@ public final class FeatureLevels {
     Map<String, String> stored = new HashMap<>(image.config(STORED_PROTOCOLS));
     levels.forEach((feature, level) -> stored.put(feature, level.toString()));
     MetadataDelta delta = new MetadataDelta(image);
+    if (needed >= ReadableMetadata.WITH_KAFKA_4_4) {
+      makeFinal(delta);
+    }
     delta.replaceConfig(STORED_PROTOCOLS, stored);
     return delta.propose(Outcome.SUCCESS);
   }
 
-  /**
-   * Returns to the levels of Kafka 4.3, since a node has come that knows no others. A new cluster
-   * can't tell beforehand of which releases its nodes will be.
-   */
+  /** Whether the cluster has a level that came with Kafka 4.4. */
+  public static boolean areOf44(ClusterImage image) {
+    return OF_4_3.keySet().stream().anyMatch(each -> isOf44(each, groupProtocol(image, each)));
+  }
+
+  /** Call it before a resource gets these settings. */
+  static void prepare(MetadataDelta delta, ConfigResource resource, Map<String, String> settings) {
+    if (resource.type() == ConfigResource.Type.GROUP
+        && !settings.getOrDefault(GroupDefaults.DEAD_LETTER_TOPIC, "").isBlank()
+        && allowsDeadLetters(delta.image())) {
+      makeFinal(delta);
+    }
+  }
+
+  /** Call it before a rule is added. */
+  static void prepare(MetadataDelta delta, AclBinding rule) {
+    if (AddressRange.isMeant(rule.entry().host())
+        && metadataVersion(delta.image()) >= WITH_ADDRESS_RANGES) {
+      makeFinal(delta);
+    }
+  }
+
+  private static void makeFinal(MetadataDelta delta) {
+    if (!FinalLevels.areMarked(delta.image())) {
+      delta.add(FinalLevels.MARK);
+    }
+  }
+
+  /** Returns to the levels of Kafka 4.3, for a node that knows no others. */
   static void admitEarlierRelease(MetadataDelta delta) {
     Map<String, String> stored = new HashMap<>(delta.image().config(STORED_PROTOCOLS));
     stored.replaceAll(

@@ -3,17 +3,15 @@ package milena.metadata.decision;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.TreeMap;
-import milena.common.AddressRange;
 import milena.common.Outcome;
+import milena.metadata.AnnouncedKeys;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.FinalLevels;
 import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
 import milena.metadata.format.EventCodec;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -60,12 +58,11 @@ public final class MembershipDecisions {
                   .formatted(node.id(), addressOf(image, node.id()))));
     }
     boolean isEarlierRelease = metadataVersion < ReadableMetadata.WITH_KAFKA_4_4;
-    if (isEarlierRelease && deniesAddressRanges(image)) {
+    if (isEarlierRelease && (FinalLevels.areMarked(image) || AnnouncedKeys.isInUse(image))) {
       return Proposal.reply(
           Outcome.of(
               Errors.DUPLICATE_BROKER_REGISTRATION, // the only answer at which such a node stops
-              "This release would ignore the cluster's access rules that deny address ranges."
-                  + " Upgrade the node, or delete those rules first."));
+              "The cluster uses features of a later release: run that release on this node."));
     }
     MetadataDelta delta = new MetadataDelta(image);
     MemberNode known = image.membership().nodes().get(node.id());
@@ -80,16 +77,6 @@ public final class MembershipDecisions {
     ReadableMetadata.announced(delta, node, metadataVersion);
     nameSeed(delta);
     return delta.propose(Outcome.SUCCESS);
-  }
-
-  private static boolean deniesAddressRanges(ClusterImage image) {
-    return FeatureLevels.metadataVersion(image) >= FeatureLevels.WITH_ADDRESS_RANGES
-        && image.security().acls().find(AclBindingFilter.ANY).stream()
-            .map(AclBinding::entry)
-            .anyMatch(
-                rule ->
-                    rule.permissionType() == AclPermissionType.DENY
-                        && AddressRange.isMeant(rule.host()));
   }
 
   /** A process was found dead or has shut down. */

@@ -39,7 +39,7 @@ public final class ReadableMetadata {
   public static final int WITH_GROUP_PROTOCOLS = 5;
 
   /** Releases that read this version also know dead letters, and address ranges in access rules. */
-  public static final int WITH_KAFKA_4_4 = 6;
+  public static final int WITH_KAFKA_4_4 = EventCodec.FINAL_LEVELS_VERSION;
 
   /** Releases that read this version also know encrypted batches. */
   public static final int WITH_ENCRYPTION = EventCodec.ENCRYPTION_VERSION;

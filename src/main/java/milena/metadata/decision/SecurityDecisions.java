@@ -86,6 +86,7 @@ public final class SecurityDecisions {
     MetadataDelta delta = new MetadataDelta(image);
     for (AclBinding rule : rules) {
       if (!delta.image().security().acls().contains(rule)) {
+        FeatureLevels.prepare(delta, rule);
         delta.add(new SecurityEvent.AclCreated(rule));
       }
     }

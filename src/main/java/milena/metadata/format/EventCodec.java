@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import milena.metadata.AnnouncedKeys;
+import milena.metadata.FinalLevels;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent;
@@ -25,8 +26,8 @@ import milena.metadata.format.EventKinds.Kind;
  */
 public final class EventCodec {
   /**
-   * Version 2 added a partition's reassignment, version 3 the {@link SecurityEvent}s. Versions 4 to
-   * 6 have no new events. Nodes announce them to say what else they know ({@code
+   * Version 2 added a partition's reassignment, version 3 the {@link SecurityEvent}s. Versions 4
+   * and 5 have no new events. Nodes announce them to say what else they know ({@code
    * ReadableMetadata}).
    */
   private static final byte OLDEST_VERSION = 1;
@@ -35,6 +36,9 @@ public final class EventCodec {
 
   /** The first version with {@link SecurityEvent}s. */
   public static final byte SECURITY_VERSION = 3;
+
+  /** The first version with {@link FinalLevels#MARK}. */
+  public static final byte FINAL_LEVELS_VERSION = 6;
 
   /** The first version with {@link AnnouncedKeys#FIRST_USE}. */
   public static final byte ENCRYPTION_VERSION = 7;
@@ -73,6 +77,8 @@ public final class EventCodec {
   public static byte versionOf(List<MetadataEvent> events) {
     if (events.contains(AnnouncedKeys.FIRST_USE)) {
       return ENCRYPTION_VERSION;
+    } else if (events.contains(FinalLevels.MARK)) {
+      return FINAL_LEVELS_VERSION;
     }
     return events.stream().anyMatch(SecurityEvent.class::isInstance) ? SECURITY_VERSION : VERSION;
   }

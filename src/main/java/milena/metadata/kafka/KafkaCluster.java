@@ -13,6 +13,8 @@ import milena.common.config.QuorumConfig.Voter;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
+import milena.metadata.ClusterImage;
+import milena.metadata.FinalLevels;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.FeatureLevels;
 import milena.record.RecordBatch;
@@ -294,6 +296,9 @@ public final class KafkaCluster {
     events.add(new ClusterNamed(clusterId));
     events.add(new ProducerIdsAllocated(nextProducerId));
     events.addAll(FeatureLevels.founding(features));
+    if (FeatureLevels.areOf44(ClusterImage.EMPTY.applyAll(events))) {
+      events.add(FinalLevels.MARK); // its rules and share groups may use them
+    }
     events.addAll(topics.founding());
     configs.forEach(
         (resource, settings) -> {

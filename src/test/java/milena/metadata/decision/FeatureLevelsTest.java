@@ -8,12 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.Outcome;
+import milena.common.config.GroupDefaults;
+import milena.metadata.AnnouncedKeys;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.ConfigChange;
+import milena.metadata.ConfigChange.Kind;
+import milena.metadata.ConfigChange.Op;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
-import milena.metadata.SecurityEvent.AclCreated;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
 import org.apache.kafka.common.Uuid;
@@ -21,6 +25,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -29,6 +34,11 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class FeatureLevelsTest extends JUnitSuite {
+  private static final ClusterImage NEW =
+      ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols());
+  private static final ClusterImage OF_4_3 =
+      announce(NEW, 2, ReadableMetadata.WITH_GROUP_PROTOCOLS);
+
   @Test
   public void aChangedLevelIsStored() {
     ClusterImage fresh = ClusterImage.EMPTY;
@@ -81,18 +91,67 @@ public class FeatureLevelsTest extends JUnitSuite {
   }
 
   @Test
-  public void aNodeThatWouldIgnoreADeniedRangeIsRefused() {
+  public void raisedLevelsAreFinal() {
+    ClusterImage upgraded = announce(OF_4_3, 2, ReadableMetadata.LATEST);
+    assertAdmitsEarlierRelease(true, upgraded);
+    assertAdmitsEarlierRelease(true, set(upgraded, FeatureLevels.SHARE_VERSION, 1));
+    assertAdmitsEarlierRelease(false, set(upgraded, FeatureLevels.METADATA_VERSION, 33));
+    ClusterImage raised = set(upgraded, FeatureLevels.SHARE_VERSION, 2);
+    assertAdmitsEarlierRelease(false, raised);
+    assertAdmitsEarlierRelease(false, set(raised, FeatureLevels.SHARE_VERSION, 1));
+  }
+
+  @Test
+  public void aRangeMakesTheLevelsOfANewClusterFinal() {
+    assertAdmitsEarlierRelease(true, deny(NEW, "10.0.0.1"));
+    assertAdmitsEarlierRelease(false, deny(NEW, "10.0.0.0/8"));
+    assertAdmitsEarlierRelease(true, deny(OF_4_3, "10.0.0.0/8"));
+  }
+
+  @Test
+  public void aDeadLetterTopicMakesTheLevelsOfANewClusterFinal() {
+    assertAdmitsEarlierRelease(true, nameDeadLetterTopic(NEW, ""));
+    assertAdmitsEarlierRelease(false, nameDeadLetterTopic(NEW, "dlq.g"));
+    assertAdmitsEarlierRelease(true, nameDeadLetterTopic(OF_4_3, "dlq.g"));
+  }
+
+  @Test
+  public void aNodeThatCantReadAnEncryptingClusterLowersNothing() {
+    assertAdmitsEarlierRelease(false, NEW.apply(AnnouncedKeys.FIRST_USE));
+  }
+
+  /** Such a node may also be the controller, so the metadata itself must stop it. */
+  private static void assertAdmitsEarlierRelease(boolean admits, ClusterImage image) {
+    int earlier = ReadableMetadata.WITH_GROUP_PROTOCOLS;
+    assertEquals(admits, EventCodec.versionOf(ImageCodec.events(image)) <= earlier);
+    Proposal<Outcome> announced = announcement(image, 3, earlier);
+    assertEquals(admits, announced.reply().ok());
+    assertEquals(admits, !announced.events().isEmpty());
+    assertTrue(announcement(image, 3, ReadableMetadata.LATEST).reply().ok());
+  }
+
+  private static ClusterImage set(ClusterImage image, String feature, int level) {
+    return image.applyAll(
+        FeatureLevels.changeGroupProtocols(image, Map.of(feature, (short) level)).events());
+  }
+
+  private static ClusterImage deny(ClusterImage image, String host) {
     AclBinding rule =
         new AclBinding(
             new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
-            new AccessControlEntry(
-                "User:*", "10.0.0.0/8", AclOperation.ALL, AclPermissionType.DENY));
-    ClusterImage image =
-        ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols()).apply(new AclCreated(rule));
-    Proposal<Outcome> refused = announcement(image, 2, ReadableMetadata.WITH_GROUP_PROTOCOLS);
-    assertTrue(refused.reply().message().contains("deny address ranges"));
-    assertEquals(List.of(), refused.events());
-    assertTrue(announcement(image, 2, ReadableMetadata.LATEST).reply().ok());
+            new AccessControlEntry("User:*", host, AclOperation.ALL, AclPermissionType.DENY));
+    return image.applyAll(SecurityDecisions.createAcls(image, List.of(rule)).events());
+  }
+
+  private static ClusterImage nameDeadLetterTopic(ClusterImage image, String topic) {
+    ConfigChange change =
+        new ConfigChange(
+            new ConfigResource(ConfigResource.Type.GROUP, "g"),
+            false,
+            List.of(new Op(GroupDefaults.DEAD_LETTER_TOPIC, Kind.SET, topic)));
+    ConfigDecisions configs =
+        new ConfigDecisions(KeyDecisionsTest.RULES, new ElectionRules(1, false), Policies.NONE);
+    return image.applyAll(configs.alter(image, List.of(change)).events());
   }
 
   private static ClusterImage announce(ClusterImage image, int nodeId, int version) {

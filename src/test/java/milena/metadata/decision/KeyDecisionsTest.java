@@ -34,7 +34,7 @@ public class KeyDecisionsTest extends JUnitSuite {
   private static final ConfigResource TOPIC = new ConfigResource(Type.TOPIC, "t");
   private static final ConfigResource CLUSTER = new ConfigResource(Type.BROKER, "");
   private static final Map<String, String> SHOP = Map.of("shop", "00000000000000aa");
-  private static final ConfigRules RULES =
+  static final ConfigRules RULES =
       new SettingsRules(
           BrokerConfig.parse(
                   Map.of(
