@@ -85,6 +85,19 @@ public class FetchHandlerTest extends JUnitSuite {
     assertEquals("t", answer.responses().get(0).topic());
   }
 
+  /** More bytes could hold more aborted transactions than a client reads in one list. */
+  @Test
+  public void aPartitionGivesAtMost61Megabytes() {
+    String value = "a".repeat(21_000_000);
+    first.append(value).append(value).append(value);
+    FetchHandler unbounded =
+        new FetchHandler(
+            topics.partitions(), TestThrottles.off(), readAhead, Integer.MAX_VALUE, 0, false);
+    FetchRequestData request = request(0, at(0, 0, Integer.MAX_VALUE));
+    int bytes = part(now(fetch(unbounded, 12, request)), 0).records().sizeInBytes();
+    assertTrue("" + bytes, bytes > 42_000_000 && bytes <= 61_000_000);
+  }
+
   @Test
   public void aFetchWaitsForTheFirstRecord() {
     var answer = fetch(12, request(500, at(0, 0), at(1, 0)));

@@ -15,6 +15,9 @@ import milena.broker.group.GroupCoordinators;
 import milena.broker.partition.PartitionRegistry;
 import milena.common.ProducerIdAndEpoch;
 import milena.group.GroupConfigs;
+import milena.group.message.GroupRequest.FetchOffsets;
+import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
+import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.kafka.api.transaction.TransactionVerifier;
 import milena.record.ControlRecord;
 import milena.record.VerificationGuard;
@@ -111,6 +114,25 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
               .get(30, TimeUnit.SECONDS));
       assertEquals(new Fetched(Errors.NONE, 42), fetch(group, 9, true));
     }
+  }
+
+  @Test
+  public void anOffsetCountsOnlyForTheTopicWithItsId() throws Exception {
+    assertEquals(Errors.NONE, commit(commit, "by-id", 6).get(0));
+    groups
+        .writeMarker(0, new ControlRecord(true, 1), PRODUCER, 2)
+        .toCompletableFuture()
+        .get(30, TimeUnit.SECONDS);
+    var queries =
+        List.of(new OffsetQuery(topicId, "t", 0), new OffsetQuery(new Uuid(9, 9), "t", 0));
+    CompletionStage<List<Long>> offsets =
+        groups.ask(
+            "by-id",
+            new FetchOffsets(queries, true, null, -1),
+            OffsetsFetched.class,
+            fetched -> fetched.offsets().stream().map(each -> each.offset()).toList(),
+            refusal -> List.of());
+    assertEquals(List.of(42L, -1L), offsets.toCompletableFuture().get(30, TimeUnit.SECONDS));
   }
 
   @Test
