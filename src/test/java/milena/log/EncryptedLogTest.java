@@ -226,6 +226,15 @@ public class EncryptedLogTest extends JUnitSuite {
   }
 
   @Test
+  public void aReplicaWithOutdatedSettingsDecryptsNothingIntoItsFiles() throws IOException {
+    topic.put("a=1", "a=2");
+    putInNewSegment("b=1");
+    topic.useKey("");
+    topic.compact();
+    assertEquals(List.of(SHOP_1.id()), keyIds());
+  }
+
+  @Test
   public void erasedRecordsArePassedOverAndCompactedAway() throws IOException {
     topic.put("a=1", "b=1");
     topic.useKey("shop-2");

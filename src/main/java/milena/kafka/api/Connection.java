@@ -35,6 +35,9 @@ public interface Connection {
     return 0;
   }
 
+  /** Counts a response among those bytes until it is written. Call it on the event loop. */
+  default void willSend(long bytes) {}
+
   /** The thread that runs this connection's handlers; also for timeouts. */
   ScheduledExecutorService eventLoop();
 }

@@ -100,7 +100,14 @@ final class ClientIdentity implements Connection {
 
   @Override
   public long unsentBytesOfNode() {
-    return server.unread().heldBytes();
+    return server.unread().unsentBytes();
+  }
+
+  /** Requests that one event wakes are all answered before the first response is written. */
+  @Override
+  public void willSend(long bytes) {
+    server.unread().addUnwritten(bytes);
+    channel.eventLoop().execute(() -> server.unread().addUnwritten(-bytes));
   }
 
   @Override

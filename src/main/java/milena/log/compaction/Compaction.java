@@ -309,6 +309,11 @@ public final class Compaction {
     if (!config.compaction().enabled() || !isDue(cleanable, dirtyFrom, config, nowMs)) {
       return Optional.empty();
     }
+    // A follower that is cut off from the controller may not know yet that the topic names a key.
+    // So nothing is decrypted for good until the leader, too, has written in clear.
+    if (config.encryptionKey().isEmpty() && endsEncrypted(all)) {
+      return Optional.empty();
+    }
     List<TransactionIndex.Entry> aborted = new ArrayList<>();
     for (Segment segment : all) {
       aborted.addAll(segment.aborted().entries());
@@ -325,6 +330,14 @@ public final class Compaction {
     return Optional.of(
         new Compaction(
             directory, config, cipher, cleanable, dirtyFrom, upTo, aborted, lasts, nowMs));
+  }
+
+  private static boolean endsEncrypted(List<Segment> all) throws IOException {
+    int last = all.size() - 1;
+    while (last > 0 && !all.get(last).hasData()) {
+      last--;
+    }
+    return all.get(last).isEncrypted();
   }
 
   /** The sealed segments below the last stable offset whose dirty part is old enough. */

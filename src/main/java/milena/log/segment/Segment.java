@@ -138,6 +138,11 @@ public final class Segment {
     return kind() == Kind.ENCRYPTED;
   }
 
+  /** Whether one of its batches has records for consumers. */
+  public boolean hasData() throws IOException {
+    return kind() != Kind.NO_DATA;
+  }
+
   /** Whether the batch may be staged here, since it is of the same kind as the others. */
   public boolean hasKindOf(RecordBatch batch) throws IOException {
     return !batch.hasData() || kind() == Kind.of(batch) || kind() == Kind.NO_DATA;

@@ -101,6 +101,11 @@ public final class RequestContexts {
     }
 
     @Override
+    public void willSend(long bytes) {
+      unsentBytesOfNode += bytes;
+    }
+
+    @Override
     public String listenerName() {
       return "PLAINTEXT";
     }

@@ -98,7 +98,7 @@ final class FetchPass {
         tellMeters(false);
         return holdBack();
       }
-      if (records.areEncrypted()) {
+      if (records.encryptedBytes() > 0) {
         decrypt();
       }
       tellMeters(true);
@@ -113,6 +113,7 @@ final class FetchPass {
   /** Decrypts only now, when the answer is certain to leave: a fetch may read many times. */
   private void decrypt() {
     try {
+      params.context().connection().willSend(records.encryptedBytes());
       listed.forEach(this::decrypt);
     } catch (RuntimeException | Error e) {
       answer.close();

@@ -46,9 +46,9 @@ final class FetchedRecords {
     return bytes;
   }
 
-  /** Whether some of the records must be decrypted before they are sent. */
-  boolean areEncrypted() {
-    return encryptedBytes > 0;
+  /** The bytes that must be decrypted before they are sent. */
+  long encryptedBytes() {
+    return encryptedBytes;
   }
 
   /** Whether no more records can be decrypted for this response, so waiting would add none. */

@@ -3,6 +3,7 @@ package milena.kafka.server.limits;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory of large responses that their clients haven't read yet. At the limit, the
@@ -17,6 +18,7 @@ public final class UnreadResponses {
   /** Each connection, as the action that closes it; the oldest first. */
   private final Map<Runnable, Long> byConnection = new LinkedHashMap<>();
 
+  private final AtomicLong unwrittenBytes = new AtomicLong();
   private volatile long heldBytes;
 
   /**
@@ -32,9 +34,14 @@ public final class UnreadResponses {
     return maxBytes;
   }
 
-  /** The unread bytes of all connections that are counted. */
-  public long heldBytes() {
-    return heldBytes;
+  /** The unread bytes of all connections that are counted, and those about to be written. */
+  public long unsentBytes() {
+    return heldBytes + unwrittenBytes.get();
+  }
+
+  /** Counts a response that waits for its turn to be written; negative when the turn has come. */
+  public void addUnwritten(long bytes) {
+    unwrittenBytes.addAndGet(bytes);
   }
 
   /**

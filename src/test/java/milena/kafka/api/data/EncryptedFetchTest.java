@@ -89,6 +89,13 @@ public class EncryptedFetchTest extends JUnitSuite {
   }
 
   @Test
+  public void anAnswerCountsAsUnsentBeforeItIsWritten() {
+    RequestContexts.setUnsentBytesOfNode(context, DecryptedBytes.UNSENT_MAX - 1);
+    assertEquals(List.of(BATCHES * plainBytes, 3 * plainBytes), sizes(answered(fetch(request()))));
+    assertEquals(List.of(plainBytes, 0), sizes(answered(fetch(request()))));
+  }
+
+  @Test
   public void aFollowerGetsTheStoredBytesWithoutAKeyOrABound() throws IOException {
     logs.forEach(log -> log.keys = Keys.NONE);
     FetchRequestData request = request();

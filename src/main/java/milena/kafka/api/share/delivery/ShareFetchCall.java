@@ -165,12 +165,10 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
   }
 
   private void onAnswer(ShareFetchSources.Source source, Delivery delivery, Throwable failure) {
-    if (failure != null) {
-      Errors error =
-          failure instanceof IOException unreadable
-              ? sources.readError(source, unreadable)
-              : Errors.forException(failure);
-      results.put(source.id(), new Result(error, null));
+    if (failure instanceof IOException unreadable) {
+      sources.readFailed(source, unreadable);
+    } else if (failure != null) {
+      results.put(source.id(), new Result(Errors.forException(failure), null));
     } else if (delivery.records() != null) {
       bytes += delivery.records().sizeInBytes();
       decryptedBytes += delivery.records().isInMemory() ? delivery.records().sizeInBytes() : 0;

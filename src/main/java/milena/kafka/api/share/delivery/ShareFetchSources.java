@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import milena.broker.partition.PartitionHandle;
@@ -23,6 +24,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** The partitions of one ShareFetch request, as far as this broker leads them. */
 final class ShareFetchSources implements AutoCloseable {
+  private static final Set<Errors> NOT_URGENT =
+      Set.of(
+          Errors.UNKNOWN_TOPIC_ID, Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.KAFKA_STORAGE_ERROR);
+
   private final ShareLeaders leaders;
   private final LocalPartitions partitions;
   private final RequestContext context;
@@ -79,7 +84,7 @@ final class ShareFetchSources implements AutoCloseable {
     for (Source source : sources) {
       if (source.leader.end() != null) {
         errors.put(source.id, source.leader.end());
-      } else if (source.isReady(source.replica.view())) {
+      } else if (!errors.containsKey(source.id) && source.isReady(source.replica.view())) {
         ready.add(source);
       }
     }
@@ -92,15 +97,13 @@ final class ShareFetchSources implements AutoCloseable {
 
   /** Whether the client needs to hear of an error now. It repeats others without a pause. */
   boolean hasUrgentError() {
-    return errors.values().stream()
-        .anyMatch(
-            error ->
-                error != Errors.UNKNOWN_TOPIC_ID && error != Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    return !NOT_URGENT.containsAll(errors.values());
   }
 
-  Errors readError(Source source, IOException cause) {
+  /** Notes why the partition can't be read; this request doesn't ask it again. */
+  void readFailed(Source source, IOException cause) {
     source.replica.counter().one(ReplicaCount.FETCH_FAILED);
-    return partitions.readErrors().of(source.replica, source.replica.view(), cause);
+    errors.put(source.id, partitions.readErrors().of(source.replica, source.replica.view(), cause));
   }
 
   void sent(Source source, int bytes) {

@@ -13,6 +13,7 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.FeatureLevels;
+import milena.record.EncryptedBatch;
 import milena.share.letters.LetterBatch;
 import milena.share.letters.LetterTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -103,6 +104,8 @@ public final class LetterTopics {
           "partition %d of %s has no leader".formatted(index, name));
     }
     LogConfig config = settings.topic(image, name);
+    boolean encrypts = config.encryptionKey().isPresent();
+    int segmentBytes = config.segments().bytes() - (encrypts ? EncryptedBatch.OVERHEAD : 0);
     return new Target(
         new TopicIdPartition(topic.id(), index),
         name,
@@ -111,8 +114,8 @@ public final class LetterTopics {
             group,
             source,
             isOn(ofGroup(image, group), GroupDefaults.DEAD_LETTER_COPIES),
-            config.encryptionKey().isPresent(),
-            Math.min(config.batches().maxBytes(), config.segments().bytes())));
+            encrypts,
+            Math.min(config.batches().maxBytes(), segmentBytes)));
   }
 
   private LetterTopic check(ClusterImage image, String group, TopicPartition source) {

@@ -253,6 +253,21 @@ public class ShareApisTest extends JUnitSuite {
   }
 
   @Test
+  public void aStorageErrorIsAnsweredAfterTheWaitSinceClientsRetryAtOnce() throws Exception {
+    append(1);
+    Consumer a = new Consumer("a");
+    a.fetch();
+    append(1);
+    partition.close();
+    int reads = partition.reads.get();
+    long before = System.nanoTime();
+
+    assertEquals(Errors.KAFKA_STORAGE_ERROR.code(), data(a.ask(300)).errorCode());
+    assertTrue(System.nanoTime() - before >= TimeUnit.MILLISECONDS.toNanos(300));
+    assertEquals(reads + 1, partition.reads.get());
+  }
+
+  @Test
   public void aConsumerGetsAndAcceptsRecords() throws Exception {
     append(10);
     Consumer a = new Consumer("a");
