@@ -3,6 +3,7 @@ package milena.chaos;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
  * and reads it from its start again and again.
  */
 final class ChangelogClients {
-  private static final String TOPIC = "changelog";
+  static final String TOPIC = "changelog";
 
   static final List<TopicPartition> PARTITIONS =
       List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 1));
@@ -59,14 +60,13 @@ final class ChangelogClients {
   }
 
   static NewTopic topic() {
-    return new NewTopic(TOPIC, PARTITIONS.size(), (short) 3)
-        .configs(
-            Map.of(
-                "cleanup.policy", "compact,delete",
-                "retention.ms", "" + ChangelogHistory.RETENTION_MS,
-                "segment.ms", "2000",
-                "min.cleanable.dirty.ratio", "0.1",
-                "file.delete.delay.ms", "0"));
+    Map<String, String> settings = new HashMap<>(EncryptedTopics.settingsOf(TOPIC));
+    settings.put("cleanup.policy", "compact,delete");
+    settings.put("retention.ms", "" + ChangelogHistory.RETENTION_MS);
+    settings.put("segment.ms", "2000");
+    settings.put("min.cleanable.dirty.ratio", "0.1");
+    settings.put("file.delete.delay.ms", "0");
+    return new NewTopic(TOPIC, PARTITIONS.size(), (short) 3).configs(settings);
   }
 
   void start(Random random) {
@@ -91,7 +91,7 @@ final class ChangelogClients {
   private void send(KafkaProducer<Integer, byte[]> producer, int partition, int key, long number) {
     ChangelogHistory changelog = histories.get(partition);
     changelog.sending(key, number);
-    byte[] value = ByteBuffer.allocate(VALUE_BYTES).putLong(number).array();
+    byte[] value = EncryptedTopics.value(number, TOPIC, VALUE_BYTES);
     producer.send(
         new ProducerRecord<>(TOPIC, partition, key, value),
         (sent, problem) -> {

@@ -100,15 +100,17 @@ final class ChaosRun {
                 ? Namespaces.create(options.nodes(), options.home(), 192)
                 : new Loopback(options.home());
         ProcessCluster cluster =
-            new ProcessCluster(options.nodes(), place, options.home(), nodeSettings())) {
+            new ProcessCluster(options.nodes(), place, options.home(), nodeSettings(options))) {
       return run.in(place, cluster);
     } finally {
       run.diary.close();
     }
   }
 
-  private static Map<String, String> nodeSettings() {
+  private static Map<String, String> nodeSettings(Options options) throws IOException {
     Map<String, String> settings = new HashMap<>(ChangelogClients.NODE_SETTINGS);
+    Path keys = EncryptedTopics.keyFile(options.home(), new Random(options.seed()));
+    settings.put("milena.encryption.key-file", keys.toString());
     settings.put("log.segment.bytes", Integer.toString(1 << 20));
     settings.put("group.consumer.min.session.timeout.ms", "10000");
     settings.put("group.consumer.session.timeout.ms", "10000");
@@ -163,6 +165,8 @@ final class ChaosRun {
               cluster.ids(),
               new Random(random.nextLong()),
               this::tell);
+      EncryptedTopics encrypted =
+          new EncryptedTopics(admin, history, new Random(random.nextLong()), this::tell);
       topics.start();
       faults =
           new Faults(
@@ -175,11 +179,13 @@ final class ChaosRun {
               this::tell);
       awaitProgress("at the start");
       changes.start();
+      encrypted.start();
       breakThings(random);
       tell("peace");
       faults.mendAll();
       awaitProgress("after all");
       changes.end();
+      encrypted.end();
       topics.end();
       topics.check();
       Replicas replicas = new Replicas(admin, allPartitions);
@@ -198,13 +204,14 @@ final class ChaosRun {
       cluster.nodes().forEach(NodeProcess::terminate);
       cluster.nodes().forEach(NodeProcess::stop);
       long batches = compareReplicas(cluster, holders);
+      encrypted.check(options.home());
       List<Finding> findings = history.finish();
       findings.forEach(finding -> tell("FOUND " + finding));
       if (!findings.isEmpty()) {
         keepDisks(place, cluster);
       }
       String story =
-          "%d acknowledged, %d there, %d read by groups, %d commits, %d batches compared, %s, %s, %s, %s"
+          "%d acknowledged, %d there, %d read by groups, %d commits, %d batches compared, %s, %s, %s, %s, %s"
               .formatted(
                   history.acknowledgements(),
                   there,
@@ -214,7 +221,8 @@ final class ChaosRun {
                   transactions.told(),
                   changelog.told(),
                   topics.told(),
-                  changes.told());
+                  changes.told(),
+                  encrypted.told());
       Map<String, Integer> errors = clients.errors();
       errors.putAll(transactions.errors());
       tell(story + ", " + faults.counts() + ", " + errors);
@@ -227,10 +235,10 @@ final class ChaosRun {
     admin.createTopics(List.of(ChangelogClients.topic())).all().get();
     uncompacted.forEach(p -> topics.merge(p.topic(), 1, Integer::sum));
     for (Map.Entry<String, Integer> topic : topics.entrySet()) {
-      admin
-          .createTopics(List.of(new NewTopic(topic.getKey(), topic.getValue(), (short) 3)))
-          .all()
-          .get();
+      NewTopic wanted =
+          new NewTopic(topic.getKey(), topic.getValue(), (short) 3)
+              .configs(EncryptedTopics.settingsOf(topic.getKey()));
+      admin.createTopics(List.of(wanted)).all().get();
     }
   }
 

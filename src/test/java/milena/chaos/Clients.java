@@ -114,8 +114,9 @@ final class Clients {
     for (long n = 1; produce && !fatal[0]; n++) {
       long value = History.value(number, n);
       TopicPartition to = partitions.get(random.nextInt(partitions.size()));
+      byte[] bytes = EncryptedTopics.value(value, to.topic(), random.nextInt(400));
       producer.send(
-          new ProducerRecord<>(to.topic(), to.partition(), null, bytes(value, random)),
+          new ProducerRecord<>(to.topic(), to.partition(), null, bytes),
           (sent, problem) -> {
             if (problem == null) {
               history.acknowledged(to, sent.offset(), value);
@@ -127,10 +128,6 @@ final class Clients {
       LockSupport.parkNanos(1_000_000_000L / perSecond);
     }
     producer.flush();
-  }
-
-  private static byte[] bytes(long value, Random random) {
-    return ByteBuffer.allocate(8 + random.nextInt(400)).putLong(value).array();
   }
 
   /** A time-out is what a fault may do to a client; of anything else the history hears. */

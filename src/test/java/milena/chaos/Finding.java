@@ -29,6 +29,12 @@ record Finding(Kind kind, String what) {
     HALF_SEEN,
     /** The logs of two replicas differ. */
     REPLICAS_DIFFER,
+    /** A file has a record of an encrypted topic in clear. */
+    IN_CLEAR,
+    /** Two different batches have the same nonce. */
+    NONCE_REPEATED,
+    /** A segment has both plain and encrypted batches. */
+    MIXED_SEGMENT,
     /** A client was told of an error that no fault explains. */
     CLIENT_ERROR,
     /** A node ended though nobody ended it. */

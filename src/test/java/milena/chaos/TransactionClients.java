@@ -35,7 +35,7 @@ import org.apache.kafka.common.serialization.LongSerializer;
  * group that copy what was committed, with their offsets in the same transactions.
  */
 final class TransactionClients {
-  private static final String WRITTEN = "written";
+  static final String WRITTEN = "written";
   private static final String COPIED = "copied";
   private static final int PARTITIONS = 3;
   private static final int WRITERS = 2;
