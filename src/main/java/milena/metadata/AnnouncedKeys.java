@@ -24,13 +24,22 @@ public final class AnnouncedKeys {
   public static final MetadataEvent FIRST_USE =
       new ClusterEvent.ConfigsReplaced(ENCRYPTION, Map.of("used", "true"));
 
+  /**
+   * The entry of an announcement that names the default key in the broker's own settings. No key
+   * can have this name.
+   */
+  public static final String DEFAULT = "(default)";
+
   private AnnouncedKeys() {}
 
   public static boolean isInUse(ClusterImage image) {
     return image.configs().containsKey(ENCRYPTION);
   }
 
-  /** The ids of a broker's keys by name, as it last announced them; without erased keys. */
+  /**
+   * The ids of a broker's keys by name, without erased keys, and its {@link #DEFAULT}, as it last
+   * announced them.
+   */
   public static Map<String, String> of(ClusterImage image, int brokerId) {
     return image.config(resource(brokerId));
   }

@@ -21,6 +21,7 @@ import milena.metadata.kafka.KafkaCluster;
 import milena.node.KafkaImport;
 import milena.node.MilenaNode;
 import milena.node.Restore;
+import milena.node.keys.KeyFile;
 import milena.power.Disk;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -32,14 +33,24 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /** What a whole node and the commands promise. What they have answered outlasts a loss of power. */
 public final class NodeStory {
   private static final TopicPartition NAME = new TopicPartition("orders", 0);
+  private static final String KEY = "shop-1";
   private static final int RECORDS = 3;
   private static final String KAFKAS_LOG = "__cluster_metadata-0";
 
   private NodeStory() {}
 
-  /** A node that flushes each record is filled and backed up, and the backup is restored. */
+  /**
+   * A node that flushes each record is filled and backed up with a new key, and the backup is
+   * restored.
+   */
   public static void served(Disk disk, Random random) throws Exception {
     Path backup = disk.root().resolve("backup");
+    Path keys = disk.root().resolve("keys");
+    assertEquals(0, Main.run("keys", "new", KEY, "--key-file", keys.toString()));
+    disk.promise(
+        "the time after a new key",
+        root ->
+            assertNotNull("the key is lost", KeyFile.read(root.resolve("keys")).keys().get(KEY)));
     try (MilenaNode node =
         MilenaNode.builder()
             .config("log.flush.interval.messages", "1")
@@ -59,7 +70,16 @@ public final class NodeStory {
       }
       disk.promise("a backup", root -> requireNode(root.resolve("data"), 1, RECORDS));
       assertEquals(
-          0, Main.run("backup", backup.toString(), "--bootstrap", node.bootstrapServers()));
+          0,
+          Main.run(
+              "backup",
+              backup.toString(),
+              "--bootstrap",
+              node.bootstrapServers(),
+              "--key",
+              KEY,
+              "--key-file",
+              keys.toString()));
       disk.promise("the time after a backup", root -> requireBackup(root.resolve("backup")));
     }
     Restore.run(backup, settings(disk.root(), "restored", "1@127.0.0.1:1"), Map.of(), List.of());
@@ -116,6 +136,7 @@ public final class NodeStory {
   private static void requireBackup(Path backup) throws IOException {
     assertNotNull(Restore.image(backup).topic(NAME.topic()));
     requireRecords(backup, 1, RECORDS);
+    assertTrue("the next backup takes it for plain", Files.size(backup.resolve("key.id")) > 0);
     try (LogDirectory directory = LogDirectory.open(backup)) {
       assertTrue("the backup counts as unfinished", directory.wasStoppedCleanly());
     }

@@ -68,11 +68,15 @@ public class KeysIT extends JUnitSuite {
     milena("keys", "new", "shop-1", "--key-file", first).printed("Added the key shop-1");
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(first)));
     assertTrue(milena("keys", "new", "shop-1", "--key-file", first).errors().contains("already"));
+    Path link = Files.createSymbolicLink(root.resolve("link"), root.resolve("unmounted/keys"));
+    assertTrue(
+        milena("keys", "new", "a", "--key-file", link).errors().contains("can't be written"));
     try (MilenaCluster cluster =
             MilenaCluster.builder()
                 .nodes(2)
                 .config(1, KEY_FILE, first.toString())
                 .config(2, KEY_FILE, second.toString())
+                .config(1, ENCRYPTION_KEY, "other")
                 .config("milena.http.listener", "127.0.0.1:0")
                 .directory(root.resolve("cluster"))
                 .start();
@@ -110,12 +114,14 @@ public class KeysIT extends JUnitSuite {
           "both say so",
           () ->
               !warnings.containing("it has no keys").isEmpty()
+                  && !warnings.containing("in clear, but").isEmpty()
                   && !warnings.containing("Broker 2 is missing the key shop-1").isEmpty());
       assertEquals(0, missingKeys(cluster.node(1)));
       assertEquals(1, missingKeys(cluster.node(2)));
       assertTrue(get(cluster.node(2), "/health/ready").startsWith("200"));
-      assertTrue(
-          milena("cluster", "health", "-b", servers).output().contains("missing the key shop-1"));
+      String health = milena("cluster", "health", "-b", servers).output();
+      assertTrue(health, health.contains("missing the key shop-1"));
+      assertTrue(health, health.contains("in clear, but broker 1 with the key other"));
       Files.writeString(second, both);
       write(servers, "cards");
       assertEquals(List.of(CARD, CARD), read(servers, "cards"));

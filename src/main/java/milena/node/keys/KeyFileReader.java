@@ -26,7 +26,7 @@ final class KeyFileReader {
    *
    * @param flaw why it takes no key away
    */
-  record Version(KeyFile file, boolean isReadable, Optional<String> flaw) {}
+  record Version(KeyFile file, Optional<String> flaw) {}
 
   private record Content(String text, Optional<String> error) {}
 
@@ -48,7 +48,7 @@ final class KeyFileReader {
         now.error()
             .or(file::fault)
             .or(() -> file.keys().isEmpty() ? Optional.of("it has no keys") : Optional.empty());
-    return Optional.of(new Version(file, now.error().isEmpty(), flaw));
+    return Optional.of(new Version(file, flaw));
   }
 
   private Content content() {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import milena.common.Outcome;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
@@ -86,7 +87,8 @@ final class KeyProblems {
     Map<String, String> missing = missing(image, settings);
     missing.forEach(this::addMissing);
     addOthers(image);
-    Optional<String> obstacle = wasReady ? Optional.empty() : obstacle(isInUse);
+    addOtherDefault(image, settings);
+    Optional<String> obstacle = wasReady ? Optional.empty() : obstacle(isInUse, !missing.isEmpty());
     // An image without this broker may not have the topics yet.
     wasReady |= obstacle.isEmpty() && image.brokers().containsKey(brokerId);
     return new NodeKeys.Status(keys, missing.size(), obstacle);
@@ -196,21 +198,43 @@ final class KeyProblems {
         });
   }
 
+  /** Each leader goes by the default in its own file, unless the cluster has one. */
+  private void addOtherDefault(ClusterImage image, BrokerConfig settings) {
+    if (settings.layers().ofCluster().containsKey(LogConfig.ENCRYPTION_KEY)) {
+      return;
+    }
+    Optional<String> own = settings.logConfig(Map.of()).encryptionKey();
+    for (int other : new TreeSet<>(image.brokers().keySet())) {
+      String name = AnnouncedKeys.of(image, other).get(AnnouncedKeys.DEFAULT);
+      if (other != brokerId && name != null && !own.equals(Optional.of(name))) {
+        add(
+            "the default key",
+            Kind.KEY_MISSING,
+            "Broker %d writes topics without a key of their own %s, but broker %d with the key %s. Set the same %s on all brokers.",
+            brokerId,
+            own.map(key -> "with the key " + key).orElse("in clear"),
+            other,
+            name,
+            LogConfig.ENCRYPTION_KEY);
+      }
+    }
+  }
+
   /** The first problem with a subject is the one that counts. */
   private void add(String subject, Kind kind, String format, Object... values) {
     found.putIfAbsent(subject, new Problem(kind, brokerId, format.formatted(values)));
   }
 
   /** What a restart has cost the broker, so that a rolling restart stops before the next one. */
-  private Optional<String> obstacle(boolean isInUse) {
+  private Optional<String> obstacle(boolean isInUse, boolean missesKeys) {
     if (!hasReadFile()) {
       return Optional.of("it has not read its key file yet");
     }
     if (needsKeys() && !isInUse) {
       return Optional.of("it can't encrypt yet" + refusal.map(why -> ". " + why).orElse(""));
     }
-    if (needsKeys() && version != null && !version.isReadable()) {
-      return Optional.of("it can't read its key file");
+    if (missesKeys && version != null && version.flaw().isPresent()) {
+      return version.flaw().map(flaw -> "its key file lacks keys: " + flaw);
     }
     return ring.unopened().entrySet().stream()
         .map(each -> "it is missing the key " + each.getKey() + ": " + each.getValue())

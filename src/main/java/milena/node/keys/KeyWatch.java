@@ -18,6 +18,7 @@ import milena.broker.controller.ClusterCommands.AnnounceKeys;
 import milena.broker.controller.ClusterCommands.KeysAnnounced;
 import milena.common.Outcome;
 import milena.common.Problems;
+import milena.common.config.LogConfig;
 import milena.kafka.api.ControllerClient;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
@@ -211,6 +212,11 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   private void announce(ClusterImage image) {
     Map<String, String> ids = new HashMap<>();
     ring.keys().present().forEach((name, key) -> ids.put(name, key.id().toString()));
+    String ownDefault =
+        setup.settings().broker(image).layers().given().get(LogConfig.ENCRYPTION_KEY);
+    if (ownDefault != null) {
+      ids.put(AnnouncedKeys.DEFAULT, ownDefault.strip());
+    }
     boolean begins = problems.needsKeys() && !AnnouncedKeys.isInUse(image);
     boolean isNews = begins || !ids.equals(AnnouncedKeys.of(image, brokerId));
     if (isNews && !isAsking && !ids.equals(sent)) {

@@ -10,14 +10,13 @@ import milena.access.TokenPasswords;
 import milena.broker.controller.Controller.CompareSettings;
 import milena.broker.controller.Controller.SettingsCompared;
 import milena.common.config.BrokerConfig;
-import milena.common.config.LogConfig;
 import milena.kafka.api.ControllerClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings that say who may do what, and the default key. Each node goes by its own, so all
- * should have the same: otherwise clients get other answers from other nodes.
+ * The settings that say who may do what. Each node goes by its own, so all should have the same:
+ * otherwise clients get other answers from other nodes.
  */
 public final class SharedSettings {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
@@ -25,12 +24,7 @@ public final class SharedSettings {
   private static final String SUPER_USERS = "super.users";
   private static final String TOKEN_SECRET = "delegation.token.secret.key";
   private static final List<String> NAMES =
-      List.of(
-          AclSettings.CLASS_NAME,
-          SUPER_USERS,
-          "allow.everyone.if.no.acl.found",
-          TOKEN_SECRET,
-          LogConfig.ENCRYPTION_KEY);
+      List.of(AclSettings.CLASS_NAME, SUPER_USERS, "allow.everyone.if.no.acl.found", TOKEN_SECRET);
 
   /** Enough of a hash to tell secrets apart, and too little to find one. */
   private static final int FINGERPRINT_BYTES = 3;

@@ -122,7 +122,7 @@ public class KeyringTest extends JUnitSuite {
     assertEquals(Optional.empty(), reader.read());
     Files.delete(file);
     reader.read();
-    assertFalse(reader.read().orElseThrow().isReadable());
+    assertTrue(reader.read().orElseThrow().flaw().orElseThrow().contains("can't be read"));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -25,7 +26,8 @@ final class KeyFileChange {
    */
   static void make(Path path, Supplier<byte[]> content) {
     try {
-      Path file = Files.exists(path) ? path.toRealPath() : path;
+      // A link whose target is away must not become a new file that lacks the old keys.
+      Path file = Files.exists(path, LinkOption.NOFOLLOW_LINKS) ? path.toRealPath() : path;
       Path next = claim(DurableFiles.temporary(file));
       try {
         if (Files.exists(file)) {

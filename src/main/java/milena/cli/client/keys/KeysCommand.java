@@ -1,6 +1,5 @@
 package milena.cli.client.keys;
 
-import java.io.Console;
 import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.function.Function;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.CommandGroup;
 import milena.cli.client.Json;
+import milena.cli.client.Terminal;
 import milena.cli.client.UsageError;
 import milena.common.config.LogConfig;
 import milena.node.keys.KeyFailure;
@@ -199,11 +199,12 @@ public final class KeysCommand extends CommandGroup {
     }
 
     private void confirm() {
-      Console terminal = System.console();
-      if (terminal != null && !isSure) {
+      if (Terminal.isPresent() && !isSure) {
         String answer =
-            terminal.readLine(
-                "Nobody can read the records of %s afterwards. To erase it, type its name: ", name);
+            System.console()
+                .readLine(
+                    "Nobody can read the records of %s afterwards. To erase it, type its name: ",
+                    name);
         if (!name.equals(answer)) {
           throw new CommandFailure("Nothing was erased.");
         }

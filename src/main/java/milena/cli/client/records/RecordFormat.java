@@ -1,6 +1,5 @@
 package milena.cli.client.records;
 
-import java.io.Console;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 import milena.cli.client.Json;
+import milena.cli.client.Terminal;
 import milena.cli.client.UsageError;
 import milena.common.ClientText;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -35,7 +35,7 @@ interface RecordFormat {
    * @throws UsageError when the text is not in {@link #SYNTAX}
    */
   static RecordFormat parse(String text) {
-    return parse(text, isTerminal());
+    return parse(text, Terminal.isPresent());
   }
 
   /**
@@ -54,16 +54,6 @@ interface RecordFormat {
         yield template(text, shown);
       }
     };
-  }
-
-  private static boolean isTerminal() {
-    try {
-      // From Java 22 on, there can be a console without a terminal.
-      return System.console() != null
-          && (boolean) Console.class.getMethod("isTerminal").invoke(System.console());
-    } catch (ReflectiveOperationException e) {
-      return true;
-    }
   }
 
   private static String spoken() {
