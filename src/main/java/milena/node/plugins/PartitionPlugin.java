@@ -97,11 +97,13 @@ record PartitionPlugin(PartitionAssignor plugin, PluginThreads threads) {
         its.getValue()
             .partitions()
             .forEach(
-                (topic, numbers) ->
-                    numbers.forEach(number -> partitions.add(spec.existing(topic, number))));
+                (topic, numbers) -> {
+                  if (subscribed.contains(topic)) { // others may be deleted by now
+                    numbers.forEach(number -> partitions.add(spec.existing(topic, number)));
+                  }
+                });
       }
-      partitions.removeIf(
-          each -> !subscribed.contains(each.topicId()) || !spec.assignable.test(each));
+      partitions.removeIf(spec.assignable.negate());
       target.put(its.getKey(), partitions);
     }
     return target;
@@ -120,7 +122,11 @@ record PartitionPlugin(PartitionAssignor plugin, PluginThreads threads) {
     return target;
   }
 
-  /** A member as the plug-in sees it, with its part of the last target. */
+  /**
+   * A member as the plug-in sees it.
+   *
+   * @param partitions its part of the last target; Kafka's assignors insist on an unmodifiable map
+   */
   private record Member(
       Optional<String> rackId,
       Optional<String> instanceId,
@@ -134,10 +140,12 @@ record PartitionPlugin(PartitionAssignor plugin, PluginThreads threads) {
           Optional.ofNullable(rackId),
           Optional.ofNullable(instanceId),
           topics.collect(toUnmodifiableSet()),
-          previous.stream()
-              .collect(
-                  groupingBy(
-                      TopicIdPartition::topicId, mapping(TopicIdPartition::partition, toSet()))));
+          Collections.unmodifiableMap(
+              previous.stream()
+                  .collect(
+                      groupingBy(
+                          TopicIdPartition::topicId,
+                          mapping(TopicIdPartition::partition, toSet())))));
     }
   }
 

@@ -71,7 +71,7 @@ record PluginLoader(BrokerConfig config, String setting, List<PluginThreads> ope
       return step.get();
     } catch (StartFailure e) {
       throw e;
-    } catch (RuntimeException | LinkageError e) {
+    } catch (Throwable e) {
       throw PolicyPlugins.failure(setting, className, e);
     }
   }

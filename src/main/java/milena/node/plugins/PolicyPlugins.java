@@ -55,7 +55,7 @@ public final class PolicyPlugins {
    */
   static <T> T load(BrokerConfig config, String setting, String name, Class<T> type) {
     try {
-      T plugin = Utils.newInstance(name, type);
+      T plugin = Utils.newInstance(find(setting, name, type));
       Map<String, Object> settings = new HashMap<>(config.layers().given());
       settings.put("node.id", Integer.toString(config.nodeId()));
       settings.put("broker.id", Integer.toString(config.nodeId()));
@@ -74,13 +74,21 @@ public final class PolicyPlugins {
             name);
       }
       return plugin;
+    } catch (StartFailure e) {
+      throw e;
+    } catch (Throwable e) { // other languages throw checked exceptions without saying so
+      throw failure(setting, name, e);
+    }
+  }
+
+  private static <T> Class<? extends T> find(String setting, String name, Class<T> type) {
+    try {
+      return Utils.loadClass(name, type);
     } catch (ClassNotFoundException | ClassCastException e) {
       throw new StartFailure(
           "%s: there is no %s named %s. Put its jar on the CLASSPATH."
               .formatted(setting, type.getSimpleName(), name),
           e);
-    } catch (RuntimeException | LinkageError e) {
-      throw failure(setting, name, e);
     }
   }
 

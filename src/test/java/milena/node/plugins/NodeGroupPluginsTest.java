@@ -6,6 +6,7 @@ import static org.junit.Assert.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,6 +46,7 @@ public class NodeGroupPluginsTest extends JUnitSuite {
   private static final String KAFKAS = "org.apache.kafka.coordinator.group.";
   private static final KnownTopics TOPICS = new KnownTopics().with("read", 2).with("other", 1);
   private static final Uuid READ = TOPICS.find("read").id();
+  private static final Uuid DELETED = new Uuid(7, 7);
 
   /** What the plug-ins return next. */
   private static volatile Object result;
@@ -55,6 +57,11 @@ public class NodeGroupPluginsTest extends JUnitSuite {
     @Override
     public void configure(Map<String, ?> settings) {
       name = (String) settings.get("own.name");
+      if ("error".equals(name)) {
+        throw new ServiceConfigurationError("A provider is missing");
+      } else if ("cast".equals(name)) {
+        throw new ClassCastException("A text is no number");
+      }
     }
 
     @Override
@@ -64,6 +71,8 @@ public class NodeGroupPluginsTest extends JUnitSuite {
 
     @Override
     public GroupAssignment assign(GroupSpec group, SubscribedTopicDescriber topics) {
+      Map<Uuid, Set<Integer>> previous = group.memberAssignment("a").partitions();
+      Assert.assertThrows(UnsupportedOperationException.class, previous::clear);
       return (GroupAssignment) result;
     }
   }
@@ -112,6 +121,8 @@ public class NodeGroupPluginsTest extends JUnitSuite {
     assertRefused(
         "two assignors are named range", CONSUMER + "range," + KAFKAS + "assignor.RangeAssignor");
     assertRefused("calls itself range", CONSUMER + own, "own.name=range");
+    assertRefused("A provider is missing", CONSUMER + own, "own.name=error");
+    assertRefused("A text is no number", CONSUMER + own, "own.name=cast");
     assertRefused("has no name", CONSUMER + own);
     assertRefused("no ShareGroupPartitionAssignor", "group.share.assignors=" + own);
     assertRefused(
@@ -136,7 +147,8 @@ public class NodeGroupPluginsTest extends JUnitSuite {
 
   @Test
   public void partitionsAreChecked() {
-    MemberAssignment first = () -> Map.of(READ, Set.of(0), TOPICS.find("other").id(), Set.of(0));
+    MemberAssignment first =
+        () -> Map.of(READ, Set.of(0), TOPICS.find("other").id(), Set.of(0), DELETED, Set.of(0));
     assertEquals(
         Map.of("a", Set.of(new TopicIdPartition(READ, 0))), partitions(Map.of("a", first)));
     Assert.assertThrows(AssignorFailure.class, () -> partitions(null));
