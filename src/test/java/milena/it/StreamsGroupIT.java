@@ -251,6 +251,7 @@ public class StreamsGroupIT extends JUnitSuite {
   @Test
   public void afterAllWereDownInstancesFindTheirStateAgain() throws Exception {
     List<Set<Integer>> before;
+    int waitingEpoch;
     try (KafkaStreams one = instance("one");
         KafkaStreams two = instance("two")) {
       one.start(); // one after the other, which divides tasks otherwise than a common start
@@ -258,12 +259,22 @@ public class StreamsGroupIT extends JUnitSuite {
       two.start();
       before = awaitTasks(one, two);
       countTo(1);
+      // With an old topology, this member gets in. It keeps the group from becoming empty.
+      StreamsGroupHeartbeatRequestData stale = join("waiting");
+      stale.topology().setEpoch(-1);
+      waitingEpoch = send(stale, 1).memberEpoch();
     }
     restored.set(0); // the last to stop may have taken over
-    configure("streams.initial.rebalance.delay.ms", "3000");
     try (KafkaStreams one = instance("one");
         KafkaStreams two = instance("two")) {
-      Stream.of(one, two).parallel().forEach(KafkaStreams::start);
+      // The next target must wait for both: this heartbeat begins the longest interval there is.
+      assertEquals(Errors.NONE, error(beat("waiting", waitingEpoch)));
+      configure("streams.assignment.interval.ms", "15000");
+      one.start();
+      two.start();
+      Await.until("all have joined", () -> describe().members().size() == 2 * THREADS + 1);
+      assertEquals(Errors.NONE, error(beat("waiting", -1)));
+      configure("streams.assignment.interval.ms", "0");
       assertEquals(before, awaitTasks(one, two));
       countTo(2);
       assertEquals(0, restored.get());
