@@ -192,8 +192,8 @@ public final class Group<A> {
   public void describeWritten(GroupRequest describe, A from, GroupTurn<A> turn) {
     Group<A> written = new Group<>(groupId, config, plugins, offsets);
     journal.values().forEach(written::applyToMembers);
-    written.members.inherit(members);
     written.recovered(turn);
+    written.members.inherit(members);
     written.decide(describe, from, turn);
   }
 
@@ -412,7 +412,7 @@ public final class Group<A> {
     members = newMembers(GroupType.CLASSIC);
     journal.values().forEach(this::applyToMembers);
     unwritten.forEach(this::applyToMembers);
-    members.inherit(former);
     recovered(turn);
+    members.inherit(former);
   }
 }

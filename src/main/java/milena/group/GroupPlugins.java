@@ -16,7 +16,7 @@ import milena.group.streams.TaskAssignor;
  *
  * @param hasOwnAssignor whether one of the assignors is a plug-in, which may be slow and may look
  *     at the racks of replicas
- * @param descriptions empty if streams groups keep the descriptions of their topologies in memory
+ * @param descriptions empty if the node keeps the descriptions of topologies in memory
  */
 public record GroupPlugins(
     Assignors<Assignor> consumer,

@@ -1,9 +1,8 @@
 package milena.group;
 
-import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
-import static org.junit.Assert.assertNull;
+import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.lang.reflect.Proxy;
@@ -21,13 +20,13 @@ import milena.group.record.GroupRecords;
 import milena.group.streams.DescriptionRequest.Find;
 import milena.group.streams.DescriptionRequest.Found;
 import milena.group.streams.DescriptionRequest.Gone;
-import milena.group.streams.DescriptionRequest.Kept;
 import milena.group.streams.DescriptionRequest.Stored;
 import milena.group.streams.DescriptionRequest.ToStore;
 import milena.group.streams.DescriptionRequest.Update;
 import milena.group.streams.DescriptionStore;
 import milena.group.streams.DescriptionStore.Failure;
 import milena.group.streams.StreamsInputs;
+import milena.group.streams.StreamsMember.Endpoint;
 import milena.group.streams.StreamsRequest;
 import milena.group.streams.StreamsResponse.Heartbeat;
 import milena.group.streams.Task;
@@ -42,8 +41,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** When a streams group asks for its topology's description, and which assignor it uses. */
 public class StreamsPluginsTest extends JUnitSuite {
-  private static final byte[] BYTES = {1, 2, 3};
-
   private final GroupDriver driver = GroupDriver.withoutDelay();
   private int memberEpoch;
 
@@ -86,7 +83,7 @@ public class StreamsPluginsTest extends JUnitSuite {
             null,
             new TaskOffsets(null, null),
             id,
-            null,
+            id.equals("one") ? new Endpoint("host", 80) : null,
             null,
             false);
     Heartbeat answer = (Heartbeat) driver.ask(request);
@@ -122,7 +119,7 @@ public class StreamsPluginsTest extends JUnitSuite {
   }
 
   private void store(int topologyEpoch, Failure failure) {
-    ToStore due = (ToStore) driver.ask(new Update("one", topologyEpoch, BYTES));
+    ToStore due = (ToStore) driver.ask(new Update("one", topologyEpoch));
     driver.ask(new Stored(due.topology(), failure));
   }
 
@@ -146,24 +143,26 @@ public class StreamsPluginsTest extends JUnitSuite {
   public void aKeptDescriptionIsAskedForAgainByANewCoordinatorOrForANewTopology() {
     join(0);
     int events = driver.journal().size();
-    assertEquals(new Kept(null), driver.ask(new Update("one", 0, BYTES)));
+    store(0, null);
     assertEquals(events, driver.journal().size());
     driver.restore();
-    assertArrayEquals(BYTES, ((Found) driver.ask(new Find())).kept());
+    assertEquals(new Found(0), driver.ask(new Find()));
     assertFalse(isAskedAfter(60_000));
     driver.restart();
     assertTrue(isAskedAfter(0));
-    driver.ask(new Update("one", 0, BYTES));
+    store(0, null);
+    driver.ask(new Gone());
+    assertTrue("it has made room for others", isAskedAfter(0));
+    store(0, null);
     send(1, "one", -1, null);
     assertTrue(join(1).asksForDescription());
-    assertNull(((Found) driver.ask(new Find())).kept());
+    assertEquals(new Found(-1), driver.ask(new Find()));
   }
 
   @Test
   public void aDescriptionTooLargeToKeepIsRefusedForGood() {
     join(0);
-    assertTrue(
-        ((Kept) driver.ask(new Update("one", 0, new byte[(1 << 20) + 1]))).failure().isFinal());
+    store(0, new Failure(true, "too large"));
     assertFalse(isAskedAfter(60_000));
   }
 
@@ -206,6 +205,40 @@ public class StreamsPluginsTest extends JUnitSuite {
     use(application -> Map.of("one", Set.of(Task.active("0", 1))), Optional.empty());
     driver.settings.put(GroupDefaults.STREAMS_ASSIGNOR, "gone");
     assertEquals(Set.of(Task.active("0", 1)), join(0).assigned());
+  }
+
+  @Test
+  public void endpointsGetAnotherEpochWhenPartitionZeroMoves() {
+    Set<Task> both = Set.of(Task.active("0", 0), Task.active("0", 1));
+    use(
+        application ->
+            Map.of("one", application.members().size() == 1 ? both : Set.of(Task.active("0", 1))),
+        Optional.empty());
+    int before = join(0).endpointEpoch();
+    send(1, "two", 0, topology(0));
+    assertNotEquals(before, send(1, "one", memberEpoch, null).endpointEpoch());
+  }
+
+  @Test
+  public void aDeadMemberThatMakesTheAssignorFailIsRemovedInTime() {
+    use(
+        application -> {
+          if (application.members().containsKey("odd")) {
+            throw new AssignorFailure("own", new IllegalStateException());
+          }
+          return Map.of();
+        },
+        Optional.empty());
+    driver.settings.put("streams.session.timeout.ms", 45_000);
+    driver.settings.put("streams.assignment.interval.ms", 1_000);
+    join(0);
+    send(1, "odd", 0, topology(0));
+    for (int i = 0; i < 4; i++) {
+      Assert.assertThrows(AssignorFailure.class, () -> isAskedAfter(10_000));
+      driver.restore();
+    }
+    driver.pass(10_000);
+    assertEquals(4, send(1, "one", memberEpoch, null).epoch());
   }
 
   @Test

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The descriptions of the topologies of this node's streams groups. It calls the plug-in where a
+ * The descriptions of the topologies of this node's streams groups. It calls their store where a
  * group asks for that, and tells the group the result. Thread-safe.
  */
 public final class TopologyDescriptions {
@@ -41,31 +41,30 @@ public final class TopologyDescriptions {
           "The plug-in could not delete the description of the group's topology.");
 
   private final BiFunction<String, GroupRequest, CompletionStage<GroupResponse>> groups;
-  private final GroupContext context;
+  private final DescriptionStore store;
+  private final GroupCounters counters;
   private final AtomicBoolean isCleaning = new AtomicBoolean();
 
   TopologyDescriptions(
       BiFunction<String, GroupRequest, CompletionStage<GroupResponse>> groups,
       GroupContext context) {
     this.groups = groups;
-    this.context = context;
+    this.store = context.plugins().descriptions().orElseGet(DescriptionsInMemory::new);
+    this.counters = context.counters();
   }
 
-  /** Completes with {@link Kept}, also if the plug-in keeps it, or with {@link Refused}. */
-  public CompletionStage<GroupResponse> update(String groupId, Update update) {
+  /** Completes with {@link Kept} or {@link Refused}. */
+  public CompletionStage<GroupResponse> update(String groupId, Update update, byte[] description) {
     return groups
         .apply(groupId, update)
         .thenCompose(
-            response -> {
-              if (response instanceof ToStore due) {
-                return plugin()
-                    .set(groupId, update.topologyEpoch(), update.description())
-                    .thenCompose(failure -> stored(groupId, new Stored(due.topology(), failure)));
-              } else if (response instanceof Kept kept) {
-                countSet(groupId, kept.failure());
-              }
-              return completedFuture(response);
-            });
+            response ->
+                response instanceof ToStore due
+                    ? store
+                        .set(groupId, update.topologyEpoch(), description)
+                        .thenCompose(
+                            failure -> stored(groupId, new Stored(due.topology(), failure)))
+                    : completedFuture(response));
   }
 
   private CompletionStage<GroupResponse> stored(String groupId, Stored result) {
@@ -94,20 +93,14 @@ public final class TopologyDescriptions {
     return groups
         .apply(groupId, new Find())
         .thenCompose(
-            response -> {
-              if (!(response instanceof Found found)) {
-                return completedFuture(null);
-              } else if (found.storedEpoch() >= 0) {
-                return get(groupId, found.storedEpoch());
-              } else if (found.kept() != null) {
-                count(Count.GOT);
-              }
-              return completedFuture(found.kept());
-            });
+            response ->
+                response instanceof Found found && found.storedEpoch() >= 0
+                    ? get(groupId, found.storedEpoch())
+                    : completedFuture(null));
   }
 
   private CompletionStage<byte[]> get(String groupId, int topologyEpoch) {
-    return plugin()
+    return store
         .get(groupId, topologyEpoch)
         .whenComplete(
             (description, failure) -> {
@@ -147,7 +140,7 @@ public final class TopologyDescriptions {
   }
 
   private CompletionStage<Boolean> delete(String groupId) {
-    return plugin()
+    return store
         .delete(groupId)
         .handle(
             (done, failure) -> {
@@ -176,12 +169,8 @@ public final class TopologyDescriptions {
     }
   }
 
-  private DescriptionStore plugin() {
-    return context.plugins().descriptions().orElseThrow();
-  }
-
   private void count(Count count) {
-    context.counters().add(count);
+    counters.add(count);
   }
 
   private static void logFailure(String verb, String groupId, Throwable failure) {

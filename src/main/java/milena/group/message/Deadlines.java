@@ -21,6 +21,13 @@ public final class Deadlines {
     nextMs = Math.min(nextMs, untilMs);
   }
 
+  /** Sets a member's deadline to the one that it has there, if any. */
+  public void copy(String memberId, Deadlines from) {
+    if (from.has(memberId)) {
+      set(memberId, from.byMember.get(memberId));
+    }
+  }
+
   public boolean isEmpty() {
     return byMember.isEmpty();
   }

@@ -76,7 +76,7 @@ public interface GroupMembers<A> {
   void apply(GroupEvent event);
 
   /**
-   * Takes over what is never stored, after the events have been applied.
+   * Takes over what is never stored, after {@link #recovered}.
    *
    * @param former the same group's members, from which these were built anew; of any kind
    */

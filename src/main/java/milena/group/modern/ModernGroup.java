@@ -42,6 +42,9 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
   /** The deadlines are lost with the coordinator; {@link #recovered} sets them anew. */
   protected final Timers timers = new Timers();
 
+  /** Whether the assignor has failed, so that these members are about to be built anew. */
+  private boolean hasAssignorFailed;
+
   protected ModernGroup(GroupState<M, P> state, int maxSize) {
     this.state = state;
     this.admission = new Admission<>(state, maxSize);
@@ -124,7 +127,12 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     boolean isChanged = draft.setMember(id, said);
     updateEpoch(isChanged, draft);
     if (isTargetDue(turn)) {
-      draft.setTarget(assign(turn));
+      try {
+        draft.setTarget(assign(turn));
+      } catch (AssignorFailure e) {
+        hasAssignorFailed = true;
+        throw e;
+      }
     }
     if (isChanged || !state.isReconciled(id)) {
       step(id, owned, draft);
@@ -235,6 +243,14 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     for (String id : state.members().keySet()) {
       timers.extendSession(id, turn.nowMs() + sessionTimeoutMs(state.member(id), turn));
       awaitRevocation(id, turn);
+    }
+  }
+
+  /** An assignor's failures extend no session, since a dead member may be their cause. */
+  @Override
+  public void inherit(GroupMembers<A> former) {
+    if (former instanceof ModernGroup<A, ?, ?> same && same.hasAssignorFailed) {
+      state.members().keySet().forEach(id -> timers.inheritSession(id, same.timers));
     }
   }
 

@@ -31,6 +31,10 @@ public final class Timers {
     steps.remove(memberId);
   }
 
+  void inheritSession(String memberId, Timers former) {
+    sessions.copy(memberId, former.sessions);
+  }
+
   void remove(String memberId) {
     sessions.remove(memberId);
     steps.remove(memberId);

@@ -10,19 +10,18 @@ import milena.group.streams.DescriptionStore.Failure;
  */
 public sealed interface DescriptionRequest extends GroupRequest {
 
-  /** StreamsGroupTopologyDescriptionUpdate. The answer is {@link Kept} or {@link ToStore}. */
-  record Update(String memberId, int topologyEpoch, byte[] description)
-      implements DescriptionRequest {}
+  /** StreamsGroupTopologyDescriptionUpdate. The answer is {@link ToStore}. */
+  record Update(String memberId, int topologyEpoch) implements DescriptionRequest {}
 
   /**
-   * The plug-in has answered.
+   * The {@link DescriptionStore} has answered.
    *
    * @param topology as in {@link ToStore}
    * @param failure null if it has the description now
    */
   record Stored(Topology topology, Failure failure) implements DescriptionRequest {}
 
-  /** The plug-in has deleted the description, or has lost it. */
+  /** The store has deleted the description, or has lost it. */
   record Gone() implements DescriptionRequest {}
 
   /** Asks for the description. The answer is {@link Found}. */
@@ -32,13 +31,13 @@ public sealed interface DescriptionRequest extends GroupRequest {
   record Expire() implements DescriptionRequest {}
 
   /**
-   * Without a plug-in, the group keeps the description itself.
+   * What the member hears of its update in the end.
    *
-   * @param failure null if it has it now
+   * @param failure null if the store has the description now
    */
   record Kept(Failure failure) implements GroupResponse {}
 
-  /** The plug-in must store the description of this topology, and the group must hear of that. */
+  /** The store must take the description of this topology, and the group must hear of that. */
   record ToStore(Topology topology) implements GroupResponse {}
 
   /**
@@ -48,8 +47,7 @@ public sealed interface DescriptionRequest extends GroupRequest {
   record ToDelete() implements GroupResponse {}
 
   /**
-   * @param kept what the group has itself; null for nothing
-   * @param storedEpoch the topology epoch to ask the plug-in for; negative if it has nothing
+   * @param storedEpoch the topology epoch to ask the store for; negative if it has nothing
    */
-  record Found(byte[] kept, int storedEpoch) implements GroupResponse {}
+  record Found(int storedEpoch) implements GroupResponse {}
 }

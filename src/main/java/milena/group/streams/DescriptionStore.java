@@ -3,8 +3,9 @@ package milena.group.streams;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A plug-in that stores the descriptions of topologies. A description is the structure of that name
- * in Kafka's protocol, as bytes. No method blocks or throws, and all may be called from any thread.
+ * Stores the descriptions of topologies, in a plug-in or in memory. A description is the structure
+ * of that name in Kafka's protocol, as bytes. No method blocks or throws, and all may be called
+ * from any thread.
  */
 public interface DescriptionStore {
 

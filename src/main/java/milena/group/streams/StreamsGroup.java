@@ -351,6 +351,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
 
   @Override
   public void inherit(GroupMembers<A> former) {
+    super.inherit(former);
     if (former instanceof StreamsGroup<A> same) {
       state.members().keySet().forEach(id -> state.setOffsets(id, same.state.offsets(id)));
       topologyDescription.inherit(same.topologyDescription);

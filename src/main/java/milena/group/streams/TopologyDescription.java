@@ -15,12 +15,10 @@ import milena.group.streams.DescriptionRequest.Expire;
 import milena.group.streams.DescriptionRequest.Find;
 import milena.group.streams.DescriptionRequest.Found;
 import milena.group.streams.DescriptionRequest.Gone;
-import milena.group.streams.DescriptionRequest.Kept;
 import milena.group.streams.DescriptionRequest.Stored;
 import milena.group.streams.DescriptionRequest.ToDelete;
 import milena.group.streams.DescriptionRequest.ToStore;
 import milena.group.streams.DescriptionRequest.Update;
-import milena.group.streams.DescriptionStore.Failure;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -28,13 +26,10 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>With a plug-in, the group stores which topology epoch the plug-in has. It stores {@link
  * #UNSURE} before each call, so that the next coordinator asks again after a crash, and deletes
- * what may be there. Without a plug-in, the description is only in memory, and the next coordinator
- * asks again in any case.
+ * what may be there. Without a plug-in, the description and this knowledge are only in memory, so
+ * the next coordinator asks again in any case.
  */
 final class TopologyDescription {
-  /** The largest description that a group keeps in memory. */
-  static final int KEPT_BYTES_MAX = 1 << 20;
-
   private static final int NONE = -1;
   private static final int UNSURE = -2;
   private static final long FIRST_PAUSE_MS = 30_000;
@@ -45,8 +40,10 @@ final class TopologyDescription {
 
   private final StreamsState state;
   private final boolean hasPlugin;
-  private byte[] kept;
-  private boolean isTooLarge;
+
+  /** Stands in for the stored inputs if there is no plug-in. */
+  private StreamsInputs inMemory = StreamsInputs.NONE;
+
   private long pauseMs = FIRST_PAUSE_MS;
   private long nextQuestionMs = Long.MIN_VALUE;
   private long nextJoinMs = Long.MIN_VALUE;
@@ -56,14 +53,10 @@ final class TopologyDescription {
     this.hasPlugin = hasPlugin;
   }
 
-  /**
-   * Takes over the description when the members are built anew, unless that has undone its
-   * topology.
-   */
+  /** Takes over what isn't stored when the members are built anew with the same topology. */
   void inherit(TopologyDescription former) {
     if (Objects.equals(state.topology(), former.state.topology())) {
-      kept = former.kept;
-      isTooLarge = former.isTooLarge;
+      inMemory = former.inMemory;
     }
   }
 
@@ -75,10 +68,7 @@ final class TopologyDescription {
   /** Whether the answer to this heartbeat asks for the description. If so, a pause begins. */
   boolean asks(StreamsRequest.Heartbeat request, GroupTurn<?> turn) {
     int epoch = state.topology().epoch();
-    boolean isSettled =
-        hasPlugin
-            ? epoch == storedEpoch() || epoch == state.inputs().refusedDescription()
-            : kept != null || isTooLarge;
+    boolean isSettled = epoch == storedEpoch() || epoch == known().refusedDescription();
     return request.version() >= 1
         && epoch >= 0
         && !isSettled
@@ -103,10 +93,10 @@ final class TopologyDescription {
 
   /** An empty group has taken another topology, which may have the same epoch as the last. */
   void topologyChanged(Draft<?, ?> draft) {
-    kept = null;
-    isTooLarge = false;
+    inMemory = StreamsInputs.NONE;
     endPauses();
-    note(storedEpoch() == NONE ? NONE : UNSURE, NONE, draft);
+    StreamsInputs stored = state.inputs(); // also those of a plug-in that is off for now
+    write(stored.described(stored.storedDescription() == NONE ? NONE : UNSURE, NONE), draft);
   }
 
   /** Answers any request but a heartbeat. */
@@ -115,9 +105,8 @@ final class TopologyDescription {
     if (request instanceof Update update) {
       return update(update, draft);
     } else if (request instanceof Find) {
-      boolean isStored =
-          hasPlugin && state.topology() != null && storedEpoch() == state.topology().epoch();
-      return new Found(kept, isStored ? storedEpoch() : NONE);
+      boolean isStored = state.topology() != null && storedEpoch() == state.topology().epoch();
+      return new Found(isStored ? storedEpoch() : NONE);
     } else if (request instanceof Stored stored) {
       stored(stored, draft);
       return new Acknowledged();
@@ -155,17 +144,9 @@ final class TopologyDescription {
     } else if (update.topologyEpoch() != topology.epoch()) {
       return new Refused(
           Errors.INVALID_REQUEST, "The group has topology epoch " + topology.epoch() + ".");
-    } else if (hasPlugin) {
-      noteStored(UNSURE, draft);
-      return new ToStore(topology);
-    } else if (update.description().length > KEPT_BYTES_MAX) {
-      isTooLarge = true;
-      return new Kept(
-          new Failure(
-              true, "Without a plug-in, a description may have " + KEPT_BYTES_MAX + " bytes."));
     }
-    kept = update.description();
-    return new Kept(null);
+    noteStored(UNSURE, draft);
+    return new ToStore(topology);
   }
 
   private void stored(Stored result, Draft<?, ?> draft) {
@@ -182,18 +163,29 @@ final class TopologyDescription {
     }
   }
 
+  private StreamsInputs known() {
+    return hasPlugin ? state.inputs() : inMemory;
+  }
+
   private int storedEpoch() {
-    return state.inputs().storedDescription();
+    return known().storedDescription();
   }
 
   private void noteStored(int stored, Draft<?, ?> draft) {
-    note(stored, state.inputs().refusedDescription(), draft);
+    note(stored, known().refusedDescription(), draft);
   }
 
   private void note(int stored, int refused, Draft<?, ?> draft) {
-    StreamsInputs before = state.inputs();
-    StreamsInputs after = before.described(stored, refused);
-    if (!after.equals(before)) {
+    StreamsInputs after = known().described(stored, refused);
+    if (hasPlugin) {
+      write(after, draft);
+    } else {
+      inMemory = after;
+    }
+  }
+
+  private void write(StreamsInputs after, Draft<?, ?> draft) {
+    if (!after.equals(state.inputs())) {
       draft.write(new DescriptionNoted(new GroupEpoch(state.epoch(), state.metadataHash(), after)));
     }
   }

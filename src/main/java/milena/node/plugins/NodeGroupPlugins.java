@@ -20,7 +20,7 @@ import milena.group.streams.TaskAssignor;
  * of streams groups, whose names it checks in groups' settings.
  */
 public final class NodeGroupPlugins implements AutoCloseable {
-  /** Kafka's plug-in for tests. Groups do the same without it. */
+  /** Kafka's plug-in for tests. A node does the same without it. */
   private static final String IN_MEMORY =
       "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin";
 

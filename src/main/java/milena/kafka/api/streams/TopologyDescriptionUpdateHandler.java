@@ -38,7 +38,7 @@ record TopologyDescriptionUpdateHandler(GroupCoordinators groups, GroupProtocols
     return groups
         .descriptions()
         .update(
-            request.groupId(), new Update(request.memberId(), request.topologyEpoch(), description))
+            request.groupId(), new Update(request.memberId(), request.topologyEpoch()), description)
         .thenApply(TopologyDescriptionUpdateHandler::answer);
   }
 
