@@ -155,6 +155,8 @@ public class KeysIT extends JUnitSuite {
       assertEquals("", encrypted.errors());
       milena("backup", backup, "-b", servers, "--key", "shop-1", "--config", old)
           .printed("Copied 0 new");
+      String refusal = milena("backup", backup, "-b", servers).errors();
+      assertTrue(refusal, refusal.contains("has an encrypted copy"));
     }
     assertFalse(hasCard(backup) || hasCard(root.resolve("old")));
     String id = TestKeys.key(1).id().toString();

@@ -81,6 +81,10 @@ public final class BackupCommand extends ClientCommand {
       Map<String, Map<TopicPartition, OffsetAndMetadata>> positions = positions(admin);
       BackupMetadata metadata = BackupMetadata.read(admin, controller, keyName.isPresent(), nowMs);
       requireOwn(metadata.image());
+      if (keyName.isEmpty() && BackupKey.isEncrypted(directory)) {
+        throw new CommandFailure(
+            directory + " has an encrypted copy: give --key, or a new directory for a plain one.");
+      }
       if (keyName.isEmpty() && !metadata.encrypted().isEmpty()) {
         warnOfClear(metadata.encrypted());
       }

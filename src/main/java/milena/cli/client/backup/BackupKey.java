@@ -46,6 +46,12 @@ final class BackupKey {
     return Files.exists(file) ? Arrays.equals(Files.readAllBytes(file), id()) : key.isEmpty();
   }
 
+  /** Whether a backup has records with any key. */
+  static boolean isEncrypted(Path backup) throws IOException {
+    Path file = backup.resolve(FILE);
+    return Files.exists(file) && Files.size(file) > 0;
+  }
+
   /** Call it when the backup has no records with another key. */
   void noteIn(Path backup) throws IOException {
     DurableFiles.replace(backup.resolve(FILE), id(), true);
