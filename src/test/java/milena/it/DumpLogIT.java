@@ -208,8 +208,15 @@ public class DumpLogIT extends JUnitSuite {
     assertTrue(dump(files("in-transactions-0", ".txnindex")).contains("lastStableOffset"));
     String states = dump(files("__transaction_state-0", ".log"), "--transaction-log-decoder");
     assertTrue(states, states.contains("\"transactionalId\":\"dumper\""));
-    for (int state : new int[] {0, 1, 2, 3, 4, 5}) {
-      assertTrue(states, states.contains("\"transactionStatus\":" + state));
+    for (String state :
+        List.of(
+            "Empty",
+            "Ongoing",
+            "PrepareCommit",
+            "PrepareAbort",
+            "CompleteCommit",
+            "CompleteAbort")) {
+      assertTrue(states, states.contains("\"transactionStatus\":\"" + state));
     }
   }
 

@@ -292,6 +292,9 @@ public final class KafkaCluster {
       throw new IllegalArgumentException(
           "Its metadata.version is %d, of a version of Kafka after 4.4".formatted(level));
     }
+    if (nextProducerId < 0) {
+      throw new IllegalArgumentException("Its next producer id is " + nextProducerId);
+    }
     List<MetadataEvent> events = new ArrayList<>();
     events.add(new ClusterNamed(clusterId));
     events.add(new ProducerIdsAllocated(nextProducerId));

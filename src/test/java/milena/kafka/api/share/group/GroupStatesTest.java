@@ -4,8 +4,10 @@ import static org.junit.Assert.assertEquals;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import milena.broker.group.GroupContext;
 import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
+import milena.group.GroupPlugins;
 import milena.share.state.ShareStateResponse;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -16,7 +18,9 @@ public class GroupStatesTest extends JUnitSuite {
   /** An administrator must know: the group's next member has it begin elsewhere. */
   @Test
   public void anOffsetThatTheGroupDoesntHearOfIsntSet() {
-    GroupCoordinators elsewhere = new GroupCoordinators(null, null);
+    GroupCoordinators elsewhere =
+        new GroupCoordinators(
+            null, new GroupContext(null, null, null, null, GroupPlugins.BUILT_IN));
     GroupStates states =
         new GroupStates(
             elsewhere,
