@@ -177,9 +177,8 @@ part_rest() {
   done
 }
 
-prepare
 make_keys
-[ -n "${KEEP:-}" ] || rm -f "$out"
+prepare
 for system in kafka milena; do
   up $system
   client Secure user "$(address $system)"
