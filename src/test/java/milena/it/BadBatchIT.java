@@ -2,6 +2,7 @@ package milena.it;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
+import static org.junit.Assume.assumeFalse;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -166,6 +167,7 @@ public class BadBatchIT extends JUnitSuite {
 
   @Test
   public void aBatchThatClaimsToBeEncryptedIsInvalid() throws Exception {
+    assumeFalse("this is about Milena", TestBroker.isApacheKafka());
     assertRefused(Errors.INVALID_RECORD, forged(b -> b.put(ATTRIBUTES, (byte) 0x80)));
   }
 

@@ -2,6 +2,7 @@ package milena.it;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
+import static org.junit.Assume.assumeFalse;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,6 +125,7 @@ public class QuotasIT extends JUnitSuite {
 
   @Test
   public void aGroupLearnsThatAQuotaHoldsItBack() throws Exception {
+    assumeFalse("this is about Milena", TestBroker.isApacheKafka());
     String topic = KAFKA.topic("thrifty", 1);
     configure("--client thrifty", "--add-config", "consumer_byte_rate=" + BYTES_PER_SECOND / 5);
     Await.until(

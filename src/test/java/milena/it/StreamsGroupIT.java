@@ -1,6 +1,7 @@
 package milena.it;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assume.assumeFalse;
 
 import java.io.IOException;
 import java.util.List;
@@ -250,6 +251,7 @@ public class StreamsGroupIT extends JUnitSuite {
 
   @Test
   public void afterAllWereDownInstancesFindTheirStateAgain() throws Exception {
+    assumeFalse("Kafka refuses the member that waits", TestBroker.isApacheKafka());
     List<Set<Integer>> before;
     int waitingEpoch;
     try (KafkaStreams one = instance("one");

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.*;
@@ -186,6 +187,7 @@ final class WireExamples {
         ApiKeys.DELETE_RECORDS,
         (client, version) -> {
           String shortened = kafka.topic("wire-delete", 1);
+          kafka.awaitStable(new TopicPartition(shortened, 0)); // Kafka opens it a moment later
           var request =
               new DeleteRecordsRequestData()
                   .setTimeoutMs(10_000)
@@ -536,6 +538,9 @@ final class WireExamples {
           assertEquals(Errors.VOTER_NOT_FOUND.code(), response.errorCode());
           return new RemoveRaftVoterResponseData();
         });
+    if (TestBroker.isApacheKafka()) { // its quorum is a static one here
+      examples.keySet().removeAll(List.of(ApiKeys.ADD_RAFT_VOTER, ApiKeys.REMOVE_RAFT_VOTER));
+    }
     examples.put(
         ApiKeys.UPDATE_FEATURES,
         (client, version) -> {

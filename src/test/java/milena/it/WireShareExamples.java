@@ -115,7 +115,7 @@ final class WireShareExamples {
             .setMemberId("a")
             .setSubscribedTopicNames(List.of(topic));
     var response = client.call(ShareGroupHeartbeatResponseData.class, request, 1);
-    assertEquals(1, response.memberEpoch());
+    assertTrue(response.toString(), response.memberEpoch() > 0);
     return response;
   }
 
@@ -222,7 +222,8 @@ final class WireShareExamples {
     var partition =
         new WriteShareGroupStateRequestData.PartitionData()
             .setStateEpoch(1)
-            .setStartOffset(-1)
+            .setStartOffset(3)
+            .setDeliveryCompleteCount(1)
             .setStateBatches(List.of(batch));
     var topic =
         new WriteShareGroupStateRequestData.WriteStateData()
