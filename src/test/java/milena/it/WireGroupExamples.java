@@ -174,7 +174,7 @@ final class WireGroupExamples {
             .setTopicPartitions(List.of());
     var response = client.call(ConsumerGroupHeartbeatResponseData.class, request, version);
     assertEquals(topicId, response.assignment().topicPartitions().get(0).topicId());
-    assertTrue(response.memberEpoch() > 0); // Apache Kafka begins with 2
+    assertEquals(TestBroker.isApacheKafka() ? 2 : 1, response.memberEpoch());
     return response;
   }
 

@@ -115,7 +115,7 @@ final class WireShareExamples {
             .setMemberId("a")
             .setSubscribedTopicNames(List.of(topic));
     var response = client.call(ShareGroupHeartbeatResponseData.class, request, 1);
-    assertTrue(response.toString(), response.memberEpoch() > 0);
+    assertEquals(TestBroker.isApacheKafka() ? 2 : 1, response.memberEpoch());
     return response;
   }
 
