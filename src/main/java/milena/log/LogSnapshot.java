@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import milena.common.OffsetAndEpoch;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.LogView.ProducerStateView;
@@ -56,6 +57,18 @@ record LogSnapshot(
   @Override
   public int segmentCount() {
     return segments.length;
+  }
+
+  @Override
+  public long localStartOffset() {
+    return segments.length == 0 ? 0 : Math.max(logStartOffset, segments[0].baseOffset());
+  }
+
+  @Override
+  public List<ClosedSegment> closedSegments() {
+    return IntStream.range(0, segments.length - 1)
+        .mapToObj(i -> new ClosedSegment(this, segments[i], endOffsetOf(i)))
+        .toList();
   }
 
   @Override

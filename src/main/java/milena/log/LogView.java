@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import milena.common.OffsetAndEpoch;
+import milena.log.segment.LeaderEpochs;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.record.VerificationGuard;
 
@@ -16,12 +17,21 @@ public interface LogView {
   /** Offset of the first record that may be read. */
   long logStartOffset();
 
+  /** Offset of the first record on this disk: above the log start only in a tiered log. */
+  long localStartOffset();
+
   /** Offset that the next record gets. */
   long logEndOffset();
 
   long sizeInBytes();
 
   int segmentCount();
+
+  /** All segments but the last, oldest first. The first ones may lie below the log start. */
+  List<ClosedSegment> closedSegments();
+
+  /** The leader epochs from the log start on. */
+  LeaderEpochs epochs();
 
   /**
    * Returns whole batches from one segment, starting with the one that contains {@code fromOffset}:

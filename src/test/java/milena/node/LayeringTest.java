@@ -32,7 +32,15 @@ public class LayeringTest extends JUnitSuite {
           List.of("common"),
           List.of("record", "metrics"),
           List.of("log"),
-          List.of("metadata", "replication", "group", "share", "transaction", "access", "quota"),
+          List.of(
+              "metadata",
+              "replication",
+              "group",
+              "share",
+              "transaction",
+              "access",
+              "quota",
+              "tier"),
           List.of("broker"),
           List.of("kafka", "streams"),
           List.of("http"),
@@ -51,6 +59,7 @@ public class LayeringTest extends JUnitSuite {
     "milena.transaction..",
     "milena.access..",
     "milena.quota..",
+    "milena.tier..",
     "milena.metrics..",
     "milena.streams.core.."
   };

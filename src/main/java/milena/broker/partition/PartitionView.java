@@ -2,6 +2,7 @@ package milena.broker.partition;
 
 import milena.common.TopicIdPartition;
 import milena.log.LogView;
+import milena.tier.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -13,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param highWatermark records below it are committed and visible to consumers
  * @param lastStableOffset records below it belong to no open transaction and are visible to
  *     read_committed consumers
+ * @param stored the segments in the store, which only a leader knows
  * @param awaited whether a client waits for the followers: an acks=all producer, or a consumer that
  *     has all committed records
  * @param offline whether the replica or its directory has failed: requests get KAFKA_STORAGE_ERROR
@@ -27,6 +29,7 @@ public record PartitionView(
     long highWatermark,
     long lastStableOffset,
     LogView log,
+    SegmentChain stored,
     boolean awaited,
     boolean offline) {
 
@@ -42,6 +45,7 @@ public record PartitionView(
         highWatermark,
         lastStableOffset,
         log,
+        SegmentChain.UNLISTED,
         false,
         offline);
   }

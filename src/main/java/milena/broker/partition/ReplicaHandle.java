@@ -10,6 +10,7 @@ import milena.common.TopicIdPartition;
 import milena.log.PartitionLog;
 import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCounter;
+import milena.tier.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,7 @@ final class ReplicaHandle implements PartitionHandle {
             0,
             0,
             PartitionLog.UNOPENED,
+            SegmentChain.UNLISTED,
             false,
             false);
   }
@@ -171,6 +173,7 @@ final class ReplicaHandle implements PartitionHandle {
             highWatermark,
             log.lastStableOffset(highWatermark),
             log.view(),
+            SegmentChain.UNLISTED,
             awaited,
             false));
   }

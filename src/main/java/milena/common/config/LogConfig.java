@@ -16,6 +16,7 @@ public record LogConfig(
     Segments segments,
     Flush flush,
     Retention retention,
+    Tiering tiering,
     Compaction compaction,
     Batches batches,
     int minInSyncReplicas,
@@ -43,6 +44,7 @@ public record LogConfig(
         Segments.of(topic),
         new Flush(topic.wide("flush.messages"), topic.wide("flush.ms")),
         Retention.of(topic),
+        Tiering.of(topic),
         Compaction.of(topic),
         Batches.of(topic),
         topic.integer("min.insync.replicas"),
@@ -82,6 +84,39 @@ public record LogConfig(
     private static Retention of(Topic topic) {
       return new Retention(
           topic.hasPolicy("delete"), topic.wide("retention.bytes"), topic.wide("retention.ms"));
+    }
+  }
+
+  /**
+   * Whether and when closed segments are copied to the store, and how long they stay on disk.
+   *
+   * @param copies false if the store's segments are only read and expired
+   * @param local the limits of what is in the store and on disk, too
+   * @param copyLagMs a segment is copied once it is this old; -1 if its age doesn't count
+   * @param copyLagBytes or once this many bytes follow it; -1 if they don't count. With both -1, it
+   *     is copied at once
+   */
+  public record Tiering(
+      boolean enabled, boolean copies, Retention local, long copyLagMs, long copyLagBytes) {
+    /** A local limit that is the same as the total one. */
+    static final long AS_TOTAL = -2;
+
+    private static Tiering of(Topic topic) {
+      boolean enabled = (Boolean) topic.value("remote.storage.enable");
+      Retention local = new Retention(true, local(topic, "bytes"), local(topic, "ms"));
+      long lagMs = topic.wide("remote.copy.lag.ms");
+      long lagBytes = topic.wide("remote.copy.lag.bytes");
+      return new Tiering(
+          enabled,
+          enabled && !(Boolean) topic.value("remote.log.copy.disable"),
+          local,
+          lagMs < 0 ? local.ms() : lagMs,
+          lagBytes < 0 ? local.bytes() : lagBytes);
+    }
+
+    private static long local(Topic topic, String unit) {
+      long own = topic.wide("local.retention." + unit);
+      return own == AS_TOTAL ? topic.wide("retention." + unit) : own;
     }
   }
 

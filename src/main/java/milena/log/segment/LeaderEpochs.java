@@ -1,12 +1,14 @@
 package milena.log.segment;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 import milena.common.OffsetAndEpoch;
 import milena.log.disk.CheckpointLines;
 import milena.log.disk.DurableFiles;
@@ -20,7 +22,7 @@ import milena.log.disk.DurableFiles;
 public record LeaderEpochs(List<Start> starts) {
   public static final LeaderEpochs EMPTY = new LeaderEpochs(List.of());
 
-  record Start(int epoch, long offset) {}
+  public record Start(int epoch, long offset) {}
 
   public LeaderEpochs {
     starts = List.copyOf(starts);
@@ -82,6 +84,15 @@ public record LeaderEpochs(List<Start> starts) {
     }
     return new OffsetAndEpoch(
         starts.get(next).offset(), next == 0 ? epoch : starts.get(next - 1).epoch());
+  }
+
+  /** A CRC-32C of the epochs of these offsets and their starts, the first cut at {@code from}. */
+  public int checksum(long from, long to) {
+    CRC32C crc = new CRC32C();
+    for (Start start : truncatedTo(to).startingAt(from).starts) {
+      crc.update(ByteBuffer.allocate(12).putInt(start.epoch()).putLong(start.offset()).flip());
+    }
+    return (int) crc.getValue();
   }
 
   private int floor(long offset) {

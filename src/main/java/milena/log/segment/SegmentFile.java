@@ -44,7 +44,7 @@ public final class SegmentFile implements AutoCloseable {
         .close();
   }
 
-  synchronized Path path() {
+  public synchronized Path path() {
     return path;
   }
 

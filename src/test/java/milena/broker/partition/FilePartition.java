@@ -19,13 +19,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import milena.common.OffsetAndEpoch;
 import milena.common.TopicIdPartition;
+import milena.log.ClosedSegment;
 import milena.log.LogSlice;
 import milena.log.LogView;
+import milena.log.segment.LeaderEpochs;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.metrics.ReplicaCounter;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
 import milena.record.VerificationGuard;
+import milena.tier.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 
@@ -183,6 +186,7 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
             highWatermark,
             lastStableOffset,
             new View(logStart, logEnd, List.copyOf(batches), List.copyOf(aborted)),
+            SegmentChain.UNLISTED,
             awaited,
             false);
     watchers.forEach(watcher -> watcher.published(view));
@@ -281,6 +285,21 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
     @Override
     public long sizeInBytes() {
       return batches.stream().mapToLong(Batch::bytes).sum();
+    }
+
+    @Override
+    public long localStartOffset() {
+      return logStartOffset();
+    }
+
+    @Override
+    public List<ClosedSegment> closedSegments() {
+      return List.of();
+    }
+
+    @Override
+    public LeaderEpochs epochs() {
+      return LeaderEpochs.EMPTY;
     }
 
     @Override

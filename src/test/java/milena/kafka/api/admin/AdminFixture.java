@@ -64,6 +64,7 @@ import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import milena.quota.MutationQuotas;
 import milena.quota.RequestQuota;
 import milena.testing.CombinedNode;
+import milena.tier.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiMessageType;
@@ -215,6 +216,7 @@ final class AdminFixture {
         8,
         8,
         new TestLogView(10, 1234),
+        SegmentChain.UNLISTED,
         false,
         false);
   }

@@ -20,6 +20,7 @@ import milena.log.KeyedLog;
 import milena.log.LogSlice;
 import milena.record.EncryptedBatch;
 import milena.record.Keys;
+import milena.tier.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -62,7 +63,18 @@ public class EncryptedFetchTest extends JUnitSuite {
       TopicPartition name = new TopicPartition("t", partition);
       new TestReplica(
               new PartitionView(
-                  id, name, true, 0, 3, 0, BATCHES, BATCHES, log.log.view(), true, false),
+                  id,
+                  name,
+                  true,
+                  0,
+                  3,
+                  0,
+                  BATCHES,
+                  BATCHES,
+                  log.log.view(),
+                  SegmentChain.UNLISTED,
+                  true,
+                  false),
               null)
           .enter(topics.registry());
     }

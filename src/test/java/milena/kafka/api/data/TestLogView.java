@@ -3,8 +3,10 @@ package milena.kafka.api.data;
 import java.util.List;
 import java.util.Optional;
 import milena.common.OffsetAndEpoch;
+import milena.log.ClosedSegment;
 import milena.log.LogSlice;
 import milena.log.LogView;
+import milena.log.segment.LeaderEpochs;
 import milena.record.VerificationGuard;
 
 /** A log that has a length and a size, and nothing to read. */
@@ -12,6 +14,21 @@ public record TestLogView(long logEndOffset, long sizeInBytes) implements LogVie
   @Override
   public long logStartOffset() {
     return 0;
+  }
+
+  @Override
+  public long localStartOffset() {
+    return 0;
+  }
+
+  @Override
+  public List<ClosedSegment> closedSegments() {
+    return List.of();
+  }
+
+  @Override
+  public LeaderEpochs epochs() {
+    return LeaderEpochs.EMPTY;
   }
 
   @Override

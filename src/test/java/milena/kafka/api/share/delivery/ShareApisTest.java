@@ -43,6 +43,7 @@ import milena.share.delivery.ShareSettings;
 import milena.share.state.SharePartitionKey;
 import milena.testing.LogLines;
 import milena.testing.ShownMetrics;
+import milena.tier.SegmentChain;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
@@ -456,6 +457,7 @@ public class ShareApisTest extends JUnitSuite {
             2,
             2,
             log.log.view(),
+            SegmentChain.UNLISTED,
             true,
             false);
     new TestReplica(view, null).enter(topics.registry());

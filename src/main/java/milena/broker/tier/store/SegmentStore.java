@@ -1,0 +1,46 @@
+package milena.broker.tier.store;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import milena.log.ClosedSegment;
+import milena.tier.Listing;
+import milena.tier.SegmentTrailer;
+import milena.tier.StoredSegment;
+import milena.tier.TieredPartition;
+
+/**
+ * Keeps copies of segments, and knows which there are. Thread-safe. Each call blocks, and may be
+ * repeated after a {@link StoreException}; any other {@link IOException} is this node's own. Nobody
+ * interrupts a call. {@code toString} names the store for operators.
+ */
+public interface SegmentStore extends AutoCloseable {
+  /** What the store holds. The newest objects may be missing for some minutes. */
+  Listing list(TieredPartition partition) throws IOException;
+
+  /**
+   * Copies a segment that ends at or below the last stable offset.
+   *
+   * @throws milena.log.segment.DamagedLogException if one of its batches is damaged
+   */
+  StoredSegment copy(TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+      throws IOException;
+
+  /** Notes that the log starts here or later. Call it before the first copy and each deletion. */
+  void noteLogStart(TieredPartition partition, long logStart) throws IOException;
+
+  /** Deletes a segment, if it is there. */
+  void delete(TieredPartition partition, StoredSegment segment) throws IOException;
+
+  /** Forgets the notes of log starts up to this one, after tiering was switched off. */
+  void forgetLogStart(TieredPartition partition, long logStart) throws IOException;
+
+  SegmentTrailer trailer(TieredPartition partition, StoredSegment segment) throws IOException;
+
+  /** Writes exactly this range of the batches to a file, from the file's own position on. */
+  void read(
+      TieredPartition partition, StoredSegment segment, int position, int length, FileChannel into)
+      throws IOException;
+
+  @Override
+  void close();
+}

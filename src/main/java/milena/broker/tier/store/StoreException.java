@@ -1,0 +1,24 @@
+package milena.broker.tier.store;
+
+import java.io.IOException;
+
+/**
+ * A store has failed, not this node's disk. The call may have had its effect nevertheless. The
+ * message is a reason for operators, such as "access is denied", and has no secret.
+ */
+public class StoreException extends IOException {
+  public StoreException(String reason, Throwable cause) {
+    super(reason, cause);
+  }
+
+  public StoreException(String reason) {
+    super(reason);
+  }
+
+  /** The store answers, and lacks the object. */
+  public static final class Missing extends StoreException {
+    public Missing(String key) {
+      super("it has no object " + key);
+    }
+  }
+}

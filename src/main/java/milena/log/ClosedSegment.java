@@ -1,0 +1,68 @@
+package milena.log;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import milena.log.LogView.AbortedTransaction;
+import milena.log.segment.LeaderEpochs;
+import milena.log.segment.Segment;
+import milena.log.segment.SegmentFile;
+
+/** A segment that takes no more records, as one view of its log shows it. For any thread. */
+public final class ClosedSegment {
+  private final LogSnapshot log;
+  private final Segment segment;
+  private final long nextOffset;
+
+  ClosedSegment(LogSnapshot log, Segment segment, long nextOffset) {
+    this.log = log;
+    this.segment = segment;
+    this.nextOffset = nextOffset;
+  }
+
+  public long baseOffset() {
+    return segment.baseOffset();
+  }
+
+  /** The base offset of the segment after it. */
+  public long nextOffset() {
+    return nextOffset;
+  }
+
+  public int sizeInBytes() {
+    return segment.size();
+  }
+
+  /** Its largest timestamp, or its file's time if no record has one. */
+  public long newestMs() throws IOException {
+    return segment.lastUsedMs();
+  }
+
+  /** The log's leader epochs up to this segment's end. */
+  public LeaderEpochs epochs() {
+    return log.epochs().truncatedTo(nextOffset);
+  }
+
+  /**
+   * The aborted transactions with records in it, wherever their markers lie. They are complete if
+   * the segment ends at or below the last stable offset.
+   */
+  public List<AbortedTransaction> aborted() throws IOException {
+    return log.abortedTransactions(baseOffset(), nextOffset);
+  }
+
+  /** The log's folder, with the segment's indexes and the producer snapshot of its end. */
+  public Path directory() {
+    return segment.file().path().getParent();
+  }
+
+  /**
+   * Its file, which stays readable until the caller closes it.
+   *
+   * @throws milena.log.segment.OffsetOutOfLogException when the segment was deleted
+   * @throws milena.log.segment.LogClosedException when the log was closed
+   */
+  public SegmentFile open() throws IOException {
+    return segment.file().retain();
+  }
+}

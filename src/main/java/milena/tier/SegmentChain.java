@@ -1,0 +1,45 @@
+package milena.tier;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The stored segments that count for a partition, as its leader has published them.
+ *
+ * @param links ascending, and without overlaps. A gap between two is damage
+ * @param tieredEnd where the links end that follow each other from the log start; -1 if the store
+ *     has not been listed
+ */
+public record SegmentChain(List<Link> links, long tieredEnd) {
+  /** Of a follower, a topic without tiering, and a leader that hasn't listed the store yet. */
+  public static final SegmentChain UNLISTED = new SegmentChain(List.of(), -1);
+
+  /** A segment, and the offsets {@code from} (inclusive) {@code to} (exclusive) that it serves. */
+  public record Link(StoredSegment segment, long from, long to) {}
+
+  public SegmentChain {
+    links = List.copyOf(links);
+  }
+
+  public boolean isListed() {
+    return tieredEnd >= 0;
+  }
+
+  /** The link that serves the offset. */
+  public Optional<Link> holding(long offset) {
+    int low = 0;
+    int high = links.size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      Link link = links.get(middle);
+      if (offset < link.from()) {
+        high = middle - 1;
+      } else if (offset >= link.to()) {
+        low = middle + 1;
+      } else {
+        return Optional.of(link);
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,32 @@
+package milena.tier;
+
+import java.util.List;
+import milena.log.LogView.AbortedTransaction;
+import milena.log.segment.LeaderEpochs;
+
+/**
+ * What a reader must know of a stored segment besides its batches.
+ *
+ * @param epochs the log's leader epochs up to the segment's end; at least those within it
+ * @param aborted the aborted transactions with records in it
+ * @param abortedUpTo transactions whose marker lies at or past this offset may be missing there
+ * @param marks ascending, about a MiB apart. The first is at position 0; a bridge has none
+ */
+public record SegmentTrailer(
+    LeaderEpochs epochs, List<AbortedTransaction> aborted, long abortedUpTo, List<Mark> marks) {
+  /** The least distance between two marks. */
+  public static final int MARK_BYTES = 1 << 20;
+
+  /**
+   * A place where a batch begins.
+   *
+   * @param offset the batches before it end below this offset
+   * @param newestMs no record between this mark and the next has a larger timestamp
+   */
+  public record Mark(long offset, int position, long newestMs) {}
+
+  public SegmentTrailer {
+    aborted = List.copyOf(aborted);
+    marks = List.copyOf(marks);
+  }
+}

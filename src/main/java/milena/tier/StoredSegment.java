@@ -1,0 +1,22 @@
+package milena.tier;
+
+/**
+ * A whole copy of a segment in a store. It never changes.
+ *
+ * @param id what the store finds it by, within its partition
+ * @param nextOffset the offset after its last record
+ * @param newestMs its largest timestamp, by which it expires
+ * @param logBytes the size of its batches; 0 for a bridge over offsets that a restore skipped
+ * @param epochsCrc {@link milena.log.segment.LeaderEpochs#checksum} of its offsets
+ * @param hasAborted false if it is known to have no records of aborted transactions
+ * @param leaderEpoch the epoch in which it was copied
+ */
+public record StoredSegment(
+    String id,
+    long baseOffset,
+    long nextOffset,
+    long newestMs,
+    int logBytes,
+    int epochsCrc,
+    boolean hasAborted,
+    int leaderEpoch) {}
