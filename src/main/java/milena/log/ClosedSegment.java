@@ -3,10 +3,14 @@ package milena.log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import milena.log.LogView.AbortedTransaction;
+import milena.log.segment.BatchHeaders;
+import milena.log.segment.DamagedLogException;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.Segment;
 import milena.log.segment.SegmentFile;
+import milena.record.RecordBatch;
 
 /** A segment that takes no more records, as one view of its log shows it. For any thread. */
 public final class ClosedSegment {
@@ -49,6 +53,27 @@ public final class ClosedSegment {
    */
   public List<AbortedTransaction> aborted() throws IOException {
     return log.abortedTransactions(baseOffset(), nextOffset);
+  }
+
+  /**
+   * Reads all batches and checks them, since a copy of damage would outlive the sound replicas.
+   *
+   * @param each is given each batch's header and its position
+   * @throws DamagedLogException at a wrong checksum, or at offsets out of order
+   */
+  public void verify(ObjIntConsumer<RecordBatch> each) throws IOException {
+    try (SegmentFile file = open()) {
+      BatchHeaders headers = BatchHeaders.forScan(file.channel(), 0, sizeInBytes());
+      long next = baseOffset();
+      while (headers.next()
+          && headers.isCrcValid()
+          && headers.header().baseOffset() >= next
+          && headers.header().nextOffset() <= nextOffset) {
+        next = headers.header().nextOffset();
+        each.accept(headers.header(), headers.position());
+      }
+      headers.requireLimit(segment);
+    }
   }
 
   /** The log's folder, with the segment's indexes and the producer snapshot of its end. */

@@ -1,6 +1,9 @@
 package milena.tier;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import milena.log.ClosedSegment;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.LeaderEpochs;
 
@@ -28,5 +31,24 @@ public record SegmentTrailer(
   public SegmentTrailer {
     aborted = List.copyOf(aborted);
     marks = List.copyOf(marks);
+  }
+
+  /**
+   * The trailer of a segment that ends at or below the last stable offset. Reads all of it.
+   *
+   * @throws milena.log.segment.DamagedLogException if one of its batches is damaged
+   */
+  public static SegmentTrailer of(ClosedSegment segment) throws IOException {
+    List<Mark> marks = new ArrayList<>();
+    segment.verify(
+        (batch, position) -> {
+          Mark last = marks.isEmpty() ? null : marks.get(marks.size() - 1);
+          if (last == null || position - last.position >= MARK_BYTES) {
+            marks.add(new Mark(batch.baseOffset(), position, batch.maxTimestamp()));
+          } else if (batch.maxTimestamp() > last.newestMs) {
+            marks.set(marks.size() - 1, new Mark(last.offset, last.position, batch.maxTimestamp()));
+          }
+        });
+    return new SegmentTrailer(segment.epochs(), segment.aborted(), Long.MAX_VALUE, marks);
   }
 }

@@ -106,7 +106,7 @@ public final class BatchHeaders {
   }
 
   /** Whether the current batch's checksum is right; reads the whole batch. */
-  boolean isCrcValid() throws IOException {
+  public boolean isCrcValid() throws IOException {
     int size = batch.sizeInBytes();
     if (size > chunkBytes) {
       return readWhole().isCrcValid();

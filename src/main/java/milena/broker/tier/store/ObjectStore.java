@@ -1,5 +1,6 @@
 package milena.broker.tier.store;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -17,6 +18,20 @@ public interface ObjectStore extends AutoCloseable {
     long sizeInBytes();
 
     InputStream open() throws IOException;
+
+    static Content of(byte[] bytes) {
+      return new Content() {
+        @Override
+        public long sizeInBytes() {
+          return bytes.length;
+        }
+
+        @Override
+        public InputStream open() {
+          return new ByteArrayInputStream(bytes);
+        }
+      };
+    }
   }
 
   /** Stores an object whole or not at all, and replaces one of that name. It is durable then. */

@@ -1,0 +1,124 @@
+package milena.broker.tier.store;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import java.util.function.Supplier;
+import milena.log.ClosedSegment;
+import milena.log.segment.SegmentFile;
+import milena.tier.Listing;
+import milena.tier.ObjectName;
+import milena.tier.SegmentTrailer;
+import milena.tier.StoredSegment;
+import milena.tier.TieredPartition;
+import milena.tier.TrailerFormat;
+
+/**
+ * Milena's own store: each segment is one object, with its batches as they are and a trailer. The
+ * objects' names are the list of segments ({@link ObjectName}). Other names are left alone.
+ */
+public final class BucketSegments implements SegmentStore {
+  /** Holds more than two million aborted transactions. A segment that needs more stays on disk. */
+  private static final int TRAILER_BYTES_MAX = 64 << 20;
+
+  private final ObjectStore objects;
+  private final Supplier<String> clusterId;
+
+  /**
+   * @param objects closed with this store
+   * @param clusterId asked for each call, since a node learns it after its start
+   */
+  public BucketSegments(ObjectStore objects, Supplier<String> clusterId) {
+    this.objects = objects;
+    this.clusterId = clusterId;
+  }
+
+  @Override
+  public Listing list(TieredPartition partition) throws IOException {
+    List<String> names = objects.list(key(partition, ""));
+    return new Listing(
+        names.stream().flatMap(name -> ObjectName.parseSegment(name).stream()).toList(),
+        names.stream()
+            .flatMapToLong(name -> ObjectName.parseStart(name).stream())
+            .max()
+            .orElse(-1));
+  }
+
+  @Override
+  public StoredSegment copy(
+      TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+      throws IOException {
+    try (SegmentFile file = segment.open()) {
+      SegmentTrailer trailer = SegmentTrailer.of(segment);
+      byte[] trailerBytes = TrailerFormat.encode(trailer);
+      if (trailerBytes.length > TRAILER_BYTES_MAX) {
+        throw new IOException("the segment has too many aborted transactions");
+      }
+      StoredSegment stored =
+          ObjectName.segment(
+              segment.baseOffset(),
+              segment.nextOffset(),
+              segment.newestMs(),
+              segment.sizeInBytes(),
+              trailer.epochs().checksum(segment.baseOffset(), segment.nextOffset()),
+              !trailer.aborted().isEmpty(),
+              leaderEpoch);
+      objects.put(
+          key(partition, stored.id()),
+          new SegmentObject(file.channel(), stored.logBytes(), trailerBytes, pace));
+      return stored;
+    }
+  }
+
+  @Override
+  public void noteLogStart(TieredPartition partition, long logStart) throws IOException {
+    objects.put(key(partition, ObjectName.start(logStart)), ObjectStore.Content.of(new byte[0]));
+    forgetLogStart(partition, logStart - 1);
+  }
+
+  @Override
+  public void forgetLogStart(TieredPartition partition, long logStart) throws IOException {
+    for (String name : objects.list(key(partition, ""))) {
+      if (ObjectName.parseStart(name).stream().anyMatch(noted -> noted <= logStart)) {
+        objects.delete(key(partition, name));
+      }
+    }
+  }
+
+  @Override
+  public void delete(TieredPartition partition, StoredSegment segment) throws IOException {
+    objects.delete(key(partition, segment.id()));
+  }
+
+  @Override
+  public SegmentTrailer trailer(TieredPartition partition, StoredSegment segment)
+      throws IOException {
+    String key = key(partition, segment.id());
+    try {
+      return TrailerFormat.decode(objects.get(key, segment.logBytes(), TRAILER_BYTES_MAX));
+    } catch (IllegalArgumentException e) {
+      throw new StoreException("the trailer of " + key + " " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void read(
+      TieredPartition partition, StoredSegment segment, int position, int length, FileChannel into)
+      throws IOException {
+    objects.read(key(partition, segment.id()), position, length, into);
+  }
+
+  private String key(TieredPartition partition, String name) {
+    return ObjectName.folder(clusterId.get(), partition) + name;
+  }
+
+  @Override
+  public void close() {
+    objects.close();
+  }
+
+  @Override
+  public String toString() {
+    return objects.toString();
+  }
+}
