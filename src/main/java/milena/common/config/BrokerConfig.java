@@ -29,6 +29,7 @@ public record BrokerConfig(
     Upkeep upkeep,
     GroupsConfig groups,
     Transactions transactions,
+    TierConfig tier,
     ConfigLayers layers) {
 
   public BrokerConfig {

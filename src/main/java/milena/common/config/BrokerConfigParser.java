@@ -40,6 +40,9 @@ final class BrokerConfigParser {
     given.forEach((name, value) -> named.put(name.trim(), value.trim()));
     boolean hasOlderId = named.containsKey("broker.id");
     copyNodeId(named);
+    if (!named.getOrDefault(TierConfig.STORE, "").isEmpty()) {
+      named.putIfAbsent(TierConfig.ENABLE, "true");
+    }
     BrokerConfigParser parser = new BrokerConfigParser(ConfigLayers.of(named));
     if (hasOlderId) {
       parser.warnings.add("broker.id is deprecated: use node.id instead");
@@ -105,6 +108,7 @@ final class BrokerConfigParser {
                         name,
                         listeners.controllerProtocol(),
                         roles.contains(Role.CONTROLLER))));
+    TierConfig tier = TierConfig.parse(layers, problems);
     SettingsChecks.check(layers, problems, warnings);
     SecurityChecks.check(layers, listeners, security, problems, warnings);
     failOnProblems();
@@ -126,6 +130,7 @@ final class BrokerConfigParser {
         BrokerConfig.Upkeep.of(layers),
         GroupsConfig.of(layers),
         BrokerConfig.Transactions.of(layers),
+        tier,
         layers);
   }
 
@@ -176,7 +181,7 @@ final class BrokerConfigParser {
   private void warnIfIneffective(String name, String value, ListenersConfig listeners) {
     Setting setting = BrokerSettings.find(name);
     if (setting == null) {
-      if (!ConfigProviders.configures(name)) {
+      if (!ConfigProviders.configures(name) && !TierStoreParser.isOfPlugin(name, layers)) {
         String warning = SimilarNames.unknown(name);
         warnings.add(
             hasPlugins() ? warning.replace(" and ignored", "; only plug-ins get it") : warning);

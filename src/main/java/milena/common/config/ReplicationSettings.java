@@ -65,7 +65,6 @@ final class ReplicationSettings {
             .doc("The selector that lets consumers fetch from a follower in their rack."),
         flag("follower.fetch.last.tiered.offset.enable", false)
             .clusterWide()
-            .idle("there is no tiered storage")
             .doc("Whether a new follower starts after the tiered segments."),
         integer("replication.quota.window.num", 11)
             .atLeast(1)

@@ -17,7 +17,6 @@ import org.apache.kafka.common.config.ConfigException;
 public final class TopicSettings {
   private static final long MINUTE = 60_000L;
   private static final long HOUR = 60 * MINUTE;
-  private static final String TIERED = "there is no tiered storage";
 
   /** A list of {@code partition:broker} pairs, or {@code *} for all of them. */
   private static final Validator REPLICAS =
@@ -179,13 +178,9 @@ public final class TopicSettings {
             flag("errors.deadletterqueue.group.enable", false)
                 .doc("Whether share groups may write their dead letters to the topic."),
             flag("remote.storage.enable", false)
-                .refused(TIERED)
                 .doc("Whether the topic's old segments move to a remote store."),
-            flag("remote.log.copy.disable", false)
-                .refused(TIERED)
-                .doc("Whether no more segments move there."),
+            flag("remote.log.copy.disable", false).doc("Whether no more segments move there."),
             flag("remote.log.delete.on.disable", false)
-                .refused(TIERED)
                 .doc("Whether they are deleted there when that ends."),
             integer("internal.segment.bytes", null)
                 .internal()

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.BrokerSettings;
 import milena.common.config.ConfigProviders;
-import milena.common.config.LogConfig;
+import milena.common.config.Setting;
 import milena.common.config.SettingsException;
 import milena.common.config.SimilarNames;
 
@@ -63,20 +64,24 @@ public record Settings(
     return text;
   }
 
-  /** Kafka's settings, and the default key, which topics inherit as they do Kafka's. */
+  /**
+   * Kafka's settings, and those of Milena's that work together with them: the default key, and
+   * tiered storage. These count as given only if they differ from their defaults.
+   */
   public Map<String, String> kafkas() {
     Map<String, String> names = new TreeMap<>(broker);
     names.keySet().removeIf(name -> name.startsWith(OWN));
-    String key = defaultKey();
-    if (!key.isEmpty()) {
-      names.put(LogConfig.ENCRYPTION_KEY, key);
+    for (Setting setting : BrokerSettings.all()) {
+      if (setting.name().startsWith(OWN) && !text(setting).equals(setting.defaultText())) {
+        names.put(setting.name(), text(setting));
+      }
     }
     return names;
   }
 
-  private String defaultKey() {
+  private String text(Setting setting) {
     try {
-      return config.getString(LogConfig.ENCRYPTION_KEY);
+      return config.getString(setting.name());
     } catch (ConfigException e) {
       throw new StartFailure(e.getMessage(), e);
     }

@@ -75,7 +75,7 @@ public class SettingsTablesTest extends JUnitSuite {
     Set<String> own = new TreeSet<>();
     BrokerSettings.all().forEach(setting -> own.add(setting.name()));
     own.removeAll(names);
-    own.remove(LogConfig.ENCRYPTION_KEY);
+    own.removeIf(name -> name.startsWith("milena."));
     assertEquals(ELSEWHERE, own);
   }
 

@@ -1,0 +1,75 @@
+package milena.common.config;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/** Where a node's tiered segments lie. {@code toString} names it for operators, without secrets. */
+public sealed interface TierStore {
+
+  /**
+   * A folder that all nodes share.
+   *
+   * @param path absolute
+   */
+  record Folder(Path path) implements TierStore {
+    @Override
+    public String toString() {
+      return path.toString();
+    }
+  }
+
+  /**
+   * A bucket of a server that speaks S3.
+   *
+   * @param prefix what all keys begin with: empty, or it ends with "/"
+   * @param endpoint empty for Amazon's
+   * @param region empty if the library is to find it
+   * @param pathStyle whether requests name the bucket in their path instead of their host
+   */
+  record Bucket(
+      String name,
+      String prefix,
+      Optional<URI> endpoint,
+      Optional<String> region,
+      boolean pathStyle)
+      implements TierStore {
+    @Override
+    public String toString() {
+      return ("s3://" + name + "/" + prefix).replaceFirst("/$", "");
+    }
+  }
+
+  /**
+   * Kafka's two plug-ins.
+   *
+   * @param segments the {@code RemoteStorageManager}
+   * @param metadata the {@code RemoteLogMetadataManager}
+   * @param listener the name of the listener that the second one dials
+   * @param maxCustomBytes how much the first one may note about a segment
+   */
+  record Plugins(Plugin segments, Plugin metadata, Optional<String> listener, int maxCustomBytes)
+      implements TierStore {
+    @Override
+    public String toString() {
+      return segments.toString();
+    }
+  }
+
+  /**
+   * One of Kafka's plug-ins.
+   *
+   * @param settings those that begin with its prefix, without the prefix. They may be secret
+   */
+  record Plugin(String className, Optional<String> classPath, Map<String, String> settings) {
+    public Plugin {
+      settings = Map.copyOf(settings);
+    }
+
+    @Override
+    public String toString() {
+      return className;
+    }
+  }
+}
