@@ -24,6 +24,7 @@ public record Problem(Kind kind, int node, String text) {
     NODE_DOWN("node down"),
     STARTING("starting"),
     KEY_MISSING("key missing"),
+    TIERED_STORE("tiered store"),
     /** Also stands for the kinds of later releases. */
     OTHER("fault"),
     DISK_LOW("disk nearly full"),

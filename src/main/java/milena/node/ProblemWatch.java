@@ -86,6 +86,7 @@ final class ProblemWatch {
     absences.look(image, core.log().quorum().leader(), silent(image), Set.copyOf(core.refusing()));
     links.ifPresent(each -> each.look(image));
     clients.forEach(each -> each.report(core.problems()));
+    core.store().ifPresent(store -> store.look(image));
     if (diskLook.isDone()) { // a disk that hangs gets one thread at most
       diskLook = CompletableFuture.runAsync(() -> disks.look(directories), core.blocking());
     }

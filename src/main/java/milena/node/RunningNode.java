@@ -44,6 +44,7 @@ import milena.node.settings.SharedSettings;
 import milena.node.storage.Directories;
 import milena.node.storage.DiskWatch;
 import milena.node.storage.EncryptedDisks;
+import milena.node.tier.NodeStore;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import org.slf4j.Logger;
@@ -78,6 +79,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private Policies policies = Policies.NONE;
   private NodeGroupPlugins groupPlugins;
   private Optional<BrokerNetwork> network = Optional.empty();
+  private Optional<NodeStore> store = Optional.empty();
   private NodeNetwork nodes;
   private CompletableFuture<MetadataLog> metadataLog;
   private volatile ActorSystem<NodeGuardian.Command> system;
@@ -139,6 +141,9 @@ final class RunningNode implements NodeGuardian.EndListener {
     }
     policies = PolicyPlugins.load(settings);
     groupPlugins = new NodeGroupPlugins(settings);
+    if (settings.tier().isEnabled()) {
+      store = Optional.of(NodeStore.open(settings.tier(), this::clusterId, config.problems()));
+    }
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();
     nodes = new NodeNetwork(config, openLog);
     QuorumPeers peers = new QuorumPeers(config, nodes.port());
@@ -152,7 +157,7 @@ final class RunningNode implements NodeGuardian.EndListener {
         });
     NodeGuardian.Setup setup =
         new NodeGuardian.Setup(
-            config, peers, directories, policies, groupPlugins.plugins(), this, up);
+            config, peers, directories, policies, groupPlugins.plugins(), store, this, up);
     // On a thread of its own: if Akka is interrupted while it starts, it prints a stack trace.
     system = StartupThread.run("actors", () -> NodeGuardian.start(setup, nodes.port())).join();
     logFactory.connect(system);
@@ -174,6 +179,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     }
     nodes.serveTools(core, peers, network);
     core.metrics().add(disks);
+    store.ifPresent(each -> core.metrics().add(each.counters()));
     core.metrics().gauge(BROKER_STATE, state::number);
     if (config.showsJmx()) {
       JmxMetrics.show(core);
@@ -190,6 +196,11 @@ final class RunningNode implements NodeGuardian.EndListener {
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began),
         network.map(BrokerNetwork::description).orElse("controller only"),
         disks);
+  }
+
+  /** Known as soon as the metadata contain this run. */
+  private String clusterId() {
+    return directories.clusterId().orElseThrow();
   }
 
   /** The leader of the metadata log, as far as this node knows; -1 if unknown. */
@@ -315,6 +326,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private ShutdownSequence lastSteps() {
     ShutdownSequence sequence = new ShutdownSequence();
     sequence.add("lock of the log directories", this::unlock);
+    store.ifPresent(each -> sequence.add("tiered store", each));
     network.ifPresent(each -> sequence.add("connections to other brokers", each::closeLinks));
     sequence.add("actor system", this::terminate);
     return sequence;

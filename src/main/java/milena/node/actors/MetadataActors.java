@@ -92,7 +92,8 @@ final class MetadataActors {
         blocking,
         ConcurrentHashMap.newKeySet(),
         metrics(log),
-        setup.config().problems());
+        setup.config().problems(),
+        setup.store());
   }
 
   private Metrics metrics(MetadataLog log) {

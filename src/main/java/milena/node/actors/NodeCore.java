@@ -21,6 +21,7 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metrics.Metrics;
+import milena.node.tier.NodeStore;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * @param blocking runs blocking tasks
  * @param refusing the ids of the brokers whose port refuses connections
  * @param metrics where each part adds what it knows
+ * @param store empty without tiered storage
  */
 public record NodeCore(
     ActorSystem<?> system,
@@ -42,7 +44,8 @@ public record NodeCore(
     Executor blocking,
     Set<Integer> refusing,
     Metrics metrics,
-    Problems problems) {
+    Problems problems,
+    Optional<NodeStore> store) {
   /** The dispatcher of slow work that clients cause. */
   public static final String REQUESTS = "milena.request-dispatcher";
 

@@ -34,6 +34,7 @@ import milena.node.network.NodeSystem;
 import milena.node.network.QuorumPeers;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
+import milena.node.tier.NodeStore;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import milena.streams.link.MemberLink;
@@ -133,6 +134,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    * What a run gives its actors.
    *
    * @param policies the controller's policies
+   * @param store empty without tiered storage
    * @param endListener called when this run ends on its own
    * @param ready completed when the node is up or its start fails
    */
@@ -142,6 +144,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       Directories directories,
       Policies policies,
       GroupPlugins groupPlugins,
+      Optional<NodeStore> store,
       EndListener endListener,
       CompletableFuture<Up> ready) {
 

@@ -15,6 +15,14 @@ public class StoreException extends IOException {
     super(reason);
   }
 
+  static StoreException tooShort(String key) {
+    return new StoreException("it gives too few bytes of the object " + key);
+  }
+
+  static StoreException tooLong(String key) {
+    return new StoreException("its object " + key + " is longer than it can be");
+  }
+
   /** The store answers, and lacks the object. */
   public static final class Missing extends StoreException {
     public Missing(String key) {

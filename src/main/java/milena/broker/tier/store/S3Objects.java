@@ -1,0 +1,210 @@
+package milena.broker.tier.store;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import milena.common.config.TierStore;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/**
+ * Objects below a prefix in a bucket, reached by the AWS SDK. Each is put with one request, and
+ * passes the heap only in small pieces.
+ */
+public final class S3Objects implements ObjectStore {
+  /** A request fails when the server neither takes nor gives a byte for so long. */
+  private static final Duration SILENCE = Duration.ofSeconds(20);
+
+  /** A list fails that has more pages: up to ten million names in one folder. */
+  private static final int PAGES_MAX = 10_000;
+
+  private final TierStore.Bucket bucket;
+  private final S3Connections connections;
+  private S3Client client;
+  private volatile boolean isClosed;
+
+  /** Asks nobody: the first call makes the client, and finds region and credentials. */
+  public S3Objects(TierStore.Bucket bucket) {
+    this(bucket, SILENCE);
+  }
+
+  S3Objects(TierStore.Bucket bucket, Duration silence) {
+    this.bucket = bucket;
+    this.connections = new S3Connections(silence);
+  }
+
+  @Override
+  public void put(String key, Content content) throws IOException {
+    String name = nameOf(key);
+    call(
+        key,
+        s3 -> {
+          S3Upload upload = new S3Upload(content, connections);
+          try (upload) {
+            return s3.putObject(
+                request -> request.bucket(bucket.name()).key(name),
+                RequestBody.fromContentProvider(
+                    upload::open, content.sizeInBytes(), "application/octet-stream"));
+          } catch (RuntimeException e) {
+            throw upload.explain(e);
+          }
+        });
+  }
+
+  @Override
+  public byte[] get(String key, long position, int maxBytes) throws IOException {
+    String name = nameOf(key);
+    return call(
+        key,
+        s3 -> {
+          ResponseInputStream<GetObjectResponse> body = open(s3, name, position, "");
+          long length = lengthOf(key, body.response(), position);
+          if (length > maxBytes) {
+            throw StoreException.tooLong(key);
+          }
+          byte[] bytes = new byte[(int) length];
+          Transfer.fill(key, body, bytes, bytes.length);
+          body.close();
+          return bytes;
+        });
+  }
+
+  @Override
+  public void read(String key, long position, long length, FileChannel into) throws IOException {
+    String name = nameOf(key);
+    if (length > 0) {
+      call(
+          key,
+          s3 -> {
+            ResponseInputStream<GetObjectResponse> body =
+                open(s3, name, position, Long.toString(position + length - 1));
+            if (lengthOf(key, body.response(), position) < length) {
+              throw StoreException.tooShort(key);
+            }
+            Transfer.copy(key, body, length, into);
+            body.close();
+            return null;
+          });
+    }
+  }
+
+  /**
+   * @param last the position of the last byte; empty for the object's end
+   */
+  private ResponseInputStream<GetObjectResponse> open(
+      S3Client s3, String name, long position, String last) {
+    // An empty object has no range.
+    String range = position == 0 && last.isEmpty() ? null : "bytes=" + position + "-" + last;
+    return s3.getObject(request -> request.bucket(bucket.name()).key(name).range(range));
+  }
+
+  /** How many bytes the answer has, which must begin where they were asked for. */
+  private static long lengthOf(String key, GetObjectResponse answer, long position)
+      throws StoreException {
+    String range = answer.contentRange() == null ? "bytes 0-" : answer.contentRange();
+    if (!range.startsWith("bytes " + position + "-")) {
+      throw new StoreException("it gives other bytes of the object " + key + " than it was asked");
+    }
+    if (answer.contentLength() == null || answer.contentLength() < 0) {
+      throw new StoreException("it doesn't say how many bytes of the object " + key + " it gives");
+    }
+    return answer.contentLength();
+  }
+
+  @Override
+  public List<String> list(String folder) throws IOException {
+    String prefix = bucket.prefix() + ObjectKeys.folder(folder);
+    ListObjectsV2Request.Builder request =
+        ListObjectsV2Request.builder().bucket(bucket.name()).prefix(prefix).delimiter("/");
+    SortedSet<String> names = new TreeSet<>();
+    for (int pages = 0; pages < PAGES_MAX; pages++) {
+      ListObjectsV2Response page = call(null, s3 -> s3.listObjectsV2(request.build()));
+      // The SDK reads any other page of XML as an empty list.
+      if (page.isTruncated() == null) {
+        throw new StoreException("its server doesn't answer as S3 does (check the endpoint)");
+      }
+      Stream.concat(
+              page.contents().stream().map(S3Object::key),
+              page.commonPrefixes().stream().map(CommonPrefix::prefix))
+          .filter(name -> name != null && name.startsWith(prefix) && !name.equals(prefix))
+          .forEach(name -> names.add(name.substring(prefix.length())));
+      if (!page.isTruncated()) {
+        return new ArrayList<>(names);
+      }
+      String next = page.nextContinuationToken();
+      if (next == null || next.equals(request.build().continuationToken())) {
+        break;
+      }
+      request.continuationToken(next);
+    }
+    throw new StoreException("its list of " + prefix + " has no end");
+  }
+
+  @Override
+  public void delete(String key) throws IOException {
+    String name = nameOf(key);
+    try {
+      call(key, s3 -> s3.deleteObject(request -> request.bucket(bucket.name()).key(name)));
+    } catch (StoreException.Missing e) {
+      // Some servers say so; Amazon's doesn't.
+    }
+  }
+
+  private String nameOf(String key) {
+    return bucket.prefix() + ObjectKeys.object(key);
+  }
+
+  private interface Call<T> {
+    T to(S3Client s3) throws IOException;
+  }
+
+  /**
+   * A call that fails loses its connection, and with it what is left of the answer.
+   *
+   * @param key null for a list
+   */
+  private <T> T call(String key, Call<T> call) throws IOException {
+    boolean isDone = false;
+    try {
+      T result = call.to(client());
+      isDone = true;
+      return result;
+    } catch (RuntimeException e) {
+      throw S3Failures.of(e, key, bucket);
+    } finally {
+      connections.endCall(isDone);
+    }
+  }
+
+  private synchronized S3Client client() throws StoreException {
+    if (isClosed) {
+      throw new StoreException("the node has closed it");
+    }
+    if (client == null) {
+      client = connections.clientOf(bucket);
+    }
+    return client;
+  }
+
+  /** Calls that have begun end by themselves. The client has no threads, and shares its sockets. */
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+
+  @Override
+  public String toString() {
+    return bucket.toString();
+  }
+}

@@ -1,0 +1,124 @@
+package milena.broker.tier.store;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import milena.broker.tier.store.StoreCounters.Count;
+import milena.broker.tier.store.StoreHealth.Work;
+import milena.log.ClosedSegment;
+import milena.tier.Listing;
+import milena.tier.SegmentTrailer;
+import milena.tier.StoredSegment;
+import milena.tier.TieredPartition;
+
+/** Counts the calls to a store, and tells its {@link StoreHealth} how they end. */
+public final class WatchedSegments implements SegmentStore {
+  private final SegmentStore store;
+  private final StoreCounters counters;
+  private final StoreHealth health;
+
+  public WatchedSegments(SegmentStore store, StoreCounters counters, StoreHealth health) {
+    this.store = store;
+    this.counters = counters;
+    this.health = health;
+  }
+
+  @Override
+  public Listing list(TieredPartition partition) throws IOException {
+    return health.watch(Work.LIST, partition, call -> store.list(partition));
+  }
+
+  @Override
+  public StoredSegment copy(
+      TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+      throws IOException {
+    StoredSegment copy =
+        counted(
+            Work.COPY,
+            partition,
+            segment.baseOffset(),
+            call -> store.copy(partition, segment, leaderEpoch, call.during(pace)));
+    counters.add(Count.COPY_BYTES, partition.topic(), copy.logBytes());
+    return copy;
+  }
+
+  @Override
+  public void noteLogStart(TieredPartition partition, long logStart) throws IOException {
+    health.watch(
+        Work.COPY,
+        partition,
+        call -> {
+          store.noteLogStart(partition, logStart);
+          return null;
+        });
+  }
+
+  @Override
+  public void delete(TieredPartition partition, StoredSegment segment) throws IOException {
+    counted(
+        Work.DELETE,
+        partition,
+        segment.id(),
+        call -> {
+          store.delete(partition, segment);
+          return null;
+        });
+  }
+
+  @Override
+  public void forgetLogStart(TieredPartition partition, long logStart) throws IOException {
+    health.watch(
+        Work.DELETE,
+        partition,
+        call -> {
+          store.forgetLogStart(partition, logStart);
+          return null;
+        });
+  }
+
+  @Override
+  public SegmentTrailer trailer(TieredPartition partition, StoredSegment segment)
+      throws IOException {
+    return counted(Work.READ, partition, segment, call -> store.trailer(partition, segment));
+  }
+
+  @Override
+  public void read(
+      TieredPartition partition, StoredSegment segment, int position, int length, FileChannel into)
+      throws IOException {
+    counted(
+        Work.READ,
+        partition,
+        segment.id(),
+        call -> {
+          store.read(partition, segment, position, length, into);
+          return null;
+        });
+    counters.add(Count.FETCH_BYTES, partition.topic(), length);
+  }
+
+  /**
+   * @param segment tells this work from the partition's other work
+   */
+  private <T> T counted(
+      Work work, TieredPartition partition, Object segment, StoreHealth.Action<T> action)
+      throws IOException {
+    counters.add(Count.requestsOf(work), partition.topic(), 1);
+    try {
+      return health.watch(work, List.of(partition, segment), action);
+    } catch (StoreException e) {
+      counters.add(Count.errorsOf(work), partition.topic(), 1);
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+
+  @Override
+  public String toString() {
+    return store.toString();
+  }
+}

@@ -1,0 +1,109 @@
+package milena.node.tier;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import milena.broker.tier.store.BucketSegments;
+import milena.broker.tier.store.FolderObjects;
+import milena.broker.tier.store.ObjectStore;
+import milena.broker.tier.store.S3Objects;
+import milena.broker.tier.store.SegmentStore;
+import milena.broker.tier.store.StoreCounters;
+import milena.broker.tier.store.StoreHealth;
+import milena.broker.tier.store.WatchedSegments;
+import milena.common.Problems;
+import milena.common.StartFailure;
+import milena.common.config.TierConfig;
+import milena.common.config.TierStore;
+import milena.metadata.ClusterImage;
+import milena.metrics.Metrics;
+
+/**
+ * The tiered store of one run of a node. Opening and closing ask nothing of the store, so one that
+ * is away delays neither the start nor the stop. Thread-safe.
+ */
+public final class NodeStore implements AutoCloseable {
+  private final Optional<ObjectStore> objects;
+  private final SegmentStore segments;
+  private final StoreCounters counters = new StoreCounters();
+  private final StoreHealth health;
+
+  private NodeStore(
+      Optional<ObjectStore> objects, SegmentStore plain, TierConfig config, Problems problems) {
+    this.objects = objects;
+    this.health =
+        new StoreHealth(
+            plain.toString(),
+            problems,
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+            config.tickMs());
+    this.segments = new WatchedSegments(plain, counters, health);
+  }
+
+  /**
+   * @param config has a store
+   * @param clusterId is asked at each call to the store, and not before
+   * @throws StartFailure if a library is missing
+   */
+  public static NodeStore open(TierConfig config, Supplier<String> clusterId, Problems problems) {
+    ObjectStore objects = objectsOf(config.store().orElseThrow());
+    return new NodeStore(
+        Optional.of(objects), new BucketSegments(objects, clusterId), config, problems);
+  }
+
+  /**
+   * The objects of a folder or a bucket, which the caller closes.
+   *
+   * @throws StartFailure if a library is missing, or the store is one of plug-ins
+   */
+  public static ObjectStore objectsOf(TierStore store) {
+    if (store instanceof TierStore.Folder folder) {
+      return new FolderObjects(folder.path());
+    }
+    if (store instanceof TierStore.Bucket bucket) {
+      requireSdk(bucket, NodeStore.class.getClassLoader());
+      return new S3Objects(bucket);
+    }
+    throw new StartFailure(
+        "Milena can't use the plug-in %s: name a folder or a bucket with %s."
+            .formatted(store, TierConfig.STORE));
+  }
+
+  /** Looks for the classes, and doesn't load them. */
+  static void requireSdk(TierStore.Bucket bucket, ClassLoader loader) {
+    String sdk = "software/amazon/awssdk/";
+    if (loader.getResource(sdk + "services/s3/S3Client.class") == null
+        || loader.getResource(sdk + "http/urlconnection/UrlConnectionHttpClient.class") == null) {
+      throw new StartFailure(
+          "The store "
+              + bucket
+              + " needs the AWS SDK 2.30 or later: add the artifacts s3, sts and"
+              + " url-connection-client of software.amazon.awssdk to this program.");
+    }
+  }
+
+  /** Its calls are counted, and their failures become the node's problem. */
+  public SegmentStore segments() {
+    return segments;
+  }
+
+  /** What lies below {@link #segments}; empty for plug-ins. */
+  public Optional<ObjectStore> objects() {
+    return objects;
+  }
+
+  public Metrics.Source counters() {
+    return counters;
+  }
+
+  /** Reports the store's problem or its end, and forgets the counts of deleted topics. */
+  public void look(ClusterImage image) {
+    health.look();
+    counters.keepOnly(topic -> image.topic(topic) != null);
+  }
+
+  @Override
+  public void close() {
+    segments.close();
+  }
+}

@@ -1,0 +1,2 @@
+/** Opens the tiered store that a node's settings name. */
+package milena.node.tier;
