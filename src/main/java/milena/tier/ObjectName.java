@@ -20,6 +20,9 @@ public final class ObjectName {
   /** Twenty digits, so that names sort by offset. */
   private static final String OFFSET = "(0\\d{19})";
 
+  /** With the id, a longer name would not fit the 255 bytes of a file's name. */
+  private static final int TOPIC_CHARS_MAX = 232;
+
   private static final Pattern SEGMENT =
       Pattern.compile(OFFSET + "-" + OFFSET + "-(\\d+)-(\\d+)-([0-9a-f]{8})-([01])-(\\d+)");
   private static final Pattern START = Pattern.compile("start-" + OFFSET);
@@ -29,11 +32,14 @@ public final class ObjectName {
 
   /** The folder of a partition's objects, with a "/" at its end. */
   public static String folder(String clusterId, TieredPartition partition) {
-    return String.join(
-        "/", clusterId, partition.topic() + "." + partition.topicId(), partition.index() + "/");
+    String topic = partition.topic();
+    String shown = topic.substring(0, Math.min(topic.length(), TOPIC_CHARS_MAX));
+    return String.join("/", clusterId, shown + "." + partition.topicId(), partition.index() + "/");
   }
 
-  /** The first partition of the topic that has this folder; empty for other names. */
+  /**
+   * The first partition of the topic that has this folder, whose name may be cut short; else empty.
+   */
   public static Optional<TieredPartition> parseTopic(String folderName) {
     Matcher name = TOPIC.matcher(folderName);
     try {
