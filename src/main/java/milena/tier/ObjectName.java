@@ -2,7 +2,6 @@ package milena.tier;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
@@ -13,7 +12,8 @@ import org.apache.kafka.common.Uuid;
  *
  * <pre>
  *   CLUSTER/TOPIC.TOPIC_ID/PARTITION/BASE-NEXT-NEWEST_MS-BYTES-EPOCHS_CRC-ABORTED-LEADER_EPOCH
- *   CLUSTER/TOPIC.TOPIC_ID/PARTITION/start-OFFSET
+ *   CLUSTER/TOPIC.TOPIC_ID/PARTITION/start-OFFSET-LEADER_EPOCH
+ *   CLUSTER/TOPIC.TOPIC_ID/PARTITION/emptying-LEADER_EPOCH
  * </pre>
  */
 public final class ObjectName {
@@ -25,7 +25,7 @@ public final class ObjectName {
 
   private static final Pattern SEGMENT =
       Pattern.compile(OFFSET + "-" + OFFSET + "-(\\d+)-(\\d+)-([0-9a-f]{8})-([01])-(\\d+)");
-  private static final Pattern START = Pattern.compile("start-" + OFFSET);
+  private static final Pattern NOTE = Pattern.compile("(?:start-" + OFFSET + "|emptying)-(\\d+)");
   private static final Pattern TOPIC = Pattern.compile("([\\w.-]+)\\.([\\w-]{22})/");
 
   private ObjectName() {}
@@ -98,20 +98,25 @@ public final class ObjectName {
     }
   }
 
-  /** The name of the empty object that notes a log start. */
-  public static String start(long logStart) {
-    return String.format(Locale.ROOT, "start-%020d", logStart);
+  /** The name of the empty object that is this note. */
+  public static String note(StartNote note) {
+    return note.isEmptying()
+        ? "emptying-" + note.leaderEpoch()
+        : String.format(Locale.ROOT, "start-%020d-%d", note.logStart(), note.leaderEpoch());
   }
 
-  /** The log start that this name notes; empty for other names. */
-  public static OptionalLong parseStart(String name) {
-    Matcher start = START.matcher(name);
+  /** The note that has this name; empty for other names. */
+  public static Optional<StartNote> parseNote(String name) {
+    Matcher part = NOTE.matcher(name);
+    if (!part.matches()) {
+      return Optional.empty();
+    }
     try {
-      return start.matches()
-          ? OptionalLong.of(Long.parseLong(start.group(1)))
-          : OptionalLong.empty();
+      long logStart = part.group(1) == null ? Long.MAX_VALUE : Long.parseLong(part.group(1));
+      return Optional.of(new StartNote(logStart, Integer.parseInt(part.group(2))))
+          .filter(note -> note(note).equals(name));
     } catch (NumberFormatException tooLarge) {
-      return OptionalLong.empty();
+      return Optional.empty();
     }
   }
 }

@@ -9,6 +9,7 @@ import milena.log.segment.SegmentFile;
 import milena.tier.Listing;
 import milena.tier.ObjectName;
 import milena.tier.SegmentTrailer;
+import milena.tier.StartNote;
 import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 import milena.tier.TrailerFormat;
@@ -38,10 +39,7 @@ public final class BucketSegments implements SegmentStore {
     List<String> names = objects.list(key(partition, ""));
     return new Listing(
         names.stream().flatMap(name -> ObjectName.parseSegment(name).stream()).toList(),
-        names.stream()
-            .flatMapToLong(name -> ObjectName.parseStart(name).stream())
-            .max()
-            .orElse(-1));
+        names.stream().flatMap(name -> ObjectName.parseNote(name).stream()).toList());
   }
 
   @Override
@@ -71,18 +69,13 @@ public final class BucketSegments implements SegmentStore {
   }
 
   @Override
-  public void noteLogStart(TieredPartition partition, long logStart) throws IOException {
-    objects.put(key(partition, ObjectName.start(logStart)), ObjectStore.Content.of(new byte[0]));
-    forgetLogStart(partition, logStart - 1);
+  public void noteLogStart(TieredPartition partition, StartNote note) throws IOException {
+    objects.put(key(partition, ObjectName.note(note)), ObjectStore.Content.of(new byte[0]));
   }
 
   @Override
-  public void forgetLogStart(TieredPartition partition, long logStart) throws IOException {
-    for (String name : objects.list(key(partition, ""))) {
-      if (ObjectName.parseStart(name).stream().anyMatch(noted -> noted <= logStart)) {
-        objects.delete(key(partition, name));
-      }
-    }
+  public void forgetLogStart(TieredPartition partition, StartNote note) throws IOException {
+    objects.delete(key(partition, ObjectName.note(note)));
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import milena.log.ClosedSegment;
 import milena.tier.Listing;
 import milena.tier.SegmentTrailer;
+import milena.tier.StartNote;
 import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 
@@ -26,13 +27,13 @@ public interface SegmentStore extends AutoCloseable {
       throws IOException;
 
   /** Notes that the log starts here or later. Call it before the first copy and each deletion. */
-  void noteLogStart(TieredPartition partition, long logStart) throws IOException;
+  void noteLogStart(TieredPartition partition, StartNote note) throws IOException;
 
   /** Deletes a segment, if it is there. */
   void delete(TieredPartition partition, StoredSegment segment) throws IOException;
 
-  /** Forgets the notes of log starts up to this one, after tiering was switched off. */
-  void forgetLogStart(TieredPartition partition, long logStart) throws IOException;
+  /** Deletes a note, if it is there. */
+  void forgetLogStart(TieredPartition partition, StartNote note) throws IOException;
 
   SegmentTrailer trailer(TieredPartition partition, StoredSegment segment) throws IOException;
 

@@ -8,6 +8,7 @@ import milena.broker.tier.store.StoreHealth.Work;
 import milena.log.ClosedSegment;
 import milena.tier.Listing;
 import milena.tier.SegmentTrailer;
+import milena.tier.StartNote;
 import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 
@@ -43,12 +44,12 @@ public final class WatchedSegments implements SegmentStore {
   }
 
   @Override
-  public void noteLogStart(TieredPartition partition, long logStart) throws IOException {
+  public void noteLogStart(TieredPartition partition, StartNote note) throws IOException {
     health.watch(
         Work.COPY,
         partition,
         call -> {
-          store.noteLogStart(partition, logStart);
+          store.noteLogStart(partition, note);
           return null;
         });
   }
@@ -66,12 +67,12 @@ public final class WatchedSegments implements SegmentStore {
   }
 
   @Override
-  public void forgetLogStart(TieredPartition partition, long logStart) throws IOException {
+  public void forgetLogStart(TieredPartition partition, StartNote note) throws IOException {
     health.watch(
         Work.DELETE,
         partition,
         call -> {
-          store.forgetLogStart(partition, logStart);
+          store.forgetLogStart(partition, note);
           return null;
         });
   }

@@ -1,0 +1,32 @@
+package milena.tier;
+
+/** The pause after failures of one kind of task: half a second, then twice as long each time. */
+final class Backoff {
+  private static final long FIRST_MS = 500;
+  private static final long LONGEST_MS = 30_000;
+
+  private long pauseMs;
+  private long untilMs = Long.MIN_VALUE;
+
+  void failed(long nowMs) {
+    pauseMs = Math.min(Math.max(FIRST_MS, 2 * pauseMs), LONGEST_MS);
+    untilMs = nowMs + pauseMs;
+  }
+
+  void pauseUntil(long atMs) {
+    untilMs = atMs;
+  }
+
+  void succeeded() {
+    pauseMs = 0;
+  }
+
+  boolean isOver(long nowMs) {
+    return nowMs >= untilMs;
+  }
+
+  /** When the pause ends; MAX_VALUE if there is none. */
+  long endMs(long nowMs) {
+    return isOver(nowMs) ? Long.MAX_VALUE : untilMs;
+  }
+}

@@ -1,0 +1,57 @@
+package milena.tier;
+
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import milena.log.segment.LeaderEpochs;
+import milena.log.segment.LeaderEpochs.Start;
+
+/**
+ * How far a stored segment holds the same records as a log. Two records with the same offset and
+ * leader epoch are the same. Offsets whose epoch one side doesn't know can't contradict the other.
+ *
+ * <p>A segment's <i>reach</i> is the offset up to which it fits: its end, or less after an unclean
+ * election. It is the base offset if nothing fits.
+ */
+final class Fit {
+  private Fit() {}
+
+  /** The reach, as far as the list of segments tells it; empty if the segment's epochs must. */
+  static OptionalLong reach(StoredSegment segment, LeaderEpochs history) {
+    long base = segment.baseOffset();
+    long next = segment.nextOffset();
+    if (history.epochOf(next - 1) < 0 || history.checksum(base, next) == segment.epochsCrc()) {
+      return OptionalLong.of(next);
+    }
+    return endOf(segment.leaderEpoch(), history) <= base
+        ? OptionalLong.of(base)
+        : OptionalLong.empty();
+  }
+
+  /** The reach of a segment with these epochs. */
+  static long reach(StoredSegment segment, LeaderEpochs history, LeaderEpochs epochs) {
+    long base = segment.baseOffset();
+    long end = Math.min(segment.nextOffset(), endOf(segment.leaderEpoch(), history));
+    LongStream changes =
+        Stream.concat(history.starts().stream(), epochs.starts().stream())
+            .mapToLong(start -> Math.max(base, start.offset()));
+    return changes
+        .filter(offset -> offset < end && differ(history.epochOf(offset), epochs.epochOf(offset)))
+        .min()
+        .orElse(Math.max(base, end));
+  }
+
+  private static boolean differ(int epoch, int other) {
+    return epoch >= 0 && other >= 0 && epoch != other;
+  }
+
+  /** Where the records begin that were written after this leader epoch; MAX_VALUE for nowhere. */
+  static long endOf(int leaderEpoch, LeaderEpochs history) {
+    for (Start start : history.starts()) {
+      if (start.epoch() > leaderEpoch) {
+        return start.offset();
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+}

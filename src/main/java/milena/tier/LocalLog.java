@@ -1,0 +1,72 @@
+package milena.tier;
+
+import java.util.List;
+import milena.common.config.LogConfig.Retention;
+import milena.common.config.LogConfig.Tiering;
+import milena.log.segment.LeaderEpochs;
+
+/**
+ * A leader's own log at one moment, with its topic's settings.
+ *
+ * @param epochs including the leader's own, even if that has no records yet
+ * @param closed all segments but the last, oldest first. The first may lie below the log start
+ * @param activeBytes the size of the last segment
+ * @param retention the total one
+ */
+public record LocalLog(
+    Offsets offsets,
+    LeaderEpochs epochs,
+    List<Segment> closed,
+    long activeBytes,
+    Retention retention,
+    Tiering tiering) {
+
+  /**
+   * @param savedStart the log start that is saved on the leader's disk
+   * @param lowWatermark the lowest log start of the live replicas; -1 while one hasn't told its own
+   * @param stable the last stable offset
+   */
+  public record Offsets(
+      long logStart,
+      long savedStart,
+      long lowWatermark,
+      long localStart,
+      long stable,
+      long highWatermark) {}
+
+  /**
+   * @param nextOffset the base offset of the segment after it
+   * @param newestMs its largest timestamp
+   */
+  public record Segment(long baseOffset, long nextOffset, long newestMs, int sizeInBytes) {}
+
+  public LocalLog {
+    closed = List.copyOf(closed);
+  }
+
+  /** The closed segments that have records at or past the offset. */
+  List<Segment> closedFrom(long offset) {
+    int first = closed.size();
+    while (first > 0 && closed.get(first - 1).nextOffset() > offset) {
+      first--;
+    }
+    return closed.subList(first, closed.size());
+  }
+
+  /** The segment to copy now, so that the store goes on at this offset; null for none. */
+  Segment toCopy(long tieredEnd, long nowMs) {
+    List<Segment> uncopied = closedFrom(tieredEnd);
+    if (!tiering.copies() || uncopied.isEmpty() || uncopied.get(0).nextOffset() > offsets.stable) {
+      return null;
+    }
+    Segment next = uncopied.get(0);
+    long lagMs = tiering.copyLagMs();
+    long lagBytes = tiering.copyLagBytes();
+    // A timestamp in the future must not keep all later segments from being copied.
+    boolean isOld = lagMs == 0 || nowMs - next.newestMs() >= lagMs || next.newestMs() > nowMs;
+    long following = activeBytes + uncopied.stream().skip(1).mapToLong(Segment::sizeInBytes).sum();
+    boolean isDue =
+        lagMs < 0 && lagBytes < 0 || lagMs >= 0 && isOld || lagBytes >= 0 && following >= lagBytes;
+    return isDue ? next : null;
+  }
+}

@@ -1,0 +1,22 @@
+package milena.tier;
+
+import milena.log.segment.LeaderEpochs;
+
+/** How a {@link TierTask} has ended. */
+public sealed interface TierResult {
+  record Listed(Listing listing) implements TierResult {}
+
+  record EpochsRead(LeaderEpochs epochs) implements TierResult {}
+
+  record Copied(StoredSegment segment) implements TierResult {}
+
+  /** A note was made or forgotten, or a segment was deleted. */
+  record Done() implements TierResult {}
+
+  /**
+   * The task may have had its effect nevertheless.
+   *
+   * @param damaged whether the cause is a damaged local segment
+   */
+  record Failed(boolean damaged) implements TierResult {}
+}

@@ -1,0 +1,43 @@
+package milena.tier;
+
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * How much a leader has in the store, and how far its tasks lag behind.
+ *
+ * @param stored all segments in the store, duplicates included
+ * @param toCopy the closed local segments past the tiered end; none if copying is disabled
+ * @param toDelete the stored segments below the log start; all if tiering is off
+ * @param logBytes the size that {@code retention.bytes} limits
+ */
+public record TierSizes(Amount stored, Amount toCopy, Amount toDelete, long logBytes) {
+  public static final TierSizes NONE = new TierSizes(Amount.NONE, Amount.NONE, Amount.NONE, 0);
+
+  public record Amount(int segments, long bytes) {
+    static final Amount NONE = new Amount(0, 0);
+
+    static Amount ofStored(Collection<StoredSegment> segments) {
+      return new Amount(
+          segments.size(), segments.stream().mapToLong(StoredSegment::logBytes).sum());
+    }
+
+    static Amount ofLocal(List<LocalLog.Segment> segments) {
+      return new Amount(
+          segments.size(), segments.stream().mapToLong(LocalLog.Segment::sizeInBytes).sum());
+    }
+  }
+
+  /** Until the store is listed, all closed segments count as not copied. */
+  static TierSizes of(Collection<StoredSegment> stored, SegmentChain chain, LocalLog log) {
+    long logStart = log.offsets().logStart();
+    long deleteUpTo = log.tiering().enabled() ? logStart : Long.MAX_VALUE;
+    List<LocalLog.Segment> uncopied = log.closedFrom(Math.max(logStart, chain.tieredEnd()));
+    return new TierSizes(
+        Amount.ofStored(stored),
+        log.tiering().copies() ? Amount.ofLocal(uncopied) : Amount.NONE,
+        Amount.ofStored(
+            stored.stream().takeWhile(each -> each.nextOffset() <= deleteUpTo).toList()),
+        new TotalRetention(chain, log).sizeInBytes());
+  }
+}

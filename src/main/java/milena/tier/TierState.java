@@ -1,0 +1,286 @@
+package milena.tier;
+
+import java.util.Optional;
+import milena.tier.TierResult.Copied;
+import milena.tier.TierResult.EpochsRead;
+import milena.tier.TierResult.Failed;
+import milena.tier.TierResult.Listed;
+import milena.tier.TierTask.Copy;
+import milena.tier.TierTask.Delete;
+import milena.tier.TierTask.Forget;
+import milena.tier.TierTask.ListAll;
+import milena.tier.TierTask.Note;
+import milena.tier.TierTask.ReadEpochs;
+
+/**
+ * A leader's decisions about the store in one leader epoch. It has one task at a time. A leader
+ * that doesn't know yet that it is deposed can do no harm:
+ *
+ * <ul>
+ *   <li>It lists first, and does nothing else while the store has a gap below the local start.
+ *   <li>It copies only records below the last stable offset, so leaders' copies agree.
+ *   <li>It deletes a segment only after the log start has passed it, and is saved on disk and noted
+ *       in the store. A replica that leads later takes its log start from that note.
+ *   <li>It tells replicas that records may leave their disks only when lists show the copies.
+ *   <li>When tiering is off, it announces that it will empty the store ({@link ListSchedule}).
+ *       Either it then sees a later leader and stops, or that one sees the announcement.
+ * </ul>
+ *
+ * <p>The caller raises the log start to {@link #logStart} and then runs the {@link #next} task. It
+ * does so at each tick, after each result, when the log start is saved or the settings change, and
+ * at {@link #wakeAtMs}. Plain and single-threaded; the replica's actor owns it.
+ */
+public final class TierState {
+  /** How long a live replica that doesn't raise its log start holds up deletions, at least. */
+  static final long PATIENCE_MS = 300_000;
+
+  /** Each try reads the whole segment, and only a change of the leader or the log start helps. */
+  static final long DAMAGED_PAUSE_MS = 600_000;
+
+  private final int leaderEpoch;
+  private final long settleMs;
+  private final Backoff listing = new Backoff();
+  private final Backoff copying = new Backoff();
+  private final Backoff deleting = new Backoff();
+
+  /** The task whose result is awaited, or null; and what was known when it was asked for. */
+  private TierTask running;
+
+  private StoreContents runningFor;
+  private long runningSinceMs;
+
+  // What follows begins anew when tiering is switched on or off.
+
+  private boolean enabled;
+  private StoreContents contents;
+  private ListSchedule lists;
+  private SegmentChain chain = SegmentChain.UNLISTED;
+  private boolean hasGap;
+
+  /** The log start that this leader has noted; -1 for none. */
+  private long noted;
+
+  private Delayed settledNote;
+  private Delayed overdueNote;
+  private Delayed settledEnd;
+  private long toldEnd = -1;
+
+  /**
+   * @param settleMs how long a new object may be missing in the store's lists
+   */
+  public TierState(int leaderEpoch, long settleMs) {
+    this.leaderEpoch = leaderEpoch;
+    this.settleMs = settleMs;
+  }
+
+  private void beginAnew(boolean on) {
+    enabled = on;
+    contents = new StoreContents(leaderEpoch, settleMs);
+    lists = new ListSchedule(settleMs);
+    noted = -1;
+    settledNote = new Delayed(settleMs);
+    overdueNote = new Delayed(Math.max(settleMs, PATIENCE_MS));
+    settledEnd = new Delayed(settleMs);
+  }
+
+  private void follow(LocalLog log, long nowMs) {
+    if (contents == null || enabled != log.tiering().enabled()) {
+      beginAnew(log.tiering().enabled());
+    }
+    chain = enabled ? contents.chain(log) : SegmentChain.UNLISTED;
+    hasGap = chain.isListed() && !lagsNote(log) && chain.tieredEnd() < log.offsets().localStart();
+    if (hasGap) {
+      lists.listSoon(nowMs);
+    }
+    if (contents.doubtful() == null) {
+      long settled = settledEnd.follow(chain.tieredEnd(), nowMs);
+      toldEnd = lists.isConfirmed() && !hasGap && !lagsNote(log) ? settled : -1;
+    }
+  }
+
+  /** Whether the log start must still rise to a noted one, which waits for the high watermark. */
+  private boolean lagsNote(LocalLog log) {
+    return log.offsets().logStart() < contents.notedStart(log.epochs());
+  }
+
+  /** Where the log starts from now on. It rises at most to the high watermark. */
+  public long logStart(LocalLog log, long nowMs) {
+    follow(log, nowMs);
+    long start = contents.notedStart(log.epochs());
+    if (!enabled) {
+      start = Math.max(start, log.offsets().localStart());
+    } else if (chain.isListed() && !hasGap && !lagsNote(log)) {
+      start = new TotalRetention(chain, log).logStart(nowMs);
+    }
+    return Math.max(log.offsets().logStart(), Math.min(start, log.offsets().highWatermark()));
+  }
+
+  /** The task to start now; empty while one runs, or if there is nothing to do. */
+  public Optional<TierTask> next(LocalLog log, long nowMs) {
+    follow(log, nowMs);
+    if (running != null) {
+      return Optional.empty();
+    }
+    running = choose(log, nowMs);
+    runningFor = contents;
+    runningSinceMs = nowMs;
+    return Optional.ofNullable(running);
+  }
+
+  private TierTask choose(LocalLog log, long nowMs) {
+    if (contents.doubtful() != null) {
+      return new ReadEpochs(contents.doubtful());
+    }
+    if (nowMs >= lists.dueAtMs() && listing.isOver(nowMs)) {
+      return new ListAll();
+    }
+    if (!contents.isListed() || hasGap || lagsNote(log)) {
+      return null;
+    }
+    LocalLog.Segment uncopied = log.toCopy(chain.tieredEnd(), nowMs);
+    TierTask chore = enabled ? tidy(log, uncopied != null, nowMs) : empty(log, nowMs);
+    if (chore != null && deleting.isOver(nowMs)) {
+      return chore;
+    }
+    return uncopied != null && noted >= 0 && copying.isOver(nowMs) ? new Copy(uncopied) : null;
+  }
+
+  /** Notes the log start, and deletes what lies below it. */
+  private TierTask tidy(LocalLog log, boolean willCopy, long nowMs) {
+    if (noted < log.offsets().logStart() && (willCopy || !contents.segments().isEmpty())) {
+      return note(log);
+    }
+    long deletable = deletable(log, nowMs);
+    long settled = settledNote.follow(noted, nowMs);
+    return oldest()
+        .filter(segment -> segment.nextOffset() <= deletable)
+        .<TierTask>map(Delete::new)
+        .or(() -> contents.outdatedNote(settled, log.epochs()).map(Forget::new))
+        .orElse(null);
+  }
+
+  /** Deletes everything, once the replicas start where this leader's disk does. */
+  private TierTask empty(LocalLog log, long nowMs) {
+    if (contents.hasLaterLeader() || log.offsets().logStart() < log.offsets().localStart()) {
+      return null;
+    }
+    if (oldest().isEmpty()) {
+      return contents.notes().stream().findFirst().map(Forget::new).orElse(null);
+    }
+    if (noted < 0) {
+      return note(log);
+    }
+    if (!lists.isAnnounced()) {
+      return new Note(StartNote.emptying(leaderEpoch));
+    }
+    boolean mayDelete = deletable(log, nowMs) >= noted && lists.isConfirmed();
+    return mayDelete ? new Delete(oldest().get()) : null;
+  }
+
+  private Optional<StoredSegment> oldest() {
+    return contents.segments().stream().findFirst();
+  }
+
+  private TierTask note(LocalLog log) {
+    long start = log.offsets().logStart();
+    return log.offsets().savedStart() < start ? null : new Note(new StartNote(start, leaderEpoch));
+  }
+
+  /**
+   * The offset below which no later leader looks for segments: the live replicas start there, and
+   * the others find the note.
+   */
+  private long deletable(LocalLog log, long nowMs) {
+    return Math.max(
+        overdueNote.follow(noted, nowMs), Math.min(noted, log.offsets().lowWatermark()));
+  }
+
+  /** The running task has ended. */
+  public void onResult(TierResult result, LocalLog log, long nowMs) {
+    follow(log, nowMs);
+    TierTask task = running;
+    running = null;
+    if (runningFor != contents) {
+      return; // tiering was switched meanwhile, and the next list shows what the task did
+    }
+    if (result instanceof Failed failed) {
+      onFailed(task, failed, nowMs);
+    } else if (result instanceof Listed listed) {
+      listing.succeeded();
+      lists.onListed(runningSinceMs, nowMs);
+      if (!contents.onListed(listed.listing(), runningSinceMs, log, nowMs)) {
+        // One wrong list should not make the leader copy all again.
+        lists.listSoon(nowMs);
+        copying.pauseUntil(nowMs + ListSchedule.SOON_MS);
+      }
+    } else if (result instanceof EpochsRead read) {
+      contents.onEpochsRead(read.epochs(), log.epochs());
+    } else if (result instanceof Copied copied) {
+      copying.succeeded();
+      contents.onCopied(copied.segment(), nowMs);
+    } else {
+      deleting.succeeded();
+      onDone(task, nowMs);
+    }
+    follow(log, nowMs);
+  }
+
+  private void onDone(TierTask task, long nowMs) {
+    if (task instanceof Note made) {
+      contents.onNoted(made.note(), nowMs);
+      if (!made.note().isEmptying()) {
+        noted = made.note().logStart();
+      }
+      if (!lists.isAnnounced() && (enabled || made.note().isEmptying())) {
+        lists.onAnnounced(nowMs);
+      }
+    } else if (task instanceof Forget forget) {
+      contents.onForgotten(forget.note());
+      if (!enabled) {
+        lists.onWithdrawn();
+      }
+    } else if (task instanceof Delete delete) {
+      contents.onDeleted(delete.segment());
+    }
+  }
+
+  private void onFailed(TierTask task, Failed failed, long nowMs) {
+    if (task instanceof ListAll) {
+      listing.failed(nowMs);
+    } else if (task instanceof ReadEpochs) {
+      contents.onEpochsUnread();
+      lists.listSoon(nowMs);
+    } else if (!(task instanceof Copy)) {
+      deleting.failed(nowMs);
+    } else if (failed.damaged()) {
+      copying.pauseUntil(nowMs + DAMAGED_PAUSE_MS);
+    } else {
+      copying.failed(nowMs);
+    }
+  }
+
+  /** When the next pause after a failure ends; MAX_VALUE if there is none. */
+  public long wakeAtMs(long nowMs) {
+    return Math.min(listing.endMs(nowMs), Math.min(copying.endMs(nowMs), deleting.endMs(nowMs)));
+  }
+
+  /** What readers may use; {@link SegmentChain#UNLISTED} at first, and while tiering is off. */
+  public SegmentChain chain() {
+    return chain;
+  }
+
+  /** Replicas may remove the records below this offset from their disks; -1 for none. */
+  public long toldEnd() {
+    return toldEnd;
+  }
+
+  /** Whether the offsets from the tiered end on are neither in the store nor on this disk. */
+  public boolean hasGap() {
+    return hasGap;
+  }
+
+  /** For the log that {@link #next} was given last. */
+  public TierSizes sizes(LocalLog log) {
+    return TierSizes.of(contents.segments(), chain, log);
+  }
+}
