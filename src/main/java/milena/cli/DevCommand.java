@@ -1,10 +1,15 @@
 package milena.cli;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import milena.cli.client.UsageError;
+import milena.common.FileErrors;
+import milena.common.config.TierConfig;
 import milena.node.CannotStart;
 import milena.node.MilenaNode;
 import picocli.CommandLine.Command;
@@ -17,6 +22,13 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class DevCommand implements Callable<Integer> {
   private static final int PORT_MAX = 65_535;
+
+  /** By default, minutes would pass before a user sees a segment move. */
+  private static final Map<String, String> QUICK_TIERING =
+      Map.of(
+          "remote.log.manager.task.interval.ms", "1000",
+          "log.retention.check.interval.ms", "1000",
+          "milena.tier.upkeep.interval.ms", "10000");
 
   @Option(
       names = "--port",
@@ -42,6 +54,11 @@ final class DevCommand implements Callable<Integer> {
   private Path data;
 
   @Option(
+      names = "--tiered",
+      description = "Tiered storage in a folder beside the data directory, such as ./data-tiered.")
+  private boolean isTiered;
+
+  @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
       description = "A setting of every node. Repeatable.")
@@ -56,6 +73,10 @@ final class DevCommand implements Callable<Integer> {
       throw new UsageError("--port " + port + " is too high: the nodes need the ports above it.");
     }
     data = folder();
+    if (isTiered) {
+      settings.computeIfAbsent(TierConfig.STORE, name -> createStore().toString());
+      QUICK_TIERING.forEach(settings::putIfAbsent);
+    }
     if (nodes > 1) {
       DevCluster cluster = new DevCluster(nodes, port, data, settings);
       return cluster.run(() -> tell(nodes + " nodes", cluster.bootstrapServers()));
@@ -81,6 +102,27 @@ final class DevCommand implements Callable<Integer> {
     return folder;
   }
 
+  private Path createStore() {
+    Path store = Path.of(data.toAbsolutePath().normalize() + "-tiered");
+    try {
+      return Files.createDirectories(store);
+    } catch (IOException e) {
+      throw new CannotStart(
+          "The folder " + store + " can't be created: " + FileErrors.reason(e) + ".", e);
+    }
+  }
+
+  /** The lines that show how records move to the store; none without one. */
+  private List<String> tiering(String at) {
+    return isTiered
+        ? List.of(
+            "  Records of this topic move to " + settings.get(TierConfig.STORE) + " in seconds:",
+            "    bin/milena topics create history --config remote.storage.enable=true \\",
+            "      --config segment.ms=5000 --config local.retention.ms=10000" + at,
+            "")
+        : List.of();
+  }
+
   private void tell(String size, String servers) {
     String at = port == 9092 ? "" : " -b 127.0.0.1:" + port;
     System.out.println(
@@ -95,9 +137,9 @@ final class DevCommand implements Callable<Integer> {
             "    bin/milena produce greetings hello" + at,
             "    bin/milena consume greetings" + at,
             "  or any Kafka client or tool with bootstrap server " + servers + ".",
-            "",
-            "  Ctrl-C stops it; what was written stays in " + data + ".",
             ""));
+    tiering(at).forEach(System.out::println);
+    System.out.printf("  Ctrl-C stops it; what was written stays in %s.%n%n", data);
     System.out.flush();
   }
 }

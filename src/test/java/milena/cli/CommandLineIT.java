@@ -96,8 +96,10 @@ public class CommandLineIT extends JUnitSuite {
   @Test
   public void devRunsAClusterAndStopsIt() throws Exception {
     int port = freePortsForThree();
-    Process nodes = milena("dev", "--nodes", "3", "--port", "" + port);
+    Process nodes = milena("dev", "--nodes", "3", "--tiered", "--port", "" + port);
     awaitLine(nodes, "Milena is up: 3 nodes");
+    awaitLine(nodes, "data-3-nodes-tiered in seconds");
+    assertTrue(Files.isDirectory(folder.getRoot().toPath().resolve("data-3-nodes-tiered")));
     SampleRequests.exchange("127.0.0.1:" + (port + 2), 1);
     assertTrue(Files.isDirectory(folder.getRoot().toPath().resolve("data-3-nodes")));
     nodes.destroy();
