@@ -11,10 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.broker.membership.Absences;
+import milena.common.Problem;
 import milena.kafka.client.LinkCheck;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
+import milena.metadata.TieredTopics;
 import milena.node.actors.NodeCore;
 import milena.node.network.NodePort;
 import milena.node.serving.BrokerNetwork;
@@ -25,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /** Looks every second for the problems that no request meets, from a node's start to its stop. */
 final class ProblemWatch {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final String NO_STORE = "no store";
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
   private final NodeCore core;
@@ -35,6 +38,7 @@ final class ProblemWatch {
   private final DiskWatch disks;
   private final Set<Path> directories = new HashSet<>();
   private CompletableFuture<Void> diskLook = CompletableFuture.completedFuture(null);
+  private Object checkedSettings;
   private boolean hasFailed;
 
   private ProblemWatch(
@@ -87,9 +91,23 @@ final class ProblemWatch {
     links.ifPresent(each -> each.look(image));
     clients.forEach(each -> each.report(core.problems()));
     core.store().ifPresent(store -> store.look(image));
+    if (!core.config().tier().isEnabled() && image.configs() != checkedSettings) {
+      checkedSettings = image.configs();
+      lookForTieredTopics(image);
+    }
     if (diskLook.isDone()) { // a disk that hangs gets one thread at most
       diskLook = CompletableFuture.runAsync(() -> disks.look(directories), core.blocking());
     }
+  }
+
+  /** Only the controller's store is checked when a topic becomes tiered. */
+  private void lookForTieredTopics(ClusterImage image) {
+    int nodeId = core.config().nodeId();
+    TieredTopics.needOfStore(image, nodeId)
+        .map(text -> new Problem(Problem.Kind.OTHER, nodeId, text))
+        .ifPresentOrElse(
+            problem -> core.problems().update(NO_STORE, problem),
+            () -> core.problems().end(NO_STORE, "No topic uses tiered storage any more."));
   }
 
   private Set<Integer> silent(ClusterImage image) {

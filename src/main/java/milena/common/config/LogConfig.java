@@ -93,16 +93,18 @@ public record LogConfig(
    * @param copies false if the store's segments are only read and expired
    * @param local the limits of what is in the store and on disk, too
    * @param copyLagMs a segment is copied once it is this old; -1 if its age doesn't count
-   * @param copyLagBytes or once this many bytes follow it; -1 if they don't count. With both -1, it
-   *     is copied at once
+   * @param copyLagBytes or once this many bytes follow it; -1 if they don't count
    */
   public record Tiering(
       boolean enabled, boolean copies, Retention local, long copyLagMs, long copyLagBytes) {
+    /** The topic setting that switches tiering on. Brokers have no default for it. */
+    public static final String ENABLE = "remote.storage.enable";
+
     /** A local limit that is the same as the total one. */
     static final long AS_TOTAL = -2;
 
     private static Tiering of(Topic topic) {
-      boolean enabled = (Boolean) topic.value("remote.storage.enable");
+      boolean enabled = isOn(topic.own());
       Retention local = new Retention(true, local(topic, "bytes"), local(topic, "ms"));
       long lagMs = topic.wide("remote.copy.lag.ms");
       long lagBytes = topic.wide("remote.copy.lag.bytes");
@@ -114,18 +116,40 @@ public record LogConfig(
           lagBytes < 0 ? local.bytes() : lagBytes);
     }
 
+    /** Whether a topic with these settings of its own is tiered. */
+    public static boolean isOn(Map<String, String> own) {
+      String text = own.get(ENABLE);
+      return text != null && Boolean.parseBoolean(text.trim());
+    }
+
+    /**
+     * Whether the copy lag of a closed segment is over. As in Kafka, it never is if both lags
+     * follow a local retention without limits.
+     *
+     * @param ageMs since its newest record; negative if that lies in the future, which ends the lag
+     * @param bytesAfter the size of the segments after it, the active one included
+     */
+    public boolean isDue(long ageMs, long bytesAfter) {
+      return (copyLagMs >= 0 && (ageMs < 0 || ageMs >= copyLagMs))
+          || (copyLagBytes >= 0 && bytesAfter >= copyLagBytes);
+    }
+
     private static long local(Topic topic, String unit) {
       long own = topic.wide("local.retention." + unit);
       return own == AS_TOTAL ? topic.wide("retention." + unit) : own;
     }
   }
 
-  /** When records are dropped that have a newer one with the same key. */
+  /**
+   * When records are dropped that have a newer one with the same key.
+   *
+   * @param enabled never for a tiered topic, which may inherit the policy from a changed default
+   */
   public record Compaction(
       boolean enabled, long deleteRetentionMs, double minDirtyRatio, long minLagMs, long maxLagMs) {
     private static Compaction of(Topic topic) {
       return new Compaction(
-          topic.hasPolicy("compact"),
+          topic.hasPolicy("compact") && !Tiering.isOn(topic.own()),
           topic.wide("delete.retention.ms"),
           (Double) topic.value("min.cleanable.dirty.ratio"),
           topic.wide("min.compaction.lag.ms"),

@@ -60,6 +60,9 @@ final class SettingsChecks {
     if (TopicSettings.value("retention.ms", Map.of(), layers).equals(0L)) {
       problems.add("log.retention.ms: must be -1 (for ever) or at least 1, not 0");
     }
+    if (layers.flag(TierConfig.ENABLE)) {
+      TieringChecks.ofDefaults(layers).ifPresent(problems::add);
+    }
     if (layers.integer("default.replication.factor") < 1) {
       warnings.add(
           "default.replication.factor: with "

@@ -50,7 +50,7 @@ public record SettingsRules(BrokerConfig node, Collection<String> taskAssignors)
       }
     }
     return switch (resource.type()) {
-      case TOPIC -> topic(settings, changed, stored.apply(EVERY_BROKER));
+      case TOPIC -> topic(resource.name(), before, settings, changed, stored.apply(EVERY_BROKER));
       case BROKER -> broker(resource.name(), settings, changed, stored);
       case CLIENT_METRICS -> ClientMetricsConfig.validate(resource.name(), settings);
       case GROUP -> group(resource.name(), settings, changed, stored.apply(EVERY_BROKER));
@@ -76,7 +76,11 @@ public record SettingsRules(BrokerConfig node, Collection<String> taskAssignors)
   }
 
   private Outcome topic(
-      Map<String, String> settings, Map<String, String> changed, Map<String, String> ofCluster) {
+      String name,
+      Map<String, String> before,
+      Map<String, String> settings,
+      Map<String, String> changed,
+      Map<String, String> ofCluster) {
     Map<String, String> judged = new HashMap<>(settings);
     judged
         .entrySet()
@@ -84,7 +88,9 @@ public record SettingsRules(BrokerConfig node, Collection<String> taskAssignors)
             each ->
                 !changed.containsKey(each.getKey())
                     && TopicSettings.problem(each.getKey(), each.getValue()).isPresent());
-    return TopicSettings.problem(judged, node.layers().with(ofCluster, Map.of()))
+    ConfigLayers defaults = node.layers().with(ofCluster, Map.of());
+    return TopicSettings.problem(judged, defaults)
+        .or(() -> TieringChecks.ofTopic(name, before, judged, defaults))
         .map(problem -> Outcome.of(Errors.INVALID_CONFIG, problem))
         .orElse(Outcome.SUCCESS);
   }

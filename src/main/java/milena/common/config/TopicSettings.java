@@ -177,7 +177,7 @@ public final class TopicSettings {
                 .doc("Replicas whose replication is slowed down on the follower's side."),
             flag("errors.deadletterqueue.group.enable", false)
                 .doc("Whether share groups may write their dead letters to the topic."),
-            flag("remote.storage.enable", false)
+            flag(LogConfig.Tiering.ENABLE, false)
                 .doc("Whether the topic's old segments move to a remote store."),
             flag("remote.log.copy.disable", false).doc("Whether no more segments move there."),
             flag("remote.log.delete.on.disable", false)

@@ -11,6 +11,7 @@ import milena.metadata.FinalLevels;
 import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
+import milena.metadata.TieredTopics;
 import milena.metadata.format.EventCodec;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -58,7 +59,9 @@ public final class MembershipDecisions {
                   .formatted(node.id(), addressOf(image, node.id()))));
     }
     boolean isEarlierRelease = metadataVersion < ReadableMetadata.WITH_KAFKA_4_4;
-    if (isEarlierRelease && (FinalLevels.areMarked(image) || AnnouncedKeys.isInUse(image))) {
+    boolean cannotTier = metadataVersion < ReadableMetadata.WITH_TIERING;
+    if ((isEarlierRelease && (FinalLevels.areMarked(image) || AnnouncedKeys.isInUse(image)))
+        || (cannotTier && TieredTopics.first(image).isPresent())) {
       return Proposal.reply(
           Outcome.of(
               Errors.DUPLICATE_BROKER_REGISTRATION, // the only answer at which such a node stops

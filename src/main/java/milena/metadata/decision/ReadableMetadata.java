@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.common.Outcome;
+import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
@@ -44,6 +45,9 @@ public final class ReadableMetadata {
   /** Releases that read this version also know encrypted batches. */
   public static final int WITH_ENCRYPTION = EventCodec.ENCRYPTION_VERSION;
 
+  /** Releases that read this version also know tiered storage. */
+  public static final int WITH_TIERING = EventCodec.TIERING_VERSION;
+
   /** The latest version that this release reads. */
   public static final int LATEST = EventCodec.LATEST_VERSION;
 
@@ -68,6 +72,11 @@ public final class ReadableMetadata {
   /** The node has left the cluster for good. */
   static void forget(MetadataDelta delta, int nodeId) {
     delta.replaceConfig(resource(nodeId), Map.of());
+  }
+
+  /** Refuses settings that a node can't read, so that the rest of their request can succeed. */
+  static Outcome check(ClusterImage image, ConfigResource resource, Map<String, String> settings) {
+    return check(image, List.of(new ClusterEvent.ConfigsReplaced(resource, settings)));
   }
 
   /** Refuses events that a node can't read. */

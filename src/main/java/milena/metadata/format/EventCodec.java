@@ -11,6 +11,7 @@ import milena.metadata.FinalLevels;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent;
+import milena.metadata.TieredTopics;
 import milena.metadata.format.EventKinds.Kind;
 
 /**
@@ -43,8 +44,11 @@ public final class EventCodec {
   /** The first version with {@link AnnouncedKeys#FIRST_USE}. */
   public static final byte ENCRYPTION_VERSION = 7;
 
+  /** The first version with {@link TieredTopics}. */
+  public static final byte TIERING_VERSION = 8;
+
   /** The latest version that this release reads. */
-  public static final byte LATEST_VERSION = 7;
+  public static final byte LATEST_VERSION = 8;
 
   private static final Map<Class<?>, Kind> BY_TYPE =
       EventKinds.ALL.stream().collect(Collectors.toMap(Kind::type, kind -> kind));
@@ -75,7 +79,9 @@ public final class EventCodec {
 
   /** The earliest version that has all these events: releases that read it can read them. */
   public static byte versionOf(List<MetadataEvent> events) {
-    if (events.contains(AnnouncedKeys.FIRST_USE)) {
+    if (events.stream().anyMatch(TieredTopics::isOfOne)) {
+      return TIERING_VERSION;
+    } else if (events.contains(AnnouncedKeys.FIRST_USE)) {
       return ENCRYPTION_VERSION;
     } else if (events.contains(FinalLevels.MARK)) {
       return FINAL_LEVELS_VERSION;

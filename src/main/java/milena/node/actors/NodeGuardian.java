@@ -28,6 +28,7 @@ import milena.common.config.BrokerConfig;
 import milena.group.GroupPlugins;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PreviousStop;
+import milena.metadata.TieredTopics;
 import milena.metadata.decision.Policies;
 import milena.node.network.NodePort;
 import milena.node.network.NodeSystem;
@@ -254,6 +255,13 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private Behavior<Command> onClusterKnown(ClusterKnown known) {
+    if (config.isBroker() && !config.tier().isEnabled()) {
+      Optional<String> need = TieredTopics.needOfStore(core.images().current(), config.nodeId());
+      if (need.isPresent()) {
+        setup.refuse(need.get());
+        return this;
+      }
+    }
     getContext()
         .pipeToSelf(
             CompletableFuture.supplyAsync(() -> readDirectories(known.clusterId()), blocking),

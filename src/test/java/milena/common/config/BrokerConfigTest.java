@@ -151,9 +151,6 @@ public class BrokerConfigTest extends JUnitSuite {
         "inter.broker.listener.name: CONTROLLER is a controller listener",
         "inter.broker.listener.name=CONTROLLER");
     refused("inter.broker.listener.name: INSIDE is not among", "inter.broker.listener.name=INSIDE");
-    refused(
-        "remote.log.storage.system.enable=true is not supported: there is no tiered storage",
-        "remote.log.storage.system.enable=true");
     refused("log.retention.ms: must be -1", "log.retention.ms=0");
     refused("num.partitions: Invalid value many", "num.partitions=many");
     refused("max.connections.per.ip.overrides: 'a' is not", "max.connections.per.ip.overrides=a");

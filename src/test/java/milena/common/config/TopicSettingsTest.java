@@ -104,7 +104,6 @@ public class TopicSettingsTest extends JUnitSuite {
     problem(
         "min.compaction.lag.ms (5) is larger than",
         Map.of("min.compaction.lag.ms", "5", "max.compaction.lag.ms", "4"));
-    problem("remote.storage.enable=true is not supported", Map.of("remote.storage.enable", "true"));
     problem("Invalid value dilute for", Map.of("cleanup.policy", "compact,dilute"));
     problem("Invalid value [1-2] for", Map.of("leader.replication.throttled.replicas", "1-2"));
     assertEquals(

@@ -102,6 +102,22 @@ public class SettingsTest extends JUnitSuite {
     assertEquals(5, settings.config().getInt("milena.remote.port"));
   }
 
+  /** A default of milena-defaults.conf that differs from the table's would show here, too. */
+  @Test
+  public void theTiersSettingsJoinKafkasWhereverTheyAreGiven() throws Exception {
+    Map<String, String> expected =
+        Map.of("milena.tier.store", "s3://logs", "milena.tier.s3.path.style", "true");
+    assertEquals(expected, Settings.of(expected).kafkas());
+    for (Path file :
+        List.of(
+            write("a.conf", "milena.tier { store = \"s3://logs\", s3.path.style = true }"),
+            write("a.properties", "milena.tier.store=s3://logs\nmilena.tier.s3.path.style=true"))) {
+      Settings settings = Settings.read(file, Map.of());
+      assertEquals(expected, settings.kafkas());
+      assertEquals(List.of(), settings.warnings());
+    }
+  }
+
   @Test
   public void overridesAreStrongerThanTheFileAndReachMilenasOwnSettings() throws Exception {
     Path file = write("server.properties", "node.id=7\nnum.partitions=2");

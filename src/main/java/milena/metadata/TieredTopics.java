@@ -1,0 +1,43 @@
+package milena.metadata;
+
+import java.util.Map;
+import java.util.Optional;
+import milena.common.config.LogConfig;
+import milena.common.config.TierConfig;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * What the metadata says about tiered storage. Earlier releases would take a tiered log's part on
+ * disk for all of it, so the settings of such a topic have a version that they refuse.
+ */
+public final class TieredTopics {
+  private TieredTopics() {}
+
+  /** Whether the event gives a topic settings with tiering on. */
+  public static boolean isOfOne(MetadataEvent event) {
+    return event instanceof ClusterEvent.ConfigsReplaced replaced
+        && isTiered(replaced.resource(), replaced.settings());
+  }
+
+  /** The first tiered topic by name. It looks at all topics that have settings. */
+  public static Optional<String> first(ClusterImage image) {
+    return image.configs().keySet().stream()
+        .filter(resource -> isTiered(resource, image.config(resource)))
+        .map(ConfigResource::name)
+        .min(String::compareTo);
+  }
+
+  /** Tells the operator of a node that has no store why it needs one; empty if it needs none. */
+  public static Optional<String> needOfStore(ClusterImage image, int nodeId) {
+    return first(image)
+        .map(
+            topic ->
+                ("The topic %s uses tiered storage, and node %d has none. Start the node with the"
+                        + " cluster's %s, or its plug-ins; 'milena dev' takes --tiered.")
+                    .formatted(topic, nodeId, TierConfig.STORE));
+  }
+
+  private static boolean isTiered(ConfigResource resource, Map<String, String> settings) {
+    return resource.type() == ConfigResource.Type.TOPIC && LogConfig.Tiering.isOn(settings);
+  }
+}

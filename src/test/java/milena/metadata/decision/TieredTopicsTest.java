@@ -1,0 +1,173 @@
+package milena.metadata.decision;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import milena.common.Outcome;
+import milena.common.config.ConfigRules;
+import milena.common.config.SettingsRules;
+import milena.common.config.TestSettings;
+import milena.common.config.TierConfig;
+import milena.metadata.ClusterImage;
+import milena.metadata.ConfigChange;
+import milena.metadata.ConfigChange.Kind;
+import milena.metadata.ConfigChange.Op;
+import milena.metadata.Images;
+import milena.metadata.MemberNode;
+import milena.metadata.NewTopic;
+import milena.metadata.format.EventCodec;
+import milena.metadata.format.ImageCodec;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.ConfigResource.Type;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.Before;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** The controller lets a topic be tiered only with fitting settings, and if all nodes can tier. */
+public class TieredTopicsTest extends JUnitSuite {
+  private static final ConfigResource TOPIC = new ConfigResource(Type.TOPIC, "t");
+  private static final ConfigResource CLUSTER = new ConfigResource(Type.BROKER, "");
+  private static final String ON = "remote.storage.enable=true";
+
+  private ConfigRules rules =
+      new SettingsRules(TestSettings.broker(Map.of(TierConfig.STORE, "/tier")));
+  private ClusterImage image = Images.withTopic(Images.brokers(2), "t", Images.partition(1));
+
+  @Before
+  public void allNodesCanTier() {
+    run(1, ReadableMetadata.LATEST);
+    run(2, ReadableMetadata.LATEST);
+  }
+
+  @Test
+  public void theControllerNeedsAStore() {
+    rules = new SettingsRules(TestSettings.broker(Map.of()));
+    assertRefusedEverywhere("the controller has none", ON + " cleanup.policy=compact");
+  }
+
+  @Test
+  public void errorsComeInKafkasOrder() {
+    List<List<String>> errors =
+        List.of(
+            List.of("cleanup.policy=compact,delete", "can't be compacted"),
+            List.of("retention.bytes=5", "local.retention.bytes (10) keeps more"),
+            List.of("retention.ms=5", "local.retention.ms (10) keeps more"),
+            List.of("remote.copy.lag.bytes=11", "remote.copy.lag.bytes (11) is larger"),
+            List.of("remote.copy.lag.ms=11", "remote.copy.lag.ms (11) is larger"),
+            List.of("remote.log.copy.disable=true", "must be -2, or the same"));
+    String settings = ON + " local.retention.bytes=10 local.retention.ms=10";
+    assertTrue(create("fine", settings).ok());
+    for (int i = errors.size() - 1; i >= 0; i--) {
+      settings += " " + errors.get(i).get(0);
+      assertRefusedEverywhere(errors.get(i).get(1), settings);
+    }
+  }
+
+  @Test
+  public void limitsMayBeEqualOrAbsentAndBindOnlyTieredTopics() {
+    assertTrue(create("a", ON + " retention.ms=5 local.retention.ms=5 remote.copy.lag.ms=5").ok());
+    assertTrue(create("b", ON + " retention.ms=-1 local.retention.ms=-1 cleanup.policy=").ok());
+    assertTrue(create("c", ON + " remote.log.copy.disable=true local.retention.bytes=-1").ok());
+    assertTrue(create("d", "retention.ms=5 local.retention.ms=6").ok());
+    assertRefusedEverywhere("(-1) keeps more", ON + " local.retention.ms=-1");
+  }
+
+  @Test
+  public void theClustersDefaultsCount() {
+    assertTrue(alter(CLUSTER, false, "log.local.retention.ms=10").ok());
+    assertRefusedEverywhere("local.retention.ms (10) keeps more", ON + " retention.ms=5");
+    assertRefused(
+        Errors.INVALID_REQUEST,
+        "log.local.retention.ms (10) keeps more than log.retention.ms (5)",
+        alter(CLUSTER, false, "log.retention.ms=5"));
+  }
+
+  @Test
+  public void internalTopicsAreNeverTiered() {
+    for (String name : List.of("__share_group_state", "__remote_log_metadata")) {
+      assertRefused(Errors.INVALID_CONFIG, "internal topic", create(name, ON));
+      assertTrue(create(name, "remote.storage.enable=false").ok());
+    }
+  }
+
+  @Test
+  public void switchingOffNeedsConsentToTheDeletion() {
+    assertTrue(alter(TOPIC, false, ON).ok());
+    String consent = "remote.log.delete.on.disable=true";
+    assertRefused(
+        Errors.INVALID_CONFIG, consent, alter(TOPIC, false, "remote.storage.enable=false"));
+    assertRefused(Errors.INVALID_CONFIG, consent, alter(TOPIC, true, "retention.ms=5"));
+    assertTrue(alter(TOPIC, false, "remote.storage.enable=false " + consent).ok());
+  }
+
+  @Test
+  public void aNodeOfAnEarlierReleaseIsNamed() {
+    run(2, ReadableMetadata.WITH_ENCRYPTION);
+    assertRefused(Errors.UNSUPPORTED_VERSION, "first: 2.", create("new", ON));
+    assertRefused(Errors.UNSUPPORTED_VERSION, "first: 2.", alter(TOPIC, false, ON));
+    assertTrue(alter(TOPIC, false, "remote.storage.enable=false local.retention.ms=5").ok());
+    assertEquals(ReadableMetadata.OLDEST, EventCodec.versionOf(ImageCodec.events(image)));
+  }
+
+  @Test
+  public void earlierReleasesCanNeitherReadNorJoinOnceATopicIsTiered() {
+    assertTrue(alter(TOPIC, false, "remote.storage.enable=TRUE").ok());
+    ClusterImage stored = ImageCodec.decode(ImageCodec.encode(image));
+    assertEquals(ReadableMetadata.WITH_TIERING, EventCodec.versionOf(ImageCodec.events(stored)));
+    assertRefused(
+        Errors.DUPLICATE_BROKER_REGISTRATION,
+        "a later release",
+        run(2, ReadableMetadata.WITH_ENCRYPTION));
+  }
+
+  private void assertRefusedEverywhere(String words, String settings) {
+    assertRefused(Errors.INVALID_CONFIG, words, create("new", settings));
+    assertRefused(Errors.INVALID_CONFIG, words, alter(TOPIC, false, settings));
+    assertRefused(Errors.INVALID_CONFIG, words, alter(TOPIC, true, settings));
+  }
+
+  private static void assertRefused(Errors error, String words, Outcome outcome) {
+    assertEquals(words, error, outcome.toError());
+    assertTrue(outcome.message(), outcome.message().contains(words));
+  }
+
+  private Outcome run(int node, int version) {
+    MemberNode run = new MemberNode(node, "host", 9093, image.lastSequence(), true);
+    return commit(MembershipDecisions.announce(image, run, version, NodeSessions.Claim.GRANTED));
+  }
+
+  private Outcome create(String name, String settings) {
+    Map<String, String> own = new HashMap<>();
+    ops(settings).forEach(op -> own.put(op.name(), op.value()));
+    NewTopic topic = new NewTopic(name, 1, (short) 1, List.of(), own);
+    TopicDecisions topics =
+        new TopicDecisions(new TopicDecisions.TopicDefaults(1, (short) 1), rules, Policies.NONE);
+    return commit(topics.create(image, List.of(topic), new Random(1))).get(0).outcome();
+  }
+
+  private Outcome alter(ConfigResource resource, boolean replace, String settings) {
+    ConfigChange change = new ConfigChange(resource, replace, ops(settings));
+    ConfigDecisions configs =
+        new ConfigDecisions(rules, new ElectionRules(1, false), Policies.NONE);
+    return commit(configs.alter(image, List.of(change))).get(0).outcome();
+  }
+
+  /** Reads {@code name=value} pairs with spaces between them. */
+  private static List<Op> ops(String settings) {
+    return Stream.of(settings.split(" "))
+        .map(pair -> pair.split("=", 2))
+        .map(pair -> new Op(pair[0], Kind.SET, pair[1]))
+        .toList();
+  }
+
+  private <R> R commit(Proposal<R> proposal) {
+    image = Images.after(image, proposal);
+    return proposal.reply();
+  }
+}
