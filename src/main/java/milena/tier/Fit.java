@@ -13,11 +13,11 @@ import milena.log.segment.LeaderEpochs.Start;
  * <p>A segment's <i>reach</i> is the offset up to which it fits: its end, or less after an unclean
  * election. It is the base offset if nothing fits.
  */
-final class Fit {
+public final class Fit {
   private Fit() {}
 
   /** The reach, as far as the list of segments tells it; empty if the segment's epochs must. */
-  static OptionalLong reach(StoredSegment segment, LeaderEpochs history) {
+  public static OptionalLong reach(StoredSegment segment, LeaderEpochs history) {
     long base = segment.baseOffset();
     long next = segment.nextOffset();
     if (history.epochOf(next - 1) < 0 || history.checksum(base, next) == segment.epochsCrc()) {
@@ -29,7 +29,7 @@ final class Fit {
   }
 
   /** The reach of a segment with these epochs. */
-  static long reach(StoredSegment segment, LeaderEpochs history, LeaderEpochs epochs) {
+  public static long reach(StoredSegment segment, LeaderEpochs history, LeaderEpochs epochs) {
     long base = segment.baseOffset();
     long end = Math.min(segment.nextOffset(), endOf(segment.leaderEpoch(), history));
     LongStream changes =

@@ -9,8 +9,10 @@ import java.util.Optional;
  * @param links ascending, and without overlaps. A gap between two is damage
  * @param tieredEnd where the links end that follow each other from the log start; -1 if the store
  *     has not been listed
+ * @param settledEnd at most the tiered end: replicas may remove the records below it from their
+ *     disks, since any later leader will find them. It may fall; -1 if there is none
  */
-public record SegmentChain(List<Link> links, long tieredEnd) {
+public record SegmentChain(List<Link> links, long tieredEnd, long settledEnd) {
   /** Of a follower, a topic without tiering, and a leader that hasn't listed the store yet. */
   public static final SegmentChain UNLISTED = new SegmentChain(List.of(), -1);
 
@@ -19,6 +21,11 @@ public record SegmentChain(List<Link> links, long tieredEnd) {
 
   public SegmentChain {
     links = List.copyOf(links);
+  }
+
+  /** A chain of which nothing has settled. */
+  public SegmentChain(List<Link> links, long tieredEnd) {
+    this(links, tieredEnd, -1);
   }
 
   public boolean isListed() {

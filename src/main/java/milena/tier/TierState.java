@@ -63,7 +63,6 @@ public final class TierState {
   private Delayed settledNote;
   private Delayed overdueNote;
   private Delayed settledEnd;
-  private long toldEnd = -1;
 
   /**
    * @param settleMs how long a new object may be missing in the store's lists
@@ -87,15 +86,14 @@ public final class TierState {
     if (contents == null || enabled != log.tiering().enabled()) {
       beginAnew(log.tiering().enabled());
     }
-    chain = enabled ? contents.chain(log) : SegmentChain.UNLISTED;
-    hasGap = chain.isListed() && !lagsNote(log) && chain.tieredEnd() < log.offsets().localStart();
+    SegmentChain found = enabled ? contents.chain(log) : SegmentChain.UNLISTED;
+    hasGap = found.isListed() && !lagsNote(log) && found.tieredEnd() < log.offsets().localStart();
     if (hasGap) {
       lists.listSoon(nowMs);
     }
-    if (contents.doubtful() == null) {
-      long settled = settledEnd.follow(chain.tieredEnd(), nowMs);
-      toldEnd = lists.isConfirmed() && !hasGap && !lagsNote(log) ? settled : -1;
-    }
+    long settled = settledEnd.follow(found.tieredEnd(), nowMs);
+    boolean isSure = lists.isConfirmed() && contents.doubtful() == null && !lagsNote(log);
+    chain = new SegmentChain(found.links(), found.tieredEnd(), isSure && !hasGap ? settled : -1);
   }
 
   /** Whether the log start must still rise to a noted one, which waits for the high watermark. */
@@ -264,14 +262,9 @@ public final class TierState {
     return Math.min(listing.endMs(nowMs), Math.min(copying.endMs(nowMs), deleting.endMs(nowMs)));
   }
 
-  /** What readers may use; {@link SegmentChain#UNLISTED} at first, and while tiering is off. */
+  /** What readers may use; it is unlisted at first, and while tiering is off. */
   public SegmentChain chain() {
     return chain;
-  }
-
-  /** Replicas may remove the records below this offset from their disks; -1 for none. */
-  public long toldEnd() {
-    return toldEnd;
   }
 
   /** Whether the offsets from the tiered end on are neither in the store nor on this disk. */
