@@ -610,7 +610,12 @@
             <phase>package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
-              <target><ant dir="deploy" antfile="layout.xml" inheritRefs="true"/></target>
+              <target>
+                <property name="maven.home" value="${maven.home}"/>
+                <property name="maven.settings" value="${session.request.userSettingsFile.path}"/>
+                <property name="maven.offline" value="${session.request.offline}"/>
+                <ant dir="deploy" antfile="layout.xml" inheritRefs="true"/>
+              </target>
             </configuration>
           </execution>
           <execution>

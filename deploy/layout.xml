@@ -107,8 +107,8 @@
     <copy file="systemd/sysusers.conf" tofile="${out}/debian/usr/lib/sysusers.d/milena.conf"/>
   </target>
 
-  <!-- Apache Kafka with its own libraries, which tests run as processes (-Dbroker=kafka), and what its
-       users add to their brokers. -->
+  <!-- Apache Kafka with its own libraries, which tests run as processes (-Dbroker=kafka), what its
+       users add to their brokers, and a server for S3. -->
   <target name="tests" unless="${skipTests}">
     <sync todir="${out}/kafka-tools">
       <mappedresources>
@@ -126,5 +126,18 @@
       <file file="${io.strimzi:kafka-quotas-plugin:jar}"/>
       <file file="${io.prometheus.jmx:jmx_prometheus_javaagent:jar}"/>
     </copy>
+    <condition property="settings" value="--settings=${maven.settings}" else="--batch-mode">
+      <available file="${maven.settings}"/>
+    </condition>
+    <condition property="offline" value="--offline" else="--batch-mode">
+      <istrue value="${maven.offline}"/>
+    </condition>
+    <delete dir="${out}/s3proxy"/>
+    <exec executable="${maven.home}/bin/mvn" dir="../src/test/s3proxy" failonerror="true">
+      <arg line="--batch-mode --quiet ${offline} -DincludeScope=runtime"/>
+      <arg value="${settings}"/>
+      <arg value="-Dmaven.repo.local=${settings.localRepository}"/>
+      <arg value="-DoutputDirectory=${out}/s3proxy"/>
+    </exec>
   </target>
 </project>

@@ -112,14 +112,17 @@ public final class S3Objects implements ObjectStore {
   /** How many bytes the answer has, which must begin where they were asked for. */
   private static long lengthOf(String key, GetObjectResponse answer, long position)
       throws StoreException {
-    String range = answer.contentRange() == null ? "bytes 0-" : answer.contentRange();
-    if (!range.startsWith("bytes " + position + "-")) {
-      throw new StoreException("it gives other bytes of the object " + key + " than it was asked");
-    }
-    if (answer.contentLength() == null || answer.contentLength() < 0) {
+    Long length = answer.contentLength();
+    if (length == null || length < 0) {
       throw new StoreException("it doesn't say how many bytes of the object " + key + " it gives");
     }
-    return answer.contentLength();
+    String range = answer.contentRange();
+    if (range == null
+        ? position > 0
+        : !range.startsWith("bytes " + position + "-" + (position + length - 1) + "/")) {
+      throw new StoreException("it gives other bytes of the object " + key + " than it was asked");
+    }
+    return length;
   }
 
   @Override
