@@ -92,7 +92,7 @@
         <restrict>
           <path refid="maven.plugin.classpath"/>
           <not>
-            <name regex="(^|/)(ant|ant-launcher|maven-antrun-plugin|HdrHistogram|jackson-(annotations|core|databind|datatype-jdk8)|jose4j|kafka-clients|kafka-group-coordinator-api|lz4-java|pcollections|re2j|scala-(library|reflect)|slf4j-api|snappy-java|zstd-jni)-\d[^/]*$"/>
+            <name regex="(^|/)(ant|ant-launcher|maven-antrun-plugin|HdrHistogram|jackson-(annotations|core|databind|datatype-jdk8)|jose4j|kafka-clients|kafka-group-coordinator-api|kafka-storage-api|lz4-java|pcollections|re2j|scala-(library|reflect)|slf4j-api|snappy-java|zstd-jni)-\d[^/]*$"/>
           </not>
         </restrict>
         <flattenmapper/>

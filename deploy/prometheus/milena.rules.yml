@@ -73,6 +73,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is missing keys of encrypted topics: `milena cluster health` names them."
+      - alert: MilenaTieredStoreFails
+        expr: milena_tier_store_failing > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} can't use the tiered store: `milena cluster health` says why."
       - alert: MilenaConsumerGroupBehind
         expr: max by (job, namespace, service, app_kubernetes_io_instance, consumergroup, topic) (kafka_consumergroup_lag_seconds) > 300
         for: 10m

@@ -15,6 +15,11 @@ config: {}
 # has the key server.properties, its settings are added to those above and win over them.
 existingSecret: ""
 
+# How nodes log in to the bucket that milena.tier.store names under config. Either a secret with the
+# keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a service account of yours that has a role.
+extraEnvVarsSecret: ""
+serviceAccountName: ""
+
 listeners:
   # For clients inside the Kubernetes cluster, and between the nodes. Other protocols than PLAINTEXT
   # need settings in existingSecret.

@@ -33,6 +33,9 @@ spec:
     spec:
       # A node moves its leaderships away and closes its logs, within 30 s.
       terminationGracePeriodSeconds: 60
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ include "milena.text" . | quote }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -100,6 +103,11 @@ spec:
             {{- with .Values.extraEnvVars }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+          {{- with .Values.extraEnvVarsSecret }}
+          envFrom:
+            - secretRef:
+                name: {{ include "milena.text" . | quote }}
+          {{- end }}
           ports:
             - name: client
               containerPort: {{ .Values.listeners.client.port }}

@@ -179,7 +179,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     }
     nodes.serveTools(core, peers, network);
     core.metrics().add(disks);
-    store.ifPresent(each -> core.metrics().add(each.counters()));
+    store.ifPresent(each -> each.addTo(core.metrics()));
     core.metrics().gauge(BROKER_STATE, state::number);
     if (config.showsJmx()) {
       JmxMetrics.show(core);

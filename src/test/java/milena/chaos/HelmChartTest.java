@@ -175,6 +175,16 @@ public class HelmChartTest extends JUnitSuite {
   }
 
   @Test
+  public void aBucketsCredentialsComeFromASecretOrAnAccount() {
+    JsonNode pod =
+        HelmChart.render("extraEnvVarsSecret: bucket", "serviceAccountName: tiering")
+            .object("StatefulSet test-milena")
+            .at("/spec/template/spec");
+    assertEquals("bucket", pod.at("/containers/0/envFrom/0/secretRef/name").asText());
+    assertEquals("tiering", pod.path("serviceAccountName").asText());
+  }
+
+  @Test
   public void aMissingExternalNameIsRefused() {
     Assert.assertThrows(
         RuntimeException.class,

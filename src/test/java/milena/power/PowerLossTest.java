@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import milena.broker.raft.VoterStory;
+import milena.broker.tier.store.FolderStory;
 import milena.cli.NodeStory;
 import milena.log.LogStory;
 import milena.log.disk.DurableFiles;
@@ -45,6 +46,7 @@ public class PowerLossTest extends JUnitSuite {
   private static final Story FOLLOWING = VoterStory::following;
   private static final Story SERVED = NodeStory::served;
   private static final Story IMPORTED = NodeStory::imported;
+  private static final Story STORED = FolderStory::run;
 
   /**
    * How many rounds through the stories, and how many outages in each, a force gets to show its
@@ -99,6 +101,11 @@ public class PowerLossTest extends JUnitSuite {
     check(steps(IMPORTED, 0), 40 * EFFORT);
   }
 
+  @Test
+  public void aFolderKeepsItsObjectsWhole() throws Exception {
+    check(steps(STORED, 0), 60 * EFFORT);
+  }
+
   /** If this fails, give the force a story in which it matters, or take it out. */
   @Test
   public void aPromiseBreaksWithoutAnyOneForce() throws Exception {
@@ -109,7 +116,7 @@ public class PowerLossTest extends JUnitSuite {
       for (Story story : List.of(FORMER_LEADER, RETENTION, COMPACTION, COPY)) {
         prove(unproven, steps(story, round), round);
       }
-      for (Story story : List.of(IMPORTED, LEADING, FOLLOWING, SERVED)) {
+      for (Story story : List.of(IMPORTED, LEADING, FOLLOWING, SERVED, STORED)) {
         prove(unproven, steps(story, 0), round);
       }
     }

@@ -3,6 +3,7 @@ package milena.node.tier;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import milena.broker.tier.store.BucketSegments;
 import milena.broker.tier.store.FolderObjects;
 import milena.broker.tier.store.ObjectStore;
@@ -71,9 +72,12 @@ public final class NodeStore implements AutoCloseable {
 
   /** Looks for the classes, and doesn't load them. */
   static void requireSdk(TierStore.Bucket bucket, ClassLoader loader) {
-    String sdk = "software/amazon/awssdk/";
-    if (loader.getResource(sdk + "services/s3/S3Client.class") == null
-        || loader.getResource(sdk + "http/urlconnection/UrlConnectionHttpClient.class") == null) {
+    if (Stream.of(
+            "services/s3/S3Client",
+            "http/urlconnection/UrlConnectionHttpClient",
+            "core/checksums/RequestChecksumCalculation")
+        .anyMatch(
+            name -> loader.getResource("software/amazon/awssdk/" + name + ".class") == null)) {
       throw new StartFailure(
           "The store "
               + bucket
@@ -92,8 +96,9 @@ public final class NodeStore implements AutoCloseable {
     return objects;
   }
 
-  public Metrics.Source counters() {
-    return counters;
+  public void addTo(Metrics metrics) {
+    metrics.add(counters);
+    metrics.add(health);
   }
 
   /** Reports the store's problem or its end, and forgets the counts of deleted topics. */

@@ -10,13 +10,16 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import milena.common.Problem;
 import milena.common.Problems;
+import milena.metrics.Family;
+import milena.metrics.Metrics;
+import milena.metrics.Samples;
 
 /**
  * Makes one problem of all the calls that fail in a store. It begins when the same work has failed
  * twice, or a call is overdue. It ends when all such work has succeeded or is no longer tried. So
  * neither a single failure nor other work that succeeds makes it come and go. Thread-safe.
  */
-public final class StoreHealth {
+public final class StoreHealth implements Metrics.Source {
   /** A call that the store keeps waiting for so long counts as failed, however it ends. */
   static final long OVERDUE_MS = 30_000;
 
@@ -29,20 +32,26 @@ public final class StoreHealth {
   /** Failures of further work aren't noted until some of these have ended. */
   private static final int FAILURES_MAX = 1_000;
 
+  private static final Family FAILING =
+      Family.own(
+          Family.Kind.GAUGE,
+          "milena_tier_store_failing",
+          "1 while this node reports that its calls to the tiered store fail.");
+
   private static final String KEY = "tiered store";
   private static final String SLOW = "it is too slow, or hangs: a call has taken more than 30 s";
 
   /** What a call is for. */
   enum Work {
-    LIST("list"),
-    COPY("write"),
-    READ("read"),
-    DELETE("delete");
+    LIST("lists"),
+    COPY("writes"),
+    READ("reads"),
+    DELETE("deletions");
 
-    private final String verb;
+    private final String calls;
 
-    Work(String verb) {
-      this.verb = verb;
+    Work(String calls) {
+      this.calls = calls;
     }
   }
 
@@ -163,12 +172,12 @@ public final class StoreHealth {
     Set<Work> works = EnumSet.noneOf(Work.class);
     troubled.keySet().forEach(task -> works.add(task.work()));
     String text =
-        "Node %d can't %s in the tiered store %s: %s. It tries again.%s"
+        "Node %d can't use the tiered store %s: %s. Its %s fail, and it tries again.%s"
             .formatted(
                 problems.nodeId(),
-                works.stream().map(work -> work.verb).collect(Collectors.joining(" or ")),
                 store,
                 troubled.values().iterator().next(),
+                works.stream().map(work -> work.calls).collect(Collectors.joining(" and ")),
                 meaning(works));
     troubledMs = nowMs;
     if (!isReported || !text.equals(told) && nowMs - toldMs >= RETELL_MS) {
@@ -177,6 +186,11 @@ public final class StoreHealth {
       told = text;
       toldMs = nowMs;
     }
+  }
+
+  @Override
+  public synchronized void read(Samples samples) {
+    samples.add(FAILING, isReported ? 1 : 0);
   }
 
   private static String meaning(Set<Work> works) {

@@ -140,7 +140,7 @@ public class S3ObjectsIT extends ObjectStoreContract {
     ObjectStore impatient = new S3Objects(at(bucket, proxy.endpoint()), Duration.ofMillis(300));
     proxy.spoil(Fault.SILENT, any -> true);
     assertFails(" doesn't answer", () -> impatient.list(""));
-    assertFails(" doesn't answer", () -> impatient.put("a", zeros(1L << 31)));
+    assertFails(" doesn't answer", () -> impatient.put("a", zeros(1 << 30)));
   }
 
   @Test

@@ -1,0 +1,25 @@
+package milena.node.tier;
+
+import static org.junit.Assert.assertEquals;
+
+import java.util.Optional;
+import milena.common.StartFailure;
+import milena.common.config.TierStore;
+import org.junit.Assert;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+public class NodeStoreTest extends JUnitSuite {
+  @Test
+  public void aProgramWithoutTheSdkIsToldWhatToAdd() {
+    TierStore.Bucket bucket =
+        new TierStore.Bucket("b", "", Optional.empty(), Optional.empty(), false);
+    assertEquals(
+        "The store s3://b needs the AWS SDK 2.30 or later: add the artifacts s3, sts and"
+            + " url-connection-client of software.amazon.awssdk to this program.",
+        Assert.assertThrows(
+                StartFailure.class,
+                () -> NodeStore.requireSdk(bucket, ClassLoader.getPlatformClassLoader()))
+            .getMessage());
+  }
+}
