@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.RaftSettings;
+import milena.broker.tier.upkeep.StoredImage;
 import milena.common.FileErrors;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
@@ -26,6 +27,7 @@ import milena.node.logging.LogbackLevels;
 import milena.node.settings.Settings;
 import milena.node.storage.Directories;
 import milena.node.storage.EncryptedDisks;
+import milena.tier.upkeep.Owner;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -102,6 +104,8 @@ public final class Restore {
     for (MetadataEvent event : ImageCodec.events(image)) {
       events.add(event instanceof TopicCreated topic ? restored(topic, allStarts) : event);
     }
+    // The old cluster's tiered store has other records than the backup, and stays the old one's.
+    events.add(StoredImage.ownedBy(new Owner(0, System.currentTimeMillis())));
     for (int i = 0; i < starts.size(); i++) {
       LogDirectory directory = directories.all().get(i);
       directory.writeCheckpoint(Checkpoint.LOG_START, starts.get(i));

@@ -20,6 +20,7 @@ import milena.common.Problem;
 import milena.common.config.BrokerConfig;
 import milena.http.HttpHandler;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.Policies;
@@ -142,7 +143,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     policies = PolicyPlugins.load(settings);
     groupPlugins = new NodeGroupPlugins(settings);
     if (settings.tier().isEnabled()) {
-      store = Optional.of(NodeStore.open(settings.tier(), this::clusterId, config.problems()));
+      store = Optional.of(NodeStore.open(settings.tier(), this::image, config.problems()));
     }
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();
     nodes = new NodeNetwork(config, openLog);
@@ -198,9 +199,8 @@ final class RunningNode implements NodeGuardian.EndListener {
         disks);
   }
 
-  /** Known as soon as the metadata contain this run. */
-  private String clusterId() {
-    return directories.clusterId().orElseThrow();
+  private ClusterImage image() {
+    return metadataLog.join().image();
   }
 
   /** The leader of the metadata log, as far as this node knows; -1 if unknown. */

@@ -17,8 +17,10 @@ import milena.broker.fetcher.ReplicaFetchers;
 import milena.broker.partition.DirectoryGauges;
 import milena.broker.partition.LateAppends;
 import milena.broker.partition.LeaderProposal;
+import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica;
+import milena.broker.partition.PartitionView;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaGauges;
 import milena.broker.partition.ReplicaHost;
@@ -27,6 +29,8 @@ import milena.broker.partition.UpkeepSettings;
 import milena.broker.reconciler.DirectoryAssignment;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottles;
+import milena.broker.tier.upkeep.TierUpkeep;
+import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
 import milena.group.GroupPlugins;
@@ -234,6 +238,15 @@ public final class BrokerActors {
         registration,
         lifecycle,
         reconciler);
+  }
+
+  /** A partition's committed records; null unless this broker leads it. For any thread. */
+  TierUpkeep.Committed committed(TopicIdPartition id) {
+    PartitionHandle replica = registry.find(id);
+    PartitionView view = replica == null ? null : replica.view();
+    return view == null || !view.leading()
+        ? null
+        : new TierUpkeep.Committed(view.log(), view.highWatermark());
   }
 
   private void onDirectoryFailed(ReplicaDirectory directory) {

@@ -23,6 +23,8 @@ import milena.broker.membership.ClusterMember;
 import milena.broker.membership.FastGossip;
 import milena.broker.membership.PeerWatch;
 import milena.broker.raft.MetadataLog;
+import milena.broker.tier.store.ObjectStore;
+import milena.broker.tier.upkeep.TierUpkeep;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.group.GroupPlugins;
@@ -279,8 +281,21 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private Behavior<Command> onDirectoriesRead(DirectoriesRead read) {
     broker.ifPresent(side -> side.open(read.found()));
+    core.store().flatMap(NodeStore::objects).ifPresent(this::keepUp);
     directoriesRead = true;
     return registerWhenReady();
+  }
+
+  private void keepUp(ObjectStore objects) {
+    spawn(
+        TierUpkeep.create(
+            new TierUpkeep.Setup(
+                objects,
+                config.tier().chores(),
+                core.log(),
+                id -> broker.map(side -> side.committed(id)).orElse(null),
+                core.problems())),
+        "tier-upkeep");
   }
 
   private Behavior<Command> onJoined() {

@@ -3,9 +3,11 @@ package milena.node.settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import milena.broker.tier.upkeep.StoredImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.node.storage.FormattedDirectory;
+import milena.tier.upkeep.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,10 @@ public final class Founding {
       formatted.flatMap(FormattedDirectory::otherLevels).ifPresent(LOG::warn);
     }
     events.addAll(config.initialUsers());
+    if (config.broker().tier().isEnabled()) {
+      // A cluster that begins anew with the id of a lost one must not sweep that one's objects.
+      events.add(StoredImage.ownedBy(new Owner(0, System.currentTimeMillis())));
+    }
     return events;
   }
 }

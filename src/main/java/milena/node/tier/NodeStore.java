@@ -12,6 +12,7 @@ import milena.broker.tier.store.SegmentStore;
 import milena.broker.tier.store.StoreCounters;
 import milena.broker.tier.store.StoreHealth;
 import milena.broker.tier.store.WatchedSegments;
+import milena.broker.tier.upkeep.OwnedObjects;
 import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.TierConfig;
@@ -24,6 +25,8 @@ import milena.metrics.Metrics;
  * is away delays neither the start nor the stop. Thread-safe.
  */
 public final class NodeStore implements AutoCloseable {
+  private static final long OWNER_CHECK_MS = 30_000;
+
   private final Optional<ObjectStore> objects;
   private final SegmentStore segments;
   private final StoreCounters counters = new StoreCounters();
@@ -43,11 +46,17 @@ public final class NodeStore implements AutoCloseable {
 
   /**
    * @param config has a store
-   * @param clusterId is asked at each call to the store, and not before
+   * @param image is asked at each call to the store, and not before
    * @throws StartFailure if a library is missing
    */
-  public static NodeStore open(TierConfig config, Supplier<String> clusterId, Problems problems) {
-    ObjectStore objects = objectsOf(config.store().orElseThrow());
+  public static NodeStore open(TierConfig config, Supplier<ClusterImage> image, Problems problems) {
+    ObjectStore objects =
+        new OwnedObjects(
+            objectsOf(config.store().orElseThrow()),
+            image,
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+            Math.min(OWNER_CHECK_MS, config.chores().intervalMs()));
+    Supplier<String> clusterId = () -> image.get().clusterId().orElseThrow();
     return new NodeStore(
         Optional.of(objects), new BucketSegments(objects, clusterId), config, problems);
   }

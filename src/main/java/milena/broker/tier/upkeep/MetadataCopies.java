@@ -1,0 +1,116 @@
+package milena.broker.tier.upkeep;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import milena.broker.tier.store.ObjectStore;
+import milena.broker.tier.store.ObjectStore.Content;
+import milena.common.config.LogConfig;
+import milena.metadata.ClusterImage;
+import milena.metadata.TopicImage;
+import milena.tier.TieredPartition;
+import milena.tier.upkeep.Sweep;
+import milena.tier.upkeep.UnusedMark;
+import milena.tier.upkeep.WholeCopy;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The controller's work in the store: it copies the metadata, and sweeps. Marks are put before the
+ * copy, so that a restore can tell a deleted topic from one that is younger than the copy. Blocks.
+ *
+ * @param newest the image, if this node is sure that no other has a newer one
+ * @param deletedTopicsMs how long a marked folder stays
+ */
+record MetadataCopies(
+    ObjectStore objects,
+    Supplier<Optional<ClusterImage>> newest,
+    LongSupplier wallMs,
+    long deletedTopicsMs) {
+  /** A round deletes no more objects, so that a large topic doesn't delay the copies. */
+  private static final int DELETIONS_MAX = 2_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataCopies.class);
+
+  /** Returns whether all is done. */
+  boolean round() throws IOException {
+    Optional<String> clusterId = newest.get().flatMap(ClusterImage::clusterId);
+    if (clusterId.isEmpty()) {
+      return false;
+    }
+    ClusterFolder cluster = new ClusterFolder(objects, clusterId.get());
+    List<String> folders = cluster.names();
+    List<String> names = objects.list(cluster.metadata());
+    ClusterImage image = newest.get().orElse(null);
+    if (image == null) {
+      return false;
+    }
+    int owner = StoredImage.owner(image).number();
+    int lead =
+        WholeCopy.among(names).stream()
+            .findFirst()
+            .map(stored -> stored.compareTo(owner, 0, image.lastSequence()))
+            .orElse(-1);
+    if (lead > 0) {
+      throw new IOException("the store has newer metadata than the controller");
+    }
+    long nowMs = wallMs.getAsLong();
+    Sweep sweep =
+        Sweep.plan(
+            folders,
+            UnusedMark.among(names),
+            topic -> isNeeded(image, topic),
+            nowMs,
+            deletedTopicsMs);
+    for (UnusedMark mark : sweep.toMark()) {
+      cluster.note(mark.name());
+    }
+    for (UnusedMark mark : sweep.toUnmark()) {
+      objects.delete(cluster.metadata() + mark.name());
+    }
+    if (lead < 0) {
+      byte[] bytes = StoredImage.encode(image);
+      WholeCopy copy = new WholeCopy(owner, 0, image.lastSequence(), nowMs, bytes.length);
+      cluster.add(cluster.metadata(), names, copy, Content.of(bytes));
+    }
+    return empty(cluster, sweep.toEmpty());
+  }
+
+  private boolean empty(ClusterFolder cluster, List<TieredPartition> topics) throws IOException {
+    int deleted = 0;
+    for (TieredPartition topic : topics) {
+      int before = deleted;
+      for (TieredPartition partition : cluster.partitionsBeside(topic)) {
+        String folder = cluster.of(partition);
+        for (String name : objects.list(folder).stream().filter(Sweep::isOwn).toList()) {
+          if (deleted++ == DELETIONS_MAX || !isStillUnused(topic)) {
+            return false;
+          }
+          objects.delete(folder + name);
+        }
+      }
+      if (deleted > before) {
+        LOG.info(
+            "Deleted the objects of {} ({}) from {}.", topic.topic(), topic.topicId(), objects);
+      }
+    }
+    return true;
+  }
+
+  /** Tiering may have been switched on again, here or by another controller. */
+  private boolean isStillUnused(TieredPartition topic) {
+    return newest.get().filter(image -> !isNeeded(image, topic)).isPresent();
+  }
+
+  private static boolean isNeeded(ClusterImage image, TieredPartition folder) {
+    TopicImage topic = image.topic(folder.topicId());
+    return topic != null
+        && (Topic.isInternal(topic.name())
+            || LogConfig.Tiering.isOn(
+                image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))));
+  }
+}

@@ -1,0 +1,79 @@
+package milena.broker.tier.upkeep;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import milena.common.config.BrokerSettings;
+import milena.common.config.Setting;
+import milena.metadata.ClusterEvent;
+import milena.metadata.ClusterEvent.ConfigsReplaced;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataEvent;
+import milena.metadata.SecurityEvent.AclCreated;
+import milena.metadata.SecurityEvent.QuotaReplaced;
+import milena.metadata.TopicEvent;
+import milena.metadata.format.ImageCodec;
+import milena.tier.upkeep.Owner;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** What a store keeps of the metadata, and what the metadata keep of the store. */
+public final class StoredImage {
+  /** No API reaches this resource, and earlier releases can read it. */
+  private static final ConfigResource OWNER =
+      new ConfigResource(ConfigResource.Type.UNKNOWN, "store");
+
+  private StoredImage() {}
+
+  /** The cluster as its store knows it. */
+  public static Owner owner(ClusterImage image) {
+    return Owner.parse(image.config(OWNER).getOrDefault("owner", "")).orElse(Owner.FIRST);
+  }
+
+  /** The event that gives a new or restored cluster its {@link #owner}. */
+  public static MetadataEvent ownedBy(Owner owner) {
+    return new ConfigsReplaced(OWNER, Map.of("owner", owner.name()));
+  }
+
+  /**
+   * The bytes of an image without its nodes and its secrets: users' keys, delegation tokens, and
+   * the settings that no client may read.
+   */
+  static byte[] encode(ClusterImage image) {
+    List<MetadataEvent> kept = new ArrayList<>();
+    for (MetadataEvent event : ImageCodec.events(image)) {
+      if (event instanceof ConfigsReplaced settings) {
+        kept.add(new ConfigsReplaced(settings.resource(), kept(settings)));
+      } else if (event instanceof ClusterEvent
+          || event instanceof TopicEvent
+          || event instanceof AclCreated
+          || event instanceof QuotaReplaced) {
+        kept.add(event);
+      }
+    }
+    return ImageCodec.encode(ClusterImage.EMPTY.applyAll(kept));
+  }
+
+  private static Map<String, String> kept(ConfigsReplaced event) {
+    String name = event.resource().name();
+    return switch (event.resource().type()) {
+      case BROKER -> name.isEmpty() ? withoutSecrets(event.settings()) : Map.of();
+      // The notes about a single node end with its id.
+      case UNKNOWN -> name.matches(".*-\\d+") ? Map.of() : event.settings();
+      default -> event.settings();
+    };
+  }
+
+  /** An unknown setting may be a plug-in's password. */
+  private static Map<String, String> withoutSecrets(Map<String, String> settings) {
+    Map<String, String> open = new HashMap<>();
+    settings.forEach(
+        (name, value) -> {
+          Setting known = BrokerSettings.find(name);
+          if (known != null && !known.isSensitive()) {
+            open.put(name, value);
+          }
+        });
+    return open;
+  }
+}

@@ -1,0 +1,218 @@
+package milena.broker.tier.upkeep;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import milena.broker.raft.MetadataLog;
+import milena.broker.tier.store.ObjectStore;
+import milena.common.FileErrors;
+import milena.common.Problem;
+import milena.common.Problems;
+import milena.common.TopicIdPartition;
+import milena.common.config.TierConfig;
+import milena.log.LogView;
+import milena.tier.TieredPartition;
+
+/**
+ * Keeps the store fit to restore the cluster from. On the controller's node it copies the metadata
+ * and sweeps; on each broker it copies the groups' positions that the broker leads. One task runs
+ * at a time, on a thread of its own, and the metadata go first.
+ */
+public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
+  /** Changes of the metadata gather for so long, and an unfinished sweep waits for so long. */
+  private static final Duration SOON = Duration.ofSeconds(5);
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+  private static final String PROBLEM = "tier upkeep";
+
+  /**
+   * What the actor works with.
+   *
+   * @param led the committed records of a partition; null unless this node leads it. For any thread
+   */
+  public record Setup(
+      ObjectStore objects,
+      TierConfig.Chores chores,
+      MetadataLog log,
+      Function<TopicIdPartition, Committed> led,
+      Problems problems) {}
+
+  /** A log whose records are committed below the high watermark. */
+  public record Committed(LogView log, long highWatermark) {}
+
+  public sealed interface Command {}
+
+  private enum Event implements Command {
+    INTERVAL_OVER,
+    METADATA_CHANGED,
+    CHANGES_GATHERED,
+    RETRY
+  }
+
+  /** The metadata, or a partition of an internal topic. */
+  private record Task(Optional<TieredPartition> partition) {
+    static final Task METADATA = new Task(Optional.empty());
+
+    @Override
+    public String toString() {
+      return partition.map(TieredPartition::toString).orElse("the metadata");
+    }
+  }
+
+  private record TaskEnded(Task task, boolean isDone) implements Command {}
+
+  private record TaskFailed(Task task, Throwable cause) implements Command {}
+
+  private final Setup setup;
+  private final TimerScheduler<Command> timers;
+  private final Leadership leadership;
+  private final MetadataCopies metadata;
+  private final PositionCopies positions;
+  private final ExecutorService thread = Executors.newSingleThreadExecutor(TierUpkeep::newThread);
+  private final Set<Task> due = new LinkedHashSet<>();
+  private final Set<Task> failed = new LinkedHashSet<>();
+  private boolean isBusy;
+
+  public static Behavior<Command> create(Setup setup) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new TierUpkeep(context, timers, setup)));
+  }
+
+  private TierUpkeep(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
+    super(context);
+    this.setup = setup;
+    this.timers = timers;
+    ActorRef<Command> self = context.getSelf();
+    this.leadership =
+        new Leadership(
+            setup.problems().nodeId(), setup.log(), () -> self.tell(Event.METADATA_CHANGED));
+    this.metadata =
+        new MetadataCopies(
+            setup.objects(),
+            leadership::newestImage,
+            System::currentTimeMillis,
+            setup.chores().deletedTopicsMs());
+    this.positions = new PositionCopies(setup.objects(), System::currentTimeMillis);
+    setup.log().observe(leadership);
+    timers.startTimerWithFixedDelay(
+        Event.INTERVAL_OVER, Duration.ofMillis(setup.chores().intervalMs()));
+  }
+
+  private static Thread newThread(Runnable work) {
+    Thread thread = new Thread(work, "milena-tier-upkeep");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessageEquals(Event.INTERVAL_OVER, this::onIntervalOver)
+        .onMessageEquals(Event.METADATA_CHANGED, () -> later(Event.CHANGES_GATHERED, SOON))
+        .onMessageEquals(Event.CHANGES_GATHERED, () -> add(Set.of(Task.METADATA)))
+        .onMessageEquals(Event.RETRY, () -> add(failed))
+        .onMessage(TaskEnded.class, this::onTaskEnded)
+        .onMessage(TaskFailed.class, this::onTaskFailed)
+        .onSignal(PostStop.class, stopped -> onStopped())
+        .build();
+  }
+
+  private Behavior<Command> onIntervalOver() {
+    PositionCopies.all(setup.log().image()).forEach(each -> due.add(new Task(Optional.of(each))));
+    return add(Set.of(Task.METADATA));
+  }
+
+  private Behavior<Command> later(Event event, Duration delay) {
+    if (!timers.isTimerActive(event)) {
+      timers.startSingleTimer(event, delay);
+    }
+    return this;
+  }
+
+  private Behavior<Command> add(Set<Task> tasks) {
+    due.addAll(tasks);
+    return isBusy ? this : next(true);
+  }
+
+  private Behavior<Command> onTaskEnded(TaskEnded ended) {
+    if (!ended.isDone()) {
+      later(Event.CHANGES_GATHERED, SOON);
+    }
+    if (failed.remove(ended.task()) && failed.isEmpty()) {
+      setup.problems().end(PROBLEM, "Copies for a restore no longer fail.");
+    }
+    return next(!ended.task().equals(Task.METADATA));
+  }
+
+  /** A single failure is no problem: a compaction may have replaced the segments. */
+  private Behavior<Command> onTaskFailed(TaskFailed failure) {
+    if (!failed.add(failure.task())) {
+      int node = setup.problems().nodeId();
+      String reason =
+          failure.cause() instanceof IOException known
+              ? FileErrors.reason(known)
+              : failure.cause().toString();
+      String text =
+          "Node %d can't copy %s to the tiered store %s: %s. A restore would find an older copy."
+              .formatted(node, failure.task(), setup.objects(), reason);
+      setup.problems().update(PROBLEM, new Problem(Problem.Kind.TIERED_STORE, node, text));
+    }
+    later(Event.RETRY, RETRY_DELAY);
+    return next(!failure.task().equals(Task.METADATA));
+  }
+
+  /**
+   * @param isMetadataFirst false after the metadata, which must not crowd out the positions
+   */
+  private Behavior<Command> next(boolean isMetadataFirst) {
+    isBusy = !due.isEmpty();
+    if (isBusy) {
+      Task task =
+          isMetadataFirst && due.contains(Task.METADATA) ? Task.METADATA : due.iterator().next();
+      due.remove(task);
+      getContext()
+          .pipeToSelf(
+              CompletableFuture.supplyAsync(() -> run(task), thread),
+              (end, bug) -> bug == null ? end : new TaskFailed(task, bug));
+    }
+    return this;
+  }
+
+  /** On the thread. */
+  private Command run(Task task) {
+    try {
+      if (task.equals(Task.METADATA)) {
+        return new TaskEnded(task, !leadership.isLeading() || metadata.round());
+      }
+      TieredPartition partition = task.partition().orElseThrow();
+      Committed led =
+          setup.led().apply(new TopicIdPartition(partition.topicId(), partition.index()));
+      if (led != null) {
+        positions.copy(setup.log().image(), partition, led.log(), led.highWatermark());
+      }
+      return new TaskEnded(task, true);
+    } catch (IOException e) {
+      return new TaskFailed(task, e);
+    }
+  }
+
+  /** An interrupt would close the files of the log that is being copied. */
+  private Behavior<Command> onStopped() {
+    thread.shutdown();
+    return this;
+  }
+}

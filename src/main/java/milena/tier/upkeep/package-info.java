@@ -1,0 +1,12 @@
+/**
+ * The decisions about a store as a whole: which cluster may write there, which copies of the
+ * metadata and of the groups' positions stay, and when the objects of a deleted topic go.
+ *
+ * <pre>
+ *   CLUSTER/metadata/owner-NUMBER-SINCE_MS
+ *   CLUSTER/metadata/unused-SINCE_MS-TOPIC_ID
+ *   CLUSTER/metadata/copy-...
+ *   CLUSTER/INTERNAL_TOPIC.TOPIC_ID/PARTITION/copy-...
+ * </pre>
+ */
+package milena.tier.upkeep;

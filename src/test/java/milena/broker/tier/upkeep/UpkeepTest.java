@@ -1,0 +1,287 @@
+package milena.broker.tier.upkeep;
+
+import static org.junit.Assert.assertArrayEquals;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import milena.broker.tier.store.FolderObjects;
+import milena.broker.tier.store.ObjectStore;
+import milena.broker.tier.store.ObjectStore.Content;
+import milena.broker.tier.store.StoreException;
+import milena.common.config.LogConfig;
+import milena.log.PartitionLog;
+import milena.log.disk.LogFiles;
+import milena.metadata.ClusterEvent.ClusterNamed;
+import milena.metadata.ClusterEvent.ConfigsReplaced;
+import milena.metadata.ClusterImage;
+import milena.metadata.DelegationToken;
+import milena.metadata.MetadataEvent;
+import milena.metadata.ScramKeys;
+import milena.metadata.SecurityEvent;
+import milena.metadata.TopicEvent.TopicCreated;
+import milena.metadata.TopicEvent.TopicDeleted;
+import milena.metadata.decision.FeatureLevels;
+import milena.metadata.format.ImageCodec;
+import milena.record.BatchBuilder;
+import milena.tier.ObjectName;
+import milena.tier.StartNote;
+import milena.tier.TieredPartition;
+import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.UnusedMark;
+import milena.tier.upkeep.WholeCopy;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.ConfigResource.Type;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.junit.Assert;
+import org.junit.Before;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** The work of {@link TierUpkeep} in a folder, by the test's clock. */
+public class UpkeepTest extends JUnitSuite {
+  private static final long DAY_MS = 86_400_000;
+  private static final long CHECK_MS = 30_000;
+  private static final TieredPartition ORDERS = new TieredPartition("orders", new Uuid(1, 1), 10);
+  private static final TieredPartition OFFSETS =
+      new TieredPartition("__consumer_offsets", new Uuid(2, 2), 0);
+  private static final String SEGMENT = ObjectName.segment(0, 100, 5, 1, 0, false, 0).id();
+  private static final Content NOTHING = Content.of(new byte[0]);
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+
+  private ObjectStore store;
+  private ClusterFolder cluster;
+  private ClusterImage image = ClusterImage.EMPTY;
+  private long nowMs = 1_000;
+
+  @Before
+  public void haveATieredTopic() throws IOException {
+    store = new FolderObjects(folder.newFolder().toPath());
+    cluster = new ClusterFolder(store, "shop");
+    apply(
+        new ClusterNamed("shop"),
+        new TopicCreated(ORDERS.topicId(), "orders", List.of()),
+        new TopicCreated(OFFSETS.topicId(), OFFSETS.topic(), List.of()),
+        tiering(true));
+    store.put(cluster.of(ORDERS) + SEGMENT, NOTHING);
+    store.put(cluster.of(ORDERS) + ObjectName.note(new StartNote(0, 0)), NOTHING);
+  }
+
+  @Test
+  public void theMetadataAreCopiedWhenTheyChangeAndThreeCopiesStay() throws IOException {
+    round();
+    round();
+    assertEquals(List.of(4L), ends(cluster.metadata()));
+    for (int i = 0; i < 4; i++) {
+      apply(tiering(true));
+      round();
+    }
+    assertEquals(List.of(8L, 7L, 6L), ends(cluster.metadata()));
+  }
+
+  @Test
+  public void aCopyOfTheMetadataHasNoSecret() {
+    apply(
+        FeatureLevels.withGroupProtocols(),
+        new SecurityEvent.ScramKeysSet("ann", ScramMechanism.SCRAM_SHA_256, new ScramKeys("s3cr")),
+        new SecurityEvent.TokenSet(new DelegationToken("s3cr", "a", "a", List.of(), 1, 2, 3)),
+        settings(Type.BROKER, "1", Map.of("ssl.keystore.location", "s3cr")),
+        settings(Type.UNKNOWN, "keys-1", Map.of("key", "s3cr")),
+        settings(Type.GROUP, "g", Map.of("share.auto.offset.reset", "earliest")),
+        settings(
+            Type.BROKER,
+            "",
+            Map.of(
+                "log.retention.ms", "5",
+                "listener.name.a.ssl.key.password", "s3cr",
+                "listener.name.a.plain.sasl.jaas.config", "s3cr",
+                "some.plugin.token", "s3cr")));
+    byte[] bytes = StoredImage.encode(image);
+    assertFalse(new String(bytes, StandardCharsets.ISO_8859_1).contains("s3cr"));
+    ClusterImage copy = ImageCodec.decode(bytes);
+    assertEquals(Map.of("log.retention.ms", "5"), copy.config(new ConfigResource(Type.BROKER, "")));
+    assertEquals(1, copy.config(new ConfigResource(Type.GROUP, "g")).size());
+    assertEquals(FeatureLevels.metadataVersion(image), FeatureLevels.metadataVersion(copy));
+    assertEquals(image.topics(), copy.topics());
+  }
+
+  @Test
+  public void aDeletedTopicsObjectsGoAfterTheDelay() throws IOException {
+    apply(new TopicDeleted(ORDERS.topicId()));
+    round();
+    nowMs += DAY_MS - 1;
+    round();
+    assertEquals(2, store.list(cluster.of(ORDERS)).size());
+    nowMs++;
+    round();
+    round();
+    assertEquals(List.of("metadata/"), cluster.names());
+    assertEquals(List.of(), marks());
+  }
+
+  @Test
+  public void theDelayBeginsAnewWhenTieringWasOnInBetween() throws IOException {
+    apply(tiering(false));
+    round();
+    assertEquals(List.of(new UnusedMark(ORDERS.topicId(), nowMs)), marks());
+    apply(tiering(true));
+    nowMs += DAY_MS;
+    round();
+    apply(tiering(false));
+    round();
+    assertEquals(2, store.list(cluster.of(ORDERS)).size());
+    nowMs += DAY_MS;
+    round();
+    assertEquals(List.of(), store.list(cluster.of(ORDERS)));
+  }
+
+  @Test
+  public void theSweepLeavesOtherNamesAndClustersAndInternalTopics() throws IOException {
+    Set<String> kept =
+        Set.of(
+            cluster.of(ORDERS) + "notes.txt",
+            cluster.of(ORDERS).replace("/10/", "/old/") + SEGMENT,
+            "shop/photos/0/" + SEGMENT,
+            ObjectName.folder("other", ORDERS) + SEGMENT,
+            cluster.of(OFFSETS) + new WholeCopy(0, 0, 1, 1, 0).name());
+    for (String key : kept) {
+      store.put(key, NOTHING);
+    }
+    apply(new TopicDeleted(ORDERS.topicId()));
+    round();
+    nowMs += DAY_MS;
+    round();
+    assertEquals(List.of("notes.txt"), store.list(cluster.of(ORDERS)));
+    for (String key : kept) {
+      store.get(key, 0, 0);
+    }
+  }
+
+  @Test
+  public void aControllerThatMayBeDeposedDeletesNothing() throws IOException {
+    apply(tiering(false));
+    round();
+    nowMs += DAY_MS;
+    int[] answers = {2};
+    assertFalse(round(() -> answers[0]-- > 0 ? Optional.of(image) : Optional.empty()));
+    store.put(cluster.metadata() + new WholeCopy(0, 0, 99, 1, 0).name(), NOTHING);
+    Assert.assertThrows(IOException.class, this::round);
+    assertEquals(2, store.list(cluster.of(ORDERS)).size());
+  }
+
+  @Test
+  public void anOlderClusterStopsWhenItSeesTheRestoredOne() throws IOException {
+    ObjectStore owned = new OwnedObjects(store, () -> image, () -> nowMs, CHECK_MS);
+    String key = cluster.of(ORDERS) + SEGMENT;
+    owned.put(key, NOTHING);
+    assertEquals(Optional.of(Owner.FIRST), Owner.among(store.list(cluster.metadata())));
+    Owner restored = new Owner(1, 5_000);
+    cluster.note(restored.name());
+    nowMs += CHECK_MS;
+    String reason = Assert.assertThrows(StoreException.class, () -> owned.delete(key)).getMessage();
+    assertTrue(reason, reason.contains("restored from it at 1970-01-01T00:00:05Z"));
+    Assert.assertThrows(StoreException.class, () -> owned.put(key, NOTHING));
+    Assert.assertThrows(StoreException.class, () -> owned.list(cluster.of(ORDERS)));
+    owned.get(key, 0, 0);
+    apply(StoredImage.ownedBy(restored));
+    owned.delete(key);
+  }
+
+  @Test
+  public void aNewClusterWithTheOldIdKeepsOut() throws IOException {
+    cluster.note(new Owner(0, 7).name());
+    apply(StoredImage.ownedBy(new Owner(0, 8)), new TopicDeleted(ORDERS.topicId()));
+    store = new OwnedObjects(store, () -> image, () -> nowMs, CHECK_MS);
+    String reason = Assert.assertThrows(StoreException.class, this::round).getMessage();
+    assertTrue(reason, reason.contains("another cluster with the same id"));
+    assertEquals(List.of("owner-0-7"), cluster.objects().list(cluster.metadata()));
+  }
+
+  @Test
+  public void onlyCommittedSoundAndNewerPositionsAreCopied() throws IOException {
+    Path directory = folder.newFolder().toPath();
+    PositionCopies copies = new PositionCopies(store, () -> nowMs++);
+    TopicPartition name = new TopicPartition(OFFSETS.topic(), 0);
+    try (PartitionLog log =
+        PartitionLog.open(
+            directory,
+            name,
+            OFFSETS.topicId(),
+            LogConfig.DEFAULT,
+            PartitionLog.OpenOptions.NEW,
+            0)) {
+      for (int offset = 0; offset < 6; offset++) {
+        // A segment spans a week at most, so each has two batches.
+        ByteBuffer batch =
+            new BatchBuilder(Compression.NONE)
+                .baseOffset(offset)
+                .leaderEpoch(0)
+                .append(offset * 4 * DAY_MS, new byte[1], new byte[9])
+                .build();
+        log.appendAsFollower(batch, 0, 0);
+        log.writeStaged();
+      }
+      for (long highWatermark : new long[] {0, 1, 2, 2, 4, 5}) {
+        copies.copy(image, OFFSETS, log.view(), highWatermark);
+      }
+      new PositionCopies(store, () -> nowMs).copy(image, OFFSETS, log.view(), 3);
+      assertEquals(List.of(5L, 4L, 2L), ends(cluster.of(OFFSETS)));
+      WholeCopy newest = WholeCopy.among(store.list(cluster.of(OFFSETS))).get(0);
+      byte[] copy = store.get(cluster.of(OFFSETS) + newest.name(), 0, newest.sizeInBytes());
+      Path first = LogFiles.path(directory, 0, LogFiles.LOG);
+      byte[] twoBatches = Files.readAllBytes(first);
+      assertEquals(twoBatches.length / 2 * 5, copy.length);
+      assertArrayEquals(twoBatches, Arrays.copyOf(copy, twoBatches.length));
+
+      twoBatches[twoBatches.length - 2]++;
+      Files.write(first, twoBatches);
+      Assert.assertThrows(IOException.class, () -> copies.copy(image, OFFSETS, log.view(), 6));
+      assertEquals(List.of(5L, 4L, 2L), ends(cluster.of(OFFSETS)));
+    }
+  }
+
+  private void apply(MetadataEvent... events) {
+    image = image.applyAll(List.of(events));
+  }
+
+  private static MetadataEvent tiering(boolean isOn) {
+    return settings(Type.TOPIC, "orders", Map.of("remote.storage.enable", "" + isOn));
+  }
+
+  private static MetadataEvent settings(Type type, String name, Map<String, String> settings) {
+    return new ConfigsReplaced(new ConfigResource(type, name), settings);
+  }
+
+  private void round() throws IOException {
+    assertTrue(round(() -> Optional.of(image)));
+  }
+
+  private boolean round(Supplier<Optional<ClusterImage>> newest) throws IOException {
+    return new MetadataCopies(store, newest, () -> nowMs, DAY_MS).round();
+  }
+
+  private List<Long> ends(String of) throws IOException {
+    return WholeCopy.among(store.list(of)).stream().map(WholeCopy::end).toList();
+  }
+
+  private List<UnusedMark> marks() throws IOException {
+    return UnusedMark.among(store.list(cluster.metadata()));
+  }
+}
