@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import milena.common.config.TierStore;
@@ -28,12 +29,6 @@ final class S3Connections {
   private final Duration silence;
   private final ThreadLocal<HttpURLConnection> current = new ThreadLocal<>();
 
-  /** Made at the first use. The JDK reuses a connection only with the same factory. */
-  private static final class Tls {
-    static final SSLSocketFactory SOCKETS =
-        new AbortableTlsSockets(HttpsURLConnection.getDefaultSSLSocketFactory());
-  }
-
   S3Connections(Duration silence) {
     this.silence = silence;
   }
@@ -43,9 +38,11 @@ final class S3Connections {
   }
 
   S3Client clientOf(TierStore.Bucket bucket) {
+    // The JDK reuses a connection only with the same factory.
+    SSLSocketFactory tls = new AbortableTlsSockets(HttpsURLConnection.getDefaultSSLSocketFactory());
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClient(UrlConnectionHttpClient.create(this::open))
+            .httpClient(UrlConnectionHttpClient.create(uri -> open(uri, tls)))
             .forcePathStyle(bucket.pathStyle())
             // Many servers refuse the checksums that the SDK would add.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -66,14 +63,14 @@ final class S3Connections {
     return builder.build();
   }
 
-  private HttpURLConnection open(URI uri) {
+  private HttpURLConnection open(URI uri, SSLSocketFactory tls) {
     endCall(false); // an attempt that has failed
     try {
       HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
       connection.setConnectTimeout((int) silence.toMillis());
       connection.setReadTimeout((int) silence.toMillis());
       if (connection instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(Tls.SOCKETS);
+        secure.setSSLSocketFactory(tls);
       }
       current.set(connection);
       return connection;
@@ -82,9 +79,9 @@ final class S3Connections {
     }
   }
 
-  /** The connection of the calling thread's request; null before it has one. */
-  HttpURLConnection current() {
-    return current.get();
+  /** The connection of the calling thread's request; empty before it has one. */
+  Optional<HttpURLConnection> current() {
+    return Optional.ofNullable(current.get());
   }
 
   /** Ends the calling thread's request. Only one that is done leaves its connection to others. */

@@ -16,6 +16,7 @@ import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
@@ -28,6 +29,8 @@ public final class S3Objects implements ObjectStore {
 
   /** A list fails that has more pages: up to ten million names in one folder. */
   private static final int PAGES_MAX = 10_000;
+
+  private static final String NO_S3 = "its server doesn't answer as S3 does (check the endpoint)";
 
   private final TierStore.Bucket bucket;
   private final S3Connections connections;
@@ -47,19 +50,24 @@ public final class S3Objects implements ObjectStore {
   @Override
   public void put(String key, Content content) throws IOException {
     String name = nameOf(key);
-    call(
-        key,
-        s3 -> {
-          S3Upload upload = new S3Upload(content, connections);
-          try (upload) {
-            return s3.putObject(
-                request -> request.bucket(bucket.name()).key(name),
-                RequestBody.fromContentProvider(
-                    upload::open, content.sizeInBytes(), "application/octet-stream"));
-          } catch (RuntimeException e) {
-            throw upload.explain(e);
-          }
-        });
+    PutObjectResponse answer =
+        call(
+            key,
+            s3 -> {
+              S3Upload upload = new S3Upload(content, connections);
+              try (upload) {
+                return s3.putObject(
+                    request -> request.bucket(bucket.name()).key(name),
+                    RequestBody.fromContentProvider(
+                        upload::open, content.sizeInBytes(), "application/octet-stream"));
+              } catch (RuntimeException e) {
+                throw upload.explain(e);
+              }
+            });
+    // A proxy's page may come with 200, too. A store names what it has stored.
+    if (answer.eTag() == null) {
+      throw new StoreException(NO_S3);
+    }
   }
 
   @Override
@@ -135,7 +143,7 @@ public final class S3Objects implements ObjectStore {
       ListObjectsV2Response page = call(null, s3 -> s3.listObjectsV2(request.build()));
       // The SDK reads any other page of XML as an empty list.
       if (page.isTruncated() == null) {
-        throw new StoreException("its server doesn't answer as S3 does (check the endpoint)");
+        throw new StoreException(NO_S3);
       }
       Stream.concat(
               page.contents().stream().map(S3Object::key),

@@ -39,7 +39,8 @@ final class S3Upload implements AutoCloseable {
           public int read(byte[] into, int offset, int length) {
             sending = null;
             int count = super.read(into, offset, length);
-            sending = new Sending(connections.current(), System.nanoTime());
+            sending =
+                connections.current().map(to -> new Sending(to, System.nanoTime())).orElse(null);
             return count;
           }
         };
@@ -48,21 +49,20 @@ final class S3Upload implements AutoCloseable {
   }
 
   private void watch() {
+    if (isClosed) {
+      return;
+    }
     long limitNanos = connections.silence().toNanos();
     Sending seen = sending;
     if (seen != null && seen != cut && System.nanoTime() - seen.sinceNanos() > limitNanos) {
       cut = seen;
-      if (seen.connection() != null) {
-        seen.connection().disconnect();
-      }
+      // Closing may wait for a read, and the timer's thread is the whole JVM's.
+      Thread closer = new Thread(seen.connection()::disconnect, "milena-s3-cut");
+      closer.setDaemon(true);
+      closer.start();
     }
     CompletableFuture.delayedExecutor(limitNanos / 4, TimeUnit.NANOSECONDS, Runnable::run)
-        .execute(
-            () -> {
-              if (!isClosed) {
-                watch();
-              }
-            });
+        .execute(this::watch);
   }
 
   /** What to throw for the SDK's failure, which knows only that its socket was closed. */
