@@ -134,6 +134,22 @@ final class LogTail {
     return age > limit;
   }
 
+  /**
+   * Whether the active segment has records, and is past {@code segment.ms} by the clock or past
+   * local retention. Without further appends, nothing else would close it for its copy.
+   */
+  boolean isDueForTier(LogConfig config, long nowMs) throws IOException {
+    Segment active = segments.active();
+    if (active.size() == 0) {
+      return false;
+    }
+    long firstMs = active.firstTimestampMs();
+    LogConfig.Retention local = config.tiering().local();
+    return isTooOld(config, firstMs > 0 && firstMs <= nowMs ? nowMs : -1, nowMs)
+        || local.ms() >= 0 && nowMs - active.lastUsedMs() > local.ms()
+        || local.bytes() == 0;
+  }
+
   /** Writes the staged batches and starts a new segment. */
   void roll(long nowMs) throws IOException {
     roll(stagedEnd, nowMs);

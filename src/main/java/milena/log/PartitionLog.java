@@ -334,6 +334,17 @@ public final class PartitionLog implements Closeable {
     tail.write();
   }
 
+  /** Closes the active segment of a tiered log if it is old; false if it stays. */
+  public boolean rollForTier(long nowMs) throws IOException {
+    status.ensureOpen();
+    if (!config.tiering().enabled() || !tail.isDueForTier(config, nowMs)) {
+      return false;
+    }
+    status.changes();
+    tail.roll(nowMs);
+    return true;
+  }
+
   /**
    * Whether to flush now, because of {@code flush.messages}, {@code flush.ms} or a rolled segment.
    */

@@ -41,8 +41,10 @@ public record RetentionPlan(int segmentCount, Reason reason) {
       excess += segment.size();
     }
     excess -= config.retention().bytes();
-    boolean bySize = config.retention().enabled() && config.retention().bytes() >= 0;
-    boolean byTime = config.retention().enabled() && config.retention().ms() >= 0;
+    // The leader of a tiered log raises the log start instead, when the store has the records.
+    boolean expires = config.retention().enabled() && !config.tiering().enabled();
+    boolean bySize = expires && config.retention().bytes() >= 0;
+    boolean byTime = expires && config.retention().ms() >= 0;
     RetentionPlan plan = NOTHING;
     for (int i = 0; i < segments.size(); i++) {
       Segment segment = segments.get(i);
@@ -54,7 +56,7 @@ public record RetentionPlan(int segmentCount, Reason reason) {
       byTime = byTime && nowMs - segment.lastUsedMs() > config.retention().ms();
       bySize = bySize && excess >= segment.size();
       excess -= segment.size();
-      boolean byStart = end <= logStartOffset && !last;
+      boolean byStart = end <= logStartOffset && (!last || config.tiering().enabled());
       if (!byStart && !byTime && !bySize) {
         break;
       }

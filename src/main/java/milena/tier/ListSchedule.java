@@ -13,12 +13,15 @@ final class ListSchedule {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final long settleMs;
+  private final long beganMs;
+  private boolean seenAll;
   private long nextMs = Long.MIN_VALUE;
   private long confirmAtMs = NEVER;
   private boolean confirmed;
 
-  ListSchedule(long settleMs) {
+  ListSchedule(long settleMs, long nowMs) {
     this.settleMs = settleMs;
+    this.beganMs = nowMs;
   }
 
   long dueAtMs() {
@@ -26,6 +29,7 @@ final class ListSchedule {
   }
 
   void onListed(long askedMs, long nowMs) {
+    seenAll |= askedMs - beganMs >= settleMs;
     confirmed |= askedMs >= confirmAtMs;
     nextMs = nowMs + INTERVAL_MS;
   }
@@ -42,6 +46,11 @@ final class ListSchedule {
   void onWithdrawn() {
     confirmAtMs = NEVER;
     confirmed = false;
+  }
+
+  /** Whether a list has shown all that was in the store when this schedule began. */
+  boolean hasSeenAll() {
+    return seenAll;
   }
 
   boolean isAnnounced() {

@@ -60,13 +60,7 @@ public record LocalLog(
       return null;
     }
     Segment next = uncopied.get(0);
-    long lagMs = tiering.copyLagMs();
-    long lagBytes = tiering.copyLagBytes();
-    // A timestamp in the future must not keep all later segments from being copied.
-    boolean isOld = lagMs == 0 || nowMs - next.newestMs() >= lagMs || next.newestMs() > nowMs;
-    long following = activeBytes + uncopied.stream().skip(1).mapToLong(Segment::sizeInBytes).sum();
-    boolean isDue =
-        lagMs < 0 && lagBytes < 0 || lagMs >= 0 && isOld || lagBytes >= 0 && following >= lagBytes;
-    return isDue ? next : null;
+    long bytesAfter = activeBytes + uncopied.stream().skip(1).mapToLong(Segment::sizeInBytes).sum();
+    return tiering.isDue(nowMs - next.newestMs(), bytesAfter) ? next : null;
   }
 }

@@ -9,11 +9,15 @@ import java.util.List;
  * @param stored all segments in the store, duplicates included
  * @param toCopy the closed local segments past the tiered end; none if copying is disabled
  * @param toDelete the stored segments below the log start; all if tiering is off
- * @param logBytes the size that {@code retention.bytes} limits
+ * @param retentionPercent how much of {@code retention.bytes} the log uses; 0 without a limit
+ * @param localRetentionPercent the same for its part on disk and {@code local.retention.bytes}
  */
-public record TierSizes(Amount stored, Amount toCopy, Amount toDelete, long logBytes) {
-  public static final TierSizes NONE = new TierSizes(Amount.NONE, Amount.NONE, Amount.NONE, 0);
-
+public record TierSizes(
+    Amount stored,
+    Amount toCopy,
+    Amount toDelete,
+    long retentionPercent,
+    long localRetentionPercent) {
   public record Amount(int segments, long bytes) {
     static final Amount NONE = new Amount(0, 0);
 
@@ -38,6 +42,13 @@ public record TierSizes(Amount stored, Amount toCopy, Amount toDelete, long logB
         log.tiering().copies() ? Amount.ofLocal(uncopied) : Amount.NONE,
         Amount.ofStored(
             stored.stream().takeWhile(each -> each.nextOffset() <= deleteUpTo).toList()),
-        new TotalRetention(chain, log).sizeInBytes());
+        percent(new TotalRetention(chain, log).sizeInBytes(), log.retention().bytes()),
+        percent(
+            Amount.ofLocal(log.closed()).bytes() + log.activeBytes(),
+            log.tiering().local().bytes()));
+  }
+
+  private static long percent(long bytes, long limit) {
+    return limit > 0 ? bytes * 100 / limit : 0;
   }
 }

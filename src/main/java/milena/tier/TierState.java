@@ -72,10 +72,10 @@ public final class TierState {
     this.settleMs = settleMs;
   }
 
-  private void beginAnew(boolean on) {
+  private void beginAnew(boolean on, long nowMs) {
     enabled = on;
     contents = new StoreContents(leaderEpoch, settleMs);
-    lists = new ListSchedule(settleMs);
+    lists = new ListSchedule(settleMs, nowMs);
     noted = -1;
     settledNote = new Delayed(settleMs);
     overdueNote = new Delayed(Math.max(settleMs, PATIENCE_MS));
@@ -84,7 +84,7 @@ public final class TierState {
 
   private void follow(LocalLog log, long nowMs) {
     if (contents == null || enabled != log.tiering().enabled()) {
-      beginAnew(log.tiering().enabled());
+      beginAnew(log.tiering().enabled(), nowMs);
     }
     SegmentChain found = enabled ? contents.chain(log) : SegmentChain.UNLISTED;
     hasGap = found.isListed() && !lagsNote(log) && found.tieredEnd() < log.offsets().localStart();
@@ -270,6 +270,11 @@ public final class TierState {
   /** Whether the offsets from the tiered end on are neither in the store nor on this disk. */
   public boolean hasGap() {
     return hasGap;
+  }
+
+  /** Whether tiering is off and the store is empty, so that no more ticks are needed. */
+  public boolean isDone() {
+    return !enabled && lists.hasSeenAll() && oldest().isEmpty() && contents.notes().isEmpty();
   }
 
   /** For the log that {@link #next} was given last. */

@@ -8,6 +8,8 @@ import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.InSyncAnswered;
+import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.common.config.LogConfig;
 import milena.log.PartitionLog;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.AppendOutcome.Appended;
@@ -53,6 +55,9 @@ final class LeaderRole extends ReplicaRole {
   private final UnansweredAppends unanswered;
   private final RecordDeletions deletions;
   private long stagedBytes;
+
+  /** Null unless the node has a store, and the topic has or had records there. */
+  private LeaderTier tier;
 
   /** The end of the records that are flushed as far as the topic's settings ask. */
   private long safeEnd;
@@ -120,6 +125,13 @@ final class LeaderRole extends ReplicaRole {
   void onReconfigured() {
     state.onLimits(limits(), host.nowMs());
     publish(); // searches by time take their limit from the view
+    LogConfig.Tiering tiering = log.get().config().tiering();
+    if (tier == null && (tiering.enabled() || tiering.deletesOnDisable())) {
+      tier = host.tier().map(work -> new LeaderTier(this, state, work)).orElse(null);
+    }
+    if (tier != null) {
+      tier.onReconfigured();
+    }
   }
 
   @Override
@@ -127,6 +139,9 @@ final class LeaderRole extends ReplicaRole {
     ReplicaRole none = super.resign(error);
     unanswered.resign(error);
     deletions.resign(error);
+    if (tier != null) {
+      tier.resign();
+    }
     return none;
   }
 
@@ -355,8 +370,25 @@ final class LeaderRole extends ReplicaRole {
   }
 
   @Override
-  void onStartSaved() {
+  void onStartSaved() throws IOException {
     deletions.answer();
+    if (tier != null) {
+      tier.step();
+    }
+  }
+
+  @Override
+  void onTierTick() throws IOException {
+    if (tier != null) {
+      tier.onTick();
+    }
+  }
+
+  @Override
+  void onStoreAnswered(StoreAnswered answered) throws IOException {
+    if (tier != null) {
+      tier.onAnswered(answered);
+    }
   }
 
   private void refuse(Append append, Errors error, String message) {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import milena.broker.tier.work.StoreCall;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.log.LogFlush;
@@ -20,6 +21,7 @@ import milena.record.AppendOrigin;
 import milena.record.BatchValidator.InvalidRecord;
 import milena.replication.FollowerPosition;
 import milena.replication.FollowerState;
+import milena.tier.TierResult;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -268,6 +270,8 @@ public final class PartitionReplica {
     FLUSH,
     /** Delete expired segments. */
     RETENTION,
+    /** Look what to copy to the tiered store, and what to delete there. */
+    TIER,
     /** The replica's turn to compact its log. */
     COMPACT,
     /** Remove the state of idle producers. */
@@ -287,6 +291,9 @@ public final class PartitionReplica {
 
   /** A compaction has ended; {@code failure} is null on success. */
   record Compacted(Compaction compaction, Throwable failure) implements LocalCommand {}
+
+  /** A call to the tiered store has ended. */
+  record StoreAnswered(StoreCall call, TierResult result) implements LocalCommand {}
 
   /** The attempt to save the log start on disk has ended. */
   record StartSaved(PartitionLog log, long start, boolean succeeded) implements LocalCommand {}

@@ -24,6 +24,7 @@ import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.PartitionReplica.StartSaved;
 import milena.broker.partition.PartitionReplica.Stop;
 import milena.broker.partition.PartitionReplica.Stopped;
+import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.broker.partition.PartitionReplica.TakeOver;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.TopicIdPartition;
@@ -115,6 +116,8 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       if (log.startSaved(saved)) {
         role.onStartSaved();
       }
+    } else if (message instanceof StoreAnswered answered) {
+      role.onStoreAnswered(answered);
     } else if (message instanceof TakeOver offer) {
       onTakeOver(offer);
     } else if (message instanceof Delete delete) {
@@ -135,6 +138,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       }
       case FLUSH -> log.onFlushTime();
       case RETENTION -> onRetention();
+      case TIER -> role.onTierTick();
       case COMPACT -> onCompact();
       case PRODUCERS -> {
         if (log.isOpen()) {

@@ -11,6 +11,7 @@ import milena.log.PartitionLog;
 import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCounter;
 import milena.tier.SegmentChain;
+import milena.tier.TierSizes;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,12 @@ final class ReplicaHandle implements PartitionHandle {
 
   /** Whether compaction of the log has stopped after an error. */
   volatile boolean uncompactable;
+
+  /** What the next views show of the tiered store; only for the replica's actor. */
+  SegmentChain stored = SegmentChain.UNLISTED;
+
+  /** Null unless the replica leads, and has something to do with the tiered store. */
+  volatile TierSizes tierSizes;
 
   /** How many committed records this follower lacked after its last fetch. */
   volatile long behind;
@@ -173,7 +180,7 @@ final class ReplicaHandle implements PartitionHandle {
             highWatermark,
             log.lastStableOffset(highWatermark),
             log.view(),
-            SegmentChain.UNLISTED,
+            stored,
             awaited,
             false));
   }

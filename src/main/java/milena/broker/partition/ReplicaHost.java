@@ -2,10 +2,12 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import milena.broker.tier.work.TierWork;
 import milena.common.FileErrors;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.log.compaction.Compaction;
@@ -32,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * @param retention counts deleted segments for the log line
  * @param replication connects replicas to the fetchers and the controller
  * @param keys for encrypted topics
+ * @param tier empty on a node without a tiered store
  * @param settings says at once when a topic names a key
  * @param nonces gives each encryption its own random bytes
  * @param counters what the replicas count
@@ -49,6 +52,7 @@ public record ReplicaHost(
     RetentionTally retention,
     ReplicationServices replication,
     KeySource keys,
+    Optional<TierWork> tier,
     NewestSettings settings,
     SecureRandom nonces,
     ReplicaCounters counters,
@@ -74,7 +78,8 @@ public record ReplicaHost(
       UpkeepSettings upkeep,
       Consumer<ReplicaDirectory> directoryFailed,
       ReplicationServices replication,
-      KeySource keys) {
+      KeySource keys,
+      Optional<TierWork> tier) {
     this(
         brokerId,
         registry,
@@ -87,6 +92,7 @@ public record ReplicaHost(
         new RetentionTally(),
         replication,
         keys,
+        tier,
         new NewestSettings(),
         new SecureRandom(),
         new ReplicaCounters(),

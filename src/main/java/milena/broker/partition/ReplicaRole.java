@@ -8,6 +8,7 @@ import milena.broker.partition.PartitionReplica.Fetched;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.InSyncAnswered;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
+import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.metadata.PartitionImage;
 import milena.replication.FollowerPosition;
 import milena.replication.LeaderState;
@@ -114,7 +115,11 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   void onForced() throws IOException {}
 
   /** A new log start is saved on disk. */
-  void onStartSaved() {}
+  void onStartSaved() throws IOException {}
+
+  void onTierTick() throws IOException {}
+
+  void onStoreAnswered(StoreAnswered answered) throws IOException {}
 
   /** The log has new settings. */
   void onReconfigured() {}

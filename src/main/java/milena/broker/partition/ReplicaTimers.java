@@ -58,6 +58,11 @@ final class ReplicaTimers {
     awaitsFlush = false;
   }
 
+  /** Schedules {@link Tick#TIER} for the end of a pause. The caller does so once for each pause. */
+  void tier(long inMs) {
+    later.accept(delay(inMs + 1), Tick.TIER);
+  }
+
   /**
    * Schedules {@link Expire}, unless an earlier one is pending.
    *

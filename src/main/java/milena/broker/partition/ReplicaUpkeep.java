@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import milena.broker.tier.work.TierWork;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.log.disk.LogDirectory.Checkpoint;
 import org.apache.kafka.common.TopicPartition;
@@ -46,6 +47,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
 
   private enum Tick implements Command {
     RETENTION,
+    TIER,
     PRODUCERS,
     LAG,
     COMPACTION,
@@ -92,6 +94,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
             Behaviors.withTimers(
                 timers -> {
                   every(timers, upkeep.retentionCheckMs(), Tick.RETENTION);
+                  host.tier().ifPresent(tier -> every(timers, tier.tickMs(), Tick.TIER));
                   every(timers, upkeep.producerExpiryCheckMs(), Tick.PRODUCERS);
                   every(timers, lagCheckMs(host), Tick.LAG);
                   every(timers, upkeep.checkpoints().highWatermarkMs(), Tick.HIGH_WATERMARKS);
@@ -123,6 +126,10 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
         host.retention().take().ifPresent(getContext().getLog()::info); // of the previous round
         tellAll(PartitionReplica.Tick.RETENTION);
       }
+      case TIER ->
+          forEach(
+              each -> each.tierSizes != null,
+              each -> each.replica().tell(PartitionReplica.Tick.TIER));
       case PRODUCERS -> tellAll(PartitionReplica.Tick.PRODUCERS);
       case COMPACTION -> {
         writeCheckpoint(Checkpoint.CLEANED_UP_TO);
@@ -184,6 +191,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
   }
 
   private Behavior<Command> onFinish(Finish finish) {
+    host.tier().ifPresent(TierWork::stop);
     for (ReplicaDirectory directory : directories) {
       onDisk(
           directory,

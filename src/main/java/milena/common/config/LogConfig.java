@@ -94,9 +94,15 @@ public record LogConfig(
    * @param local the limits of what is in the store and on disk, too
    * @param copyLagMs a segment is copied once it is this old; -1 if its age doesn't count
    * @param copyLagBytes or once this many bytes follow it; -1 if they don't count
+   * @param deletesOnDisable whether a leader empties the store if tiering is off
    */
   public record Tiering(
-      boolean enabled, boolean copies, Retention local, long copyLagMs, long copyLagBytes) {
+      boolean enabled,
+      boolean copies,
+      Retention local,
+      long copyLagMs,
+      long copyLagBytes,
+      boolean deletesOnDisable) {
     /** The topic setting that switches tiering on. Brokers have no default for it. */
     public static final String ENABLE = "remote.storage.enable";
 
@@ -113,7 +119,8 @@ public record LogConfig(
           enabled && !(Boolean) topic.value("remote.log.copy.disable"),
           local,
           lagMs < 0 ? local.ms() : lagMs,
-          lagBytes < 0 ? local.bytes() : lagBytes);
+          lagBytes < 0 ? local.bytes() : lagBytes,
+          (Boolean) topic.value("remote.log.delete.on.disable"));
     }
 
     /** Whether a topic with these settings of its own is tiered. */

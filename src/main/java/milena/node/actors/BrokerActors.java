@@ -25,11 +25,13 @@ import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaGauges;
 import milena.broker.partition.ReplicaHost;
 import milena.broker.partition.ReplicationServices;
+import milena.broker.partition.TierGauges;
 import milena.broker.partition.UpkeepSettings;
 import milena.broker.reconciler.DirectoryAssignment;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottles;
 import milena.broker.tier.upkeep.TierUpkeep;
+import milena.broker.tier.work.TierWork;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
@@ -102,7 +104,10 @@ public final class BrokerActors {
             upkeep,
             this::onDirectoryFailed,
             replication,
-            keys);
+            keys,
+            setup
+                .store()
+                .map(store -> new TierWork(store.segments(), broker.tier(), config.problems())));
     this.replicas =
         PinnedShards.init(
             context.getSystem(),
@@ -123,6 +128,10 @@ public final class BrokerActors {
         .add(
             new ReplicaGauges(
                 host, core.images(), core.settings(), config.broker().transactions()));
+    if (host.tier().isPresent()) {
+      core.metrics().add(host.tier().get());
+      core.metrics().add(new TierGauges(registry));
+    }
     endpoints = shown;
     spawn(
         keys.watch(
@@ -141,6 +150,8 @@ public final class BrokerActors {
               if (old.configs() != now.configs()) {
                 upkeep.change(core.settings().broker(now).upkeep());
                 throttles.change(now, ThrottleConfig.of(core.settings().broker(now).layers()));
+                host.tier()
+                    .ifPresent(tier -> tier.change(core.settings().broker(now).tier().copying()));
               }
             });
   }

@@ -1,6 +1,7 @@
 package milena.broker.partition;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -30,6 +31,7 @@ public final class TestHosts {
         defaults,
         directoryFailed,
         new ReplicationServices(LAG_MAX_MS),
-        KeySource.NONE);
+        KeySource.NONE,
+        Optional.empty());
   }
 }

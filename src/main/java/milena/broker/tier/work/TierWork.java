@@ -1,0 +1,181 @@
+package milena.broker.tier.work;
+
+import java.io.IOException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import milena.broker.dispatch.IdleThreads;
+import milena.broker.tier.store.Pace;
+import milena.broker.tier.store.SegmentStore;
+import milena.common.Problems;
+import milena.common.config.TierConfig;
+import milena.log.ClosedSegment;
+import milena.metrics.Distribution;
+import milena.metrics.Family;
+import milena.metrics.Metrics;
+import milena.metrics.Recent;
+import milena.metrics.Samples;
+import milena.tier.TierResult;
+import milena.tier.TierTask;
+import milena.tier.TieredPartition;
+
+/**
+ * Runs the tasks of a broker's leaders. Copies have threads of their own, so that lists and
+ * deletions don't wait behind them. Threads exist only while there is work. A leader has one task
+ * at a time and then queues again: that bounds the queues, and partitions take turns. Thread-safe.
+ */
+public final class TierWork implements Metrics.Source {
+  private static final Family IDLE =
+      Family.gauge(
+          "kafka.log.remote",
+          "RemoteLogManager",
+          "RemoteLogManagerTasksAvgIdlePercent",
+          "Share of the threads for copies that are idle, 0 to 1.");
+  private static final Family THROTTLE_AVG = throttle("avg", "Average");
+  private static final Family THROTTLE_MAX = throttle("max", "Longest");
+
+  private final SegmentStore store;
+  private final TierConfig config;
+  private final int nodeId;
+  private final ThreadPoolExecutor copiers;
+  private final ThreadPoolExecutor others;
+  private final CopyQuota quota = new CopyQuota(System::nanoTime, LockSupport::parkNanos);
+  private final Distribution throttledMs = new Distribution();
+  private final Recent recentlyThrottled = new Recent(1, throttledMs);
+  private final TierProblems gaps;
+  private final TierProblems faults;
+
+  public TierWork(SegmentStore store, TierConfig config, Problems problems) {
+    this.store = store;
+    this.config = config;
+    this.nodeId = problems.nodeId();
+    this.copiers = threads("copy");
+    this.others = threads("list");
+    this.gaps =
+        new TierProblems(
+            problems, "tier gap", "No partition that this broker leads has a gap any more.");
+    this.faults = new TierProblems(problems, "tier fault", null);
+    change(config.copying());
+  }
+
+  private static Family throttle(String end, String which) {
+    return Family.attribute(
+        Family.Kind.GAUGE,
+        "kafka_server_remotelogmanager_remote_copy_throttle_time_" + end,
+        "kafka.server",
+        "RemoteLogManager",
+        "remote-copy-throttle-time-" + end,
+        which + " time in ms that a recent copy of a segment has waited for the quota.");
+  }
+
+  private ThreadPoolExecutor threads(String job) {
+    AtomicInteger count = new AtomicInteger();
+    ThreadPoolExecutor threads =
+        IdleThreads.pool(
+            1,
+            Integer.MAX_VALUE,
+            work -> {
+              String name = "milena-" + nodeId + "-tier-" + job + "-" + count.incrementAndGet();
+              Thread thread = new Thread(work, name);
+              thread.setDaemon(true);
+              return thread;
+            });
+    threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after the stop
+    return threads;
+  }
+
+  /** Applies the settings that may change while the node runs. */
+  public synchronized void change(TierConfig.Copying copying) {
+    resize(copiers, copying.threads());
+    resize(others, copying.expiryThreads());
+    quota.limitTo(copying.bytesPerSecond());
+  }
+
+  private static void resize(ThreadPoolExecutor threads, int count) {
+    threads.setMaximumPoolSize(Math.max(count, threads.getCorePoolSize()));
+    threads.setCorePoolSize(count);
+    threads.setMaximumPoolSize(count);
+  }
+
+  public long tickMs() {
+    return config.tickMs();
+  }
+
+  public long settleMs() {
+    return config.settleMs();
+  }
+
+  /**
+   * Starts a copy.
+   *
+   * @param ended is told the result once, on any thread
+   */
+  public StoreCall copy(
+      TieredPartition partition,
+      ClosedSegment segment,
+      int leaderEpoch,
+      BiConsumer<StoreCall, TierResult> ended) {
+    return new StoreCall(copiers, call -> copy(partition, segment, leaderEpoch, call), ended)
+        .start();
+  }
+
+  private TierResult copy(
+      TieredPartition partition, ClosedSegment segment, int leaderEpoch, StoreCall call)
+      throws IOException {
+    AtomicLong waitedNanos = new AtomicLong();
+    Pace pace =
+        bytes -> {
+          waitedNanos.addAndGet(quota.await(bytes, call::isCancelled));
+          if (call.isCancelled()) {
+            throw new IOException("The copy is no longer wanted");
+          }
+        };
+    TierResult copied = new TierResult.Copied(store.copy(partition, segment, leaderEpoch, pace));
+    throttledMs.record(TimeUnit.NANOSECONDS.toMillis(waitedNanos.get()));
+    return copied;
+  }
+
+  /** As {@link #copy}, for any other task. */
+  public StoreCall start(
+      TieredPartition partition, TierTask task, BiConsumer<StoreCall, TierResult> ended) {
+    return new StoreCall(others, call -> run(partition, task), ended).start();
+  }
+
+  private TierResult run(TieredPartition partition, TierTask task) throws IOException {
+    if (task instanceof TierTask.ListAll) {
+      return new TierResult.Listed(store.list(partition));
+    } else if (task instanceof TierTask.ReadEpochs read) {
+      return new TierResult.EpochsRead(store.trailer(partition, read.segment()).epochs());
+    } else if (task instanceof TierTask.Note made) {
+      store.noteLogStart(partition, made.note());
+    } else if (task instanceof TierTask.Forget forget) {
+      store.forgetLogStart(partition, forget.note());
+    } else {
+      store.delete(partition, ((TierTask.Delete) task).segment());
+    }
+    return new TierResult.Done();
+  }
+
+  /** Lets idle threads end now. It waits for no call. */
+  public void stop() {
+    copiers.shutdown();
+    others.shutdown();
+  }
+
+  @Override
+  public void read(Samples samples) {
+    samples.add(
+        IDLE, Math.max(0, 1 - copiers.getActiveCount() / (double) copiers.getCorePoolSize()));
+    Recent.Values throttled = recentlyThrottled.read(System.currentTimeMillis());
+    samples.add(THROTTLE_AVG, throttled.mean());
+    samples.add(THROTTLE_MAX, throttled.quantile(1));
+  }
+
+  /** Where a leader reports what an operator must mend. */
+  public TierTroubles troublesOf(TieredPartition partition) {
+    return new TierTroubles(partition, nodeId, store.toString(), gaps, faults);
+  }
+}
