@@ -83,6 +83,13 @@ public class AdminConfigsIT extends JUnitSuite {
   }
 
   @Test
+  public void tieringIsRefusedWithoutAStore() {
+    Refusal.of(
+        InvalidConfigurationException.class,
+        () -> kafka.topic("tiered", 1, Map.of("remote.storage.enable", "true")));
+  }
+
+  @Test
   public void aTopicsSettingsSayWhereTheyComeFrom() throws Exception {
     String topic = kafka.topic("described", 1, Map.of("segment.bytes", "2000000"));
     Config config = describe(of(topic));

@@ -36,7 +36,7 @@ final class TestBroker implements AutoCloseable {
   static final Kind KIND =
       "kafka".equals(System.getProperty("broker")) ? Kind.APACHE_KAFKA : Kind.MILENA;
   private static final Duration STOP_LIMIT = Await.LIMIT;
-  private static final String CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
+  static final String CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
 
   /** Whose broker it is. */
   enum Kind {

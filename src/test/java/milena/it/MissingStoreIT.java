@@ -1,0 +1,46 @@
+package milena.it;
+
+import static milena.it.TieredTopic.offsets;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.util.List;
+import milena.common.Problems;
+import milena.node.CannotStart;
+import milena.testing.LogLines;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.junit.After;
+import org.junit.Assume;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** A broker that lacks the cluster's store says so, and deletes nothing. */
+public class MissingStoreIT extends JUnitSuite {
+  private final TieredCluster cluster = new TieredCluster(TestStore.Kind.FOLDER);
+
+  @After
+  public void stopCluster() {
+    cluster.close();
+  }
+
+  @Test
+  public void itKeepsAllRecordsWhileItRunsAndDoesntStartAgain() throws Exception {
+    Assume.assumeFalse(TestBroker.isApacheKafka());
+    cluster.open();
+    cluster.startWithoutStore(2);
+    TieredTopic led;
+    try (LogLines log = new LogLines(Problems.class)) {
+      led = TieredTopic.empty(cluster, List.of(2), "retention.bytes", 1);
+      led.write(0, 250);
+      Await.until("the node reports it", () -> !log.containing("node 2 has none").isEmpty());
+    }
+    cluster.awaitUpkeep(1);
+    assertEquals(offsets(0, 250), led.read());
+
+    cluster.kill(2);
+    String refusal = Refusal.of(CannotStart.class, () -> cluster.startWithoutStore(2)).getMessage();
+    assertTrue(refusal, refusal.contains("uses tiered storage, and node 2 has none"));
+    cluster.start(2);
+    led.awaitOffset(OffsetSpec.earliest(), 200);
+  }
+}
