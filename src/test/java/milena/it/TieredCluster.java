@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.Callable;
+import milena.node.MilenaNode;
 import milena.streams.Brokers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -43,8 +45,12 @@ final class TieredCluster {
 
   /** Opens the store and starts node 1. Call {@link #close} also if it fails. */
   void open() throws Exception {
+    open(() -> TestStore.open(kind, nodes.getRoot().toPath().resolve("store")));
+  }
+
+  void open(Callable<TestStore> opening) throws Exception {
     nodes.create();
-    store = TestStore.open(kind, nodes.getRoot().toPath().resolve("store"));
+    store = opening.call();
     admin = Admin.create(clientConfig());
     start(1);
     if (kind == TestStore.Kind.PLUGINS) {
@@ -63,7 +69,7 @@ final class TieredCluster {
     start(id, Map.of());
   }
 
-  private void start(int id, Map<String, String> ofStore) throws Exception {
+  void start(int id, Map<String, String> ofStore) throws Exception {
     Map<String, String> settings = new HashMap<>(QUICK);
     settings.putAll(ofStore);
     settings.put("controller.quorum.voters", "1@" + nodes.controller(1));
@@ -161,6 +167,10 @@ final class TieredCluster {
   /** For Akka's streams. */
   Brokers brokers() throws Exception {
     return nodes.node(1).brokers();
+  }
+
+  MilenaNode node(int id) throws Exception {
+    return nodes.node(id);
   }
 
   Path directory(int id) {
