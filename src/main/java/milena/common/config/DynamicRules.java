@@ -3,6 +3,7 @@ package milena.common.config;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import milena.common.Cordon;
 import milena.common.Outcome;
 import org.apache.kafka.common.protocol.Errors;
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import milena.common.FirstOffset;
 import milena.common.Outcome;
 import milena.common.config.Setting.Support;
 import org.apache.kafka.common.config.ConfigException;

@@ -7,6 +7,7 @@ import static milena.common.config.Setting.text;
 import static milena.common.config.Setting.wide;
 
 import java.util.List;
+import milena.common.Cordon;
 import org.apache.kafka.common.config.ConfigDef.ValidList;
 
 /** A node's identity, listeners, metadata quorum and directories. */

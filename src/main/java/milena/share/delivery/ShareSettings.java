@@ -1,6 +1,6 @@
 package milena.share.delivery;
 
-import milena.common.config.FirstOffset;
+import milena.common.FirstOffset;
 
 /**
  * The settings of a share group that a partition's leader follows.

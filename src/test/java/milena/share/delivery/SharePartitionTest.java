@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
-import milena.common.config.FirstOffset;
+import milena.common.FirstOffset;
 import milena.share.delivery.Acknowledgement.Type;
 import milena.share.state.DeliveryState;
 import milena.share.state.ShareStateRequest;

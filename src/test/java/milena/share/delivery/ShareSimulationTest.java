@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import milena.common.config.FirstOffset;
+import milena.common.FirstOffset;
 import milena.share.delivery.Acknowledgement.Type;
 import milena.share.letters.Outbox;
 import milena.share.letters.Parcel;

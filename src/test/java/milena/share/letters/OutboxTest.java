@@ -10,7 +10,7 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.List;
 import java.util.Map;
-import milena.common.config.FirstOffset;
+import milena.common.FirstOffset;
 import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.Acknowledgement.Type;
 import milena.share.delivery.Acquired;

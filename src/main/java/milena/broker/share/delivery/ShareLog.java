@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
-import milena.common.config.FirstOffset;
+import milena.common.FirstOffset;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.LogView.TimestampAndOffset;

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.cli.client.Configs;
 import milena.cli.client.Topics;
-import milena.common.config.Cordon;
+import milena.common.Cordon;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;

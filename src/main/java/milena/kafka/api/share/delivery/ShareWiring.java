@@ -7,7 +7,7 @@ import milena.broker.share.delivery.DeadLetters;
 import milena.broker.share.delivery.ShareGauges;
 import milena.broker.share.delivery.ShareLeaders;
 import milena.broker.share.state.ShareStates;
-import milena.common.config.FirstOffset;
+import milena.common.FirstOffset;
 import milena.common.config.GroupDefaults;
 import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.group.GroupProtocols;

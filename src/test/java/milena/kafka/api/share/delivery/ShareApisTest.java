@@ -23,7 +23,7 @@ import milena.broker.partition.TestReplica;
 import milena.broker.share.delivery.ShareGauges;
 import milena.broker.share.delivery.ShareHandle;
 import milena.broker.share.delivery.ShareLeaders;
-import milena.common.config.FirstOffset;
+import milena.common.FirstOffset;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.it.Await;
 import milena.kafka.api.RequestContext;

@@ -1,4 +1,4 @@
-package milena.common.config;
+package milena.common;
 
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
