@@ -30,6 +30,7 @@ import milena.common.config.Setting;
 import milena.common.config.Setting.Support;
 import milena.common.config.SettingsException;
 import milena.common.config.ThrottleConfig;
+import milena.common.config.TierConfig;
 import org.junit.BeforeClass;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -50,6 +51,8 @@ public class HonouredSettingsTest extends JUnitSuite {
           "controller.quorum.voters", "1@localhost:9093",
           "log.dirs", "/a");
 
+  private static final String TIER_PLUGIN = "remote.log.storage.manager.class.name";
+
   /** Another value that is good, where it can't be guessed; more settings may go with it. */
   private static final Map<String, Map<String, String>> EXAMPLES =
       Map.ofEntries(
@@ -57,6 +60,17 @@ public class HonouredSettingsTest extends JUnitSuite {
           example("process.roles", "controller", "listeners", "CONTROLLER://:9093"),
           example("broker.rack", "r"),
           example(LogConfig.ENCRYPTION_KEY, "shop-1"),
+          example(TierConfig.ENABLE, "false", TierConfig.STORE, "/t"),
+          example("milena.tier.s3.endpoint", "http://h", TierConfig.STORE, "s3://logs"),
+          example("milena.tier.s3.region", "north", TierConfig.STORE, "s3://logs"),
+          example("milena.tier.s3.path.style", "true", TierConfig.STORE, "s3://logs"),
+          ofTierPlugin("remote.log.storage.manager.class.path", "/p"),
+          ofTierPlugin("remote.log.storage.manager.impl.prefix", "own."),
+          ofTierPlugin("remote.log.metadata.manager.class.name", "a.List"),
+          ofTierPlugin("remote.log.metadata.manager.class.path", "/p"),
+          ofTierPlugin("remote.log.metadata.manager.impl.prefix", "own."),
+          ofTierPlugin("remote.log.metadata.manager.listener.name", "OTHER"),
+          ofTierPlugin("remote.log.metadata.custom.metadata.max.bytes", "7"),
           example("listeners", NODE.get("listeners").replace("9092", "9192")),
           example("advertised.listeners", "PLAINTEXT://localhost:9092"),
           example(
@@ -105,6 +119,7 @@ public class HonouredSettingsTest extends JUnitSuite {
           "group.share.assignors",
           "group.streams.assignors",
           "group.streams.topology.description.plugin.class",
+          TIER_PLUGIN,
           "authorizer.class.name",
           "super.users",
           "allow.everyone.if.no.acl.found");
@@ -203,6 +218,10 @@ public class HonouredSettingsTest extends JUnitSuite {
       settings.put(others[i], others[i + 1]);
     }
     return Map.entry(name, settings);
+  }
+
+  private static Map.Entry<String, Map<String, String>> ofTierPlugin(String name, String value) {
+    return example(name, value, TierConfig.ENABLE, "true", TIER_PLUGIN, "a.Store", "own.x", "1");
   }
 
   @Test
