@@ -43,6 +43,11 @@ public final class TierState {
   private final Backoff copying = new Backoff();
   private final Backoff deleting = new Backoff();
 
+  /** The last local segment that was found damaged, or null; and when it is tried again. */
+  private LocalLog.Segment damaged;
+
+  private long damagedUntilMs = Long.MIN_VALUE;
+
   /** The task whose result is awaited, or null; and what was known when it was asked for. */
   private TierTask running;
 
@@ -140,7 +145,8 @@ public final class TierState {
     if (chore != null && deleting.isOver(nowMs)) {
       return chore;
     }
-    return uncopied != null && noted >= 0 && copying.isOver(nowMs) ? new Copy(uncopied) : null;
+    boolean isPaused = !copying.isOver(nowMs) || nowMs < damagedUntilMs && damaged.equals(uncopied);
+    return uncopied != null && noted >= 0 && !isPaused ? new Copy(uncopied) : null;
   }
 
   /** Notes the log start, and deletes what lies below it. */
@@ -248,10 +254,11 @@ public final class TierState {
     } else if (task instanceof ReadEpochs) {
       contents.onEpochsUnread();
       lists.listSoon(nowMs);
-    } else if (!(task instanceof Copy)) {
+    } else if (!(task instanceof Copy copy)) {
       deleting.failed(nowMs);
     } else if (failed.damaged()) {
-      copying.pauseUntil(nowMs + DAMAGED_PAUSE_MS);
+      damaged = copy.segment();
+      damagedUntilMs = nowMs + DAMAGED_PAUSE_MS;
     } else {
       copying.failed(nowMs);
     }

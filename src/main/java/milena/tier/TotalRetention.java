@@ -7,8 +7,8 @@ import milena.tier.SegmentChain.Link;
 
 /**
  * Applies {@code retention.ms} and {@code retention.bytes} to a tiered log: to the store's segments
- * up to the tiered end, and to the local ones from there on. So each offset counts once. A segment
- * of which only some offsets count has their share of its bytes.
+ * below those on the leader's disk, and to the local ones. So each offset counts once. A stored
+ * segment of which only some offsets count has their share of its bytes.
  */
 final class TotalRetention {
   /** Offsets that expire together. */
@@ -21,23 +21,20 @@ final class TotalRetention {
   TotalRetention(SegmentChain chain, LocalLog log) {
     this.log = log;
     this.tieredEnd = chain.tieredEnd();
+    long logStart = log.offsets().logStart();
+    List<LocalLog.Segment> local = log.closedFrom(logStart);
+    long onDisk = local.isEmpty() ? log.offsets().localStart() : local.get(0).baseOffset();
     for (Link link : chain.links()) {
       StoredSegment stored = link.segment();
-      if (link.to() <= tieredEnd) {
-        long offsets = stored.nextOffset() - stored.baseOffset();
-        add(link.from(), link.to(), stored.newestMs(), stored.logBytes(), offsets);
+      long end = Math.min(link.to(), onDisk);
+      double offsets = end - Math.max(link.from(), logStart);
+      if (offsets > 0) {
+        double share = offsets / (stored.nextOffset() - stored.baseOffset());
+        parts.add(new Part(end, stored.newestMs(), Math.round(share * stored.logBytes())));
       }
     }
-    for (LocalLog.Segment local : log.closedFrom(tieredEnd)) {
-      long offsets = local.nextOffset() - local.baseOffset();
-      long from = Math.max(local.baseOffset(), tieredEnd);
-      add(from, local.nextOffset(), local.newestMs(), local.sizeInBytes(), offsets);
-    }
-  }
-
-  private void add(long from, long to, long newestMs, int segmentBytes, long segmentOffsets) {
-    long bytes = (long) (segmentBytes * ((double) (to - from) / segmentOffsets));
-    parts.add(new Part(to, newestMs, bytes));
+    local.forEach(
+        each -> parts.add(new Part(each.nextOffset(), each.newestMs(), each.sizeInBytes())));
   }
 
   /** The size of the whole log. */

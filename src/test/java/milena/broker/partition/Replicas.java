@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,6 +25,7 @@ import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Stop;
 import milena.broker.partition.PartitionReplica.Stopped;
+import milena.broker.tier.work.TierWork;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.log.disk.LogDirectory;
@@ -53,9 +55,13 @@ public final class Replicas implements AutoCloseable {
   public final ReplicaHost host;
 
   public Replicas(Path path) throws IOException {
+    this(path, Optional.empty());
+  }
+
+  Replicas(Path path, Optional<TierWork> tier) throws IOException {
     files = LogDirectory.open(path);
     directory = ReplicaDirectory.load(files, new Uuid(1, 1));
-    host = TestHosts.alone(SELF, registry, nowMs::get, blocking, failed::add);
+    host = TestHosts.alone(SELF, registry, nowMs::get, blocking, failed::add, tier);
   }
 
   public static TopicIdPartition id(int partition) {

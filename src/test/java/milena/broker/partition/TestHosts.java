@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import milena.broker.tier.work.TierWork;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.common.config.ConfigLayers;
 import milena.record.KeySource;
@@ -22,6 +23,16 @@ public final class TestHosts {
       LongSupplier clock,
       Executor blocking,
       Consumer<ReplicaDirectory> directoryFailed) {
+    return alone(brokerId, registry, clock, blocking, directoryFailed, Optional.empty());
+  }
+
+  static ReplicaHost alone(
+      int brokerId,
+      PartitionRegistry registry,
+      LongSupplier clock,
+      Executor blocking,
+      Consumer<ReplicaDirectory> directoryFailed,
+      Optional<TierWork> tier) {
     UpkeepSettings defaults = new UpkeepSettings(Upkeep.of(ConfigLayers.of(Map.of())));
     return new ReplicaHost(
         brokerId,
@@ -32,6 +43,6 @@ public final class TestHosts {
         directoryFailed,
         new ReplicationServices(LAG_MAX_MS),
         KeySource.NONE,
-        Optional.empty());
+        tier);
   }
 }

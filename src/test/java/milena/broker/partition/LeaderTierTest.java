@@ -1,0 +1,339 @@
+package milena.broker.partition;
+
+import static milena.broker.partition.Replicas.SELF;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import milena.broker.partition.PartitionReplica.BecomeReplica;
+import milena.broker.partition.PartitionReplica.Command;
+import milena.broker.partition.PartitionReplica.Reconfigure;
+import milena.broker.partition.PartitionReplica.Stopped;
+import milena.broker.partition.PartitionReplica.Tick;
+import milena.broker.throttle.RateLimit;
+import milena.broker.tier.store.BucketSegments;
+import milena.broker.tier.store.ObjectStore;
+import milena.broker.tier.store.StoreException;
+import milena.broker.tier.work.TierWork;
+import milena.common.Problems;
+import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
+import milena.common.config.ThrottleConfig.Windows;
+import milena.common.config.TierConfig;
+import milena.log.disk.LogDirectory;
+import milena.testing.ShownMetrics;
+import milena.tier.ObjectName;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.After;
+import org.junit.Before;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Leaders with real logs and threads, and a store in memory. Each record has its own segment. */
+public class LeaderTierTest extends JUnitSuite {
+  private static final String GAUGE = "kafka_server_brokertopicmetrics_remote";
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+  private final Memory store = new Memory();
+  private final Problems problems = new Problems(SELF);
+  private final TierWork work =
+      new TierWork(
+          new BucketSegments(store, () -> "cluster"),
+          TestSettings.broker(Map.of()).tier(),
+          problems);
+  private Replicas node;
+
+  /** Puts of segments can hang, and all calls can fail. */
+  private static final class Memory implements ObjectStore {
+    final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
+    final Semaphore hanging = new Semaphore(0);
+    final Semaphore putsEnded = new Semaphore(0);
+    volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+    volatile boolean away;
+    volatile boolean interrupted;
+
+    @Override
+    public void put(String key, Content content) throws IOException {
+      ensureThere();
+      boolean hangs = content.sizeInBytes() > 0 && !gate.isDone();
+      if (hangs) {
+        hanging.release();
+        gate.join();
+        interrupted |= Thread.interrupted();
+      }
+      try (InputStream bytes = content.open()) {
+        objects.put(key, bytes.readAllBytes());
+      } finally {
+        putsEnded.release(hangs ? 1 : 0);
+      }
+    }
+
+    private void ensureThere() throws StoreException {
+      if (away) {
+        throw new StoreException("it is away");
+      }
+    }
+
+    @Override
+    public byte[] get(String key, long position, int maxBytes) {
+      byte[] object = objects.get(key);
+      return Arrays.copyOfRange(object, (int) position, object.length);
+    }
+
+    @Override
+    public void read(String key, long position, long length, FileChannel into) {
+      throw new AssertionError("A leader reads no records");
+    }
+
+    @Override
+    public List<String> list(String folder) throws IOException {
+      ensureThere();
+      return objects.keySet().stream()
+          .filter(key -> key.startsWith(folder))
+          .map(key -> key.substring(folder.length()))
+          .toList();
+    }
+
+    @Override
+    public void delete(String key) throws IOException {
+      ensureThere();
+      objects.remove(key);
+    }
+
+    @Override
+    public void close() {}
+
+    List<Long> baseOffsets() {
+      return objects.keySet().stream()
+          .flatMap(key -> ObjectName.parseSegment(key.substring(key.lastIndexOf('/') + 1)).stream())
+          .map(segment -> segment.baseOffset())
+          .toList();
+    }
+  }
+
+  @Before
+  public void start() throws IOException {
+    node = new Replicas(folder.newFolder().toPath(), Optional.of(work));
+  }
+
+  @After
+  public void stop() throws IOException {
+    store.gate.complete(null);
+    node.close();
+    work.stop();
+    assertFalse(store.interrupted);
+  }
+
+  private static LogConfig tiered(Object... more) {
+    Map<String, Object> settings = new HashMap<>();
+    settings.put("remote.storage.enable", true);
+    settings.put("internal.segment.bytes", 1024);
+    for (int i = 0; i < more.length; i += 2) {
+      settings.put((String) more[i], more[i + 1]);
+    }
+    return TestSettings.topic(settings);
+  }
+
+  private ActorRef<Command> leaderOf(int partition, int records, LogConfig config) {
+    ActorRef<Command> leader = node.leader(partition, config);
+    await(true, () -> node.view(partition).stored().isListed() || store.away);
+    for (int i = 0; i < records; i++) {
+      append(leader);
+    }
+    return leader;
+  }
+
+  private void append(ActorRef<Command> leader) {
+    assertEquals(Errors.NONE, node.append(leader, -1, node.batch("x".repeat(600))).await().error());
+  }
+
+  private ActorRef<Command> leaderWithAHungCopy() throws InterruptedException {
+    store.gate = new CompletableFuture<>();
+    ActorRef<Command> leader = leaderOf(0, 3, tiered());
+    leader.tell(Tick.TIER);
+    assertTrue(store.hanging.tryAcquire(60, TimeUnit.SECONDS));
+    return leader;
+  }
+
+  private void endTheHungCopy() throws InterruptedException {
+    store.gate.complete(null);
+    assertTrue(store.putsEnded.tryAcquire(60, TimeUnit.SECONDS));
+  }
+
+  private <T> void await(T expected, Supplier<T> actual) {
+    node.kit
+        .createTestProbe()
+        .awaitAssert(
+            Duration.ofSeconds(60),
+            Duration.ofMillis(5),
+            () -> {
+              assertEquals(expected, actual.get());
+              return null;
+            });
+  }
+
+  private void awaitTieredEnd(long offset) {
+    await(offset, () -> node.view(0).stored().tieredEnd());
+  }
+
+  private double gauge(String name) {
+    return ShownMetrics.by(new TierGauges(node.registry))
+        .getOrDefault(GAUGE + name + "{topic=\"t\"}", -1.0);
+  }
+
+  @Test
+  public void oneTickCopiesAllClosedSegmentsAndTheNextLeaderFindsThemWithoutATick() {
+    ActorRef<Command> leader = leaderOf(0, 4, tiered());
+    leader.tell(Tick.TIER);
+    awaitTieredEnd(3);
+    await(3.0, () -> gauge("logmetadatacount"));
+
+    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), tiered(), node.directory));
+    await(1, () -> node.view(0).leaderEpoch());
+    await(3L, () -> node.view(0).stored().settledEnd());
+    assertEquals(List.of(0L, 1L, 2L), store.baseOffsets());
+  }
+
+  @Test
+  public void anIdleSegmentIsRolledAndCopiedAfterSegmentMsOrLocalRetention() {
+    List<ActorRef<Command>> leaders =
+        List.of(
+            leaderOf(0, 1, tiered("segment.ms", 60_000)),
+            leaderOf(1, 1, tiered("local.retention.ms", 60_000)));
+    node.nowMs.addAndGet(60_001);
+    leaders.forEach(leader -> leader.tell(Tick.TIER));
+    await(List.of(0L, 0L), store::baseOffsets);
+  }
+
+  @Test
+  public void whileTheStoreIsAwayWritesGoOnAndNothingExpires() {
+    store.away = true;
+    ActorRef<Command> leader = leaderOf(0, 3, tiered("retention.bytes", 1000));
+    leader.tell(Tick.TIER);
+    leader.tell(Tick.RETENTION);
+    await(2.0, () -> gauge("copylagsegments"));
+    append(leader);
+    assertEquals(0, node.view(0).log().logStartOffset());
+
+    store.away = false;
+    // No tick follows: the end of the pause is enough.
+    await(
+        2L,
+        () -> {
+          node.nowMs.addAndGet(1_000);
+          return node.view(0).log().logStartOffset();
+        });
+    await(List.of(2L), store::baseOffsets);
+    leader.tell(Tick.RETENTION);
+    await(2, () -> node.view(0).log().segmentCount());
+  }
+
+  @Test
+  public void aHungCopyHoldsUpNeitherAppendsNorOtherLeadersListsNorADeletion() throws Exception {
+    work.change(new TierConfig.Copying(1, 1, Long.MAX_VALUE));
+    ActorRef<Command> leader = leaderWithAHungCopy();
+    append(leader);
+    leaderOf(1, 0, tiered());
+
+    TestProbe<Stopped> probe = node.kit.createTestProbe();
+    leader.tell(new PartitionReplica.Delete(probe.ref()));
+    assertTrue(probe.receiveMessage(Duration.ofSeconds(60)).safe());
+    endTheHungCopy();
+    assertEquals(List.of(), store.baseOffsets());
+  }
+
+  @Test
+  public void aStopDoesNotWaitForAHungCopy() throws Exception {
+    assertTrue(node.stop(leaderWithAHungCopy(), true).safe());
+  }
+
+  @Test
+  public void aLeaderThatResignsEndsItsCopyAndShowsNoChain() throws Exception {
+    ActorRef<Command> leader = leaderWithAHungCopy();
+    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory));
+    await(false, () -> node.view(0).leading());
+    endTheHungCopy();
+    assertFalse(node.view(0).stored().isListed());
+    assertEquals(List.of(), store.baseOffsets());
+    assertEquals(-1, gauge("copylagsegments"), 0);
+  }
+
+  @Test
+  public void copyingGoesOnAfterAMoveToAnotherDirectory() throws Exception {
+    leaderWithAHungCopy();
+    try (LogDirectory files = LogDirectory.open(folder.newFolder().toPath())) {
+      CompletableFuture<Boolean> moved = new CompletableFuture<>();
+      node.kit.spawn(
+          ReplicaMove.create(
+              new ReplicaMove.Plan(
+                  node.awaitHandle(0),
+                  ReplicaDirectory.load(files, new Uuid(1, 2)),
+                  tiered(),
+                  node.host,
+                  new RateLimit(new Windows(1, 1), () -> 0),
+                  new AtomicBoolean(),
+                  moved::complete)));
+      assertTrue(moved.get(60, TimeUnit.SECONDS));
+      endTheHungCopy();
+      awaitTieredEnd(2);
+      assertEquals(List.of(), problems.own());
+    }
+  }
+
+  @Test
+  public void aDamagedSegmentIsAProblemUntilItsRecordsAreDeleted() throws IOException {
+    ActorRef<Command> leader = leaderOf(0, 4, tiered());
+    try (RandomAccessFile segment =
+        new RandomAccessFile(
+            node.directory.path().resolve("t-0/00000000000000000001.log").toFile(), "rw")) {
+      segment.seek(300);
+      segment.write('y');
+    }
+    leader.tell(Tick.TIER);
+    await(1, () -> problems.own().size());
+    String text = problems.own().get(0).text();
+    assertTrue(text, text.contains("t-0") && text.endsWith("records before offset 2."));
+    assertEquals(List.of(0L), store.baseOffsets());
+
+    TestProbe<PartitionReplica.RecordsDeleted> probe = node.kit.createTestProbe();
+    leader.tell(new PartitionReplica.DeleteRecords(2, Long.MAX_VALUE, probe.ref()));
+    await(List.of(2L), store::baseOffsets);
+    assertEquals(List.of(), problems.own());
+  }
+
+  @Test
+  public void theNextLeaderEmptiesTheStoreAfterTieringIsSwitchedOffAndThenRests() {
+    ActorRef<Command> leader = leaderOf(0, 3, tiered());
+    leader.tell(Tick.TIER);
+    awaitTieredEnd(2);
+    LogConfig off = tiered("remote.storage.enable", false, "remote.log.delete.on.disable", true);
+    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), off, node.directory));
+    await(Map.of(), () -> store.objects);
+    await(-1.0, () -> gauge("logmetadatacount"));
+    assertEquals(0, node.view(0).log().logStartOffset());
+
+    leader.tell(new Reconfigure(tiered()));
+    awaitTieredEnd(2);
+  }
+}

@@ -1,0 +1,432 @@
+package milena.tier;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNull;
+import static org.junit.Assert.assertTrue;
+
+import java.util.Set;
+import milena.log.segment.LeaderEpochs;
+import milena.tier.TierSizes.Amount;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** What leaders copy and delete. A range such as 0-100 names a base offset and the next one. */
+public class TierStateTest extends JUnitSuite {
+  private static final LeaderEpochs FIRST = LeaderEpochs.EMPTY.with(1, 0);
+  private static final long SETTLE_MS = 600_000;
+
+  private final PaperLeader.Store store = new PaperLeader.Store();
+
+  private PaperLeader leader(int epoch, long... bounds) {
+    return new PaperLeader(store, epoch, 0, FIRST, bounds);
+  }
+
+  /** Leader 1 has copied segments of 100 records up to this offset. */
+  private PaperLeader copiedUpTo(long end) {
+    long[] bounds = new long[(int) end / 100 + 2];
+    for (int i = 0; i < bounds.length; i++) {
+      bounds[i] = Math.min(100L * i, end + 50);
+    }
+    PaperLeader leader = leader(1, bounds);
+    leader.run();
+    return leader;
+  }
+
+  // Copying.
+
+  @Test
+  public void listsFirstAndCopiesOnlyBelowTheLastStableOffset() {
+    PaperLeader leader = leader(1, 0, 100, 200, 250);
+    leader.stable = 150;
+    assertEquals("list, note 0, list, copy 0-100", leader.run());
+    leader.stable = 250;
+    assertEquals("copy 100-200", leader.run());
+    assertEquals(200, leader.settledEnd());
+  }
+
+  @Test
+  public void aPartitionWithoutClosedSegmentsOnlyLists() {
+    assertEquals("list", leader(1, 0, 50).run());
+  }
+
+  @Test
+  public void hasOneTaskAtATime() {
+    PaperLeader leader = leader(1, 0, 100, 200, 250);
+    leader.runUpTo("copy");
+    assertNull(leader.begin());
+  }
+
+  @Test
+  public void repeatsACopyWhoseAnswerWasLostUnderTheSameName() {
+    PaperLeader leader = leader(1, 0, 100, 150);
+    leader.carryOut(leader.runUpTo("copy"));
+    leader.end(new TierResult.Failed(false));
+    assertEquals(0, leader.settledEnd());
+    assertEquals("copy 0-100", leader.runAfter(500));
+    assertEquals("0-100@1", store.toString());
+  }
+
+  @Test
+  public void pausesLongerAfterEachFailure() {
+    PaperLeader leader = leader(1, 0, 100, 150);
+    leader.failing = any -> true;
+    assertEquals("list fails", leader.run());
+    for (long pauseMs : new long[] {500, 1000, 2000, 4000, 8000, 16_000, 30_000, 30_000}) {
+      assertEquals(store.nowMs + pauseMs, leader.state.wakeAtMs(store.nowMs));
+      assertEquals("", leader.runAfter(pauseMs - 1));
+      assertEquals("list fails", leader.runAfter(1));
+    }
+    assertFalse(leader.state.chain().isListed());
+    assertEquals(new Amount(1, 1000), leader.state.sizes(leader.log()).toCopy());
+  }
+
+  @Test
+  public void copiesAfterTheCopyLag() {
+    PaperLeader leader = leader(1, 0, 100, 200, 250).set("remote.copy.lag.ms", 5_000);
+    assertEquals("list", leader.run());
+    assertEquals("note 0, list, copy 0-100", leader.runAfter(4_099));
+    assertEquals("copy 100-200", leader.set("remote.copy.lag.bytes", 500).run());
+  }
+
+  @Test
+  public void skipsSegmentsBelowTheLogStartAndCopiesOneAroundIt() {
+    PaperLeader leader = leader(1, 0, 100, 200, 250);
+    leader.logStart = 120;
+    assertEquals("list, note 120, list, copy 100-200", leader.run());
+  }
+
+  @Test
+  public void aDamagedSegmentHoldsUpLaterOnesButNoDeletion() {
+    PaperLeader leader = copiedUpTo(100);
+    leader.bounds = new long[] {0, 100, 200, 300, 350};
+    leader.runUpTo("copy 100");
+    leader.end(new TierResult.Failed(true));
+    assertEquals("note 100, delete 0-100, forget 0", leader.set("retention.ms", 1).run());
+    assertEquals("", leader.runAfter(60_000));
+  }
+
+  @Test
+  public void goesOnAtOnceWhenTheLogStartPassesADamagedSegment() {
+    PaperLeader leader = leader(1, 0, 100, 200, 250);
+    leader.runUpTo("copy 0");
+    leader.end(new TierResult.Failed(true));
+    leader.logStart = 100;
+    assertEquals("note 100, forget 0, copy 100-200", leader.run());
+  }
+
+  @Test
+  public void failingDeletionsHoldUpNoCopy() {
+    PaperLeader leader = copiedUpTo(100);
+    leader.bounds = new long[] {0, 100, 200, 250};
+    leader.logStart = 100;
+    leader.failing = task -> task.startsWith("delete");
+    assertEquals("note 100, delete 0-100 fails, copy 100-200", leader.run());
+    assertEquals(new Amount(1, 1000), leader.state.sizes(leader.log()).toDelete());
+  }
+
+  // A new leader's chain.
+
+  @Test
+  public void aLeaderWithOtherSegmentsGoesOnInTheMiddleOfOne() {
+    copiedUpTo(200);
+    PaperLeader next = leader(2, 0, 130, 260, 300);
+    assertEquals("list, note 0, list, forget 0, copy 130-260", next.run());
+    assertEquals("0-100@1 100-200@1 200-260@2", next.links());
+  }
+
+  @Test
+  public void afterAnUncleanElectionASegmentCountsUpToWhereTheLogsDiffer() {
+    copiedUpTo(300);
+    PaperLeader unclean = leader(2, 100, 150);
+    assertEquals("list, read 100-200, note 0, list, forget 0", unclean.run());
+    assertEquals("0-100@1 100-150@1", unclean.links());
+    unclean.bounds = new long[] {100, 220, 230};
+    assertEquals("copy 100-220", unclean.run());
+    assertEquals("0-100@1 100-150@1 150-220@2", unclean.links());
+  }
+
+  @Test
+  public void aSegmentOfAnotherHistoryDoesNotCount() {
+    store.put(0, 100, 1, FIRST);
+    store.put(100, 200, 3, FIRST.with(3, 100));
+    PaperLeader leader = new PaperLeader(store, 4, 0, FIRST.with(2, 100), 0, 100, 200, 250);
+    assertEquals("list, read 100-200, note 0, list, copy 100-200", leader.run());
+    assertEquals("0-100@1 100-200@4", leader.links());
+  }
+
+  @Test
+  public void aSegmentWhoseTrailerCannotBeReadCountsOnlyOnceItCan() {
+    copiedUpTo(200);
+    PaperLeader unclean = leader(2, 140, 150);
+    unclean.failing = task -> task.startsWith("read");
+    assertEquals("list, read 100-200 fails", unclean.run());
+    assertEquals("0-100@1", unclean.links());
+    unclean.failing = any -> false;
+    unclean.runAfter(ListSchedule.SOON_MS);
+    assertEquals("0-100@1 100-150@1", unclean.links());
+    assertFalse(unclean.state.hasGap());
+  }
+
+  @Test
+  public void segmentsBelowTheKnownEpochsCountAndTheLaterLeadersWin() {
+    store.put(0, 200, 1, FIRST);
+    store.put(120, 180, 2, FIRST.with(2, 150));
+    store.put(180, 300, 2, FIRST.with(2, 150));
+    PaperLeader leader = new PaperLeader(store, 3, 0, LeaderEpochs.EMPTY.with(2, 250), 250, 320);
+    assertEquals("list, read 180-300, note 0, list", leader.run());
+    assertEquals("0-120@1 120-180@2 180-300@2", leader.links());
+  }
+
+  @Test
+  public void aBridgeWithoutBytesIsPartOfTheChain() {
+    long end = 1_000_000_100;
+    store.put(0, 100, 1, FIRST);
+    store.segments.put(ObjectName.segment(100, end, 900, 0, 0, false, 1001), LeaderEpochs.EMPTY);
+    PaperLeader restored = new PaperLeader(store, 1001, 0, LeaderEpochs.EMPTY, end, end);
+    restored.set("retention.bytes", 1000).run();
+    assertEquals(end, restored.settledEnd());
+    assertEquals(0, restored.logStart);
+  }
+
+  @Test
+  public void aSegmentThatALaggingListLacksIsCopiedAgain() {
+    copiedUpTo(300);
+    store.listed = segment -> segment.baseOffset() != 100 || segment.leaderEpoch() != 1;
+    PaperLeader next = leader(2, 100, 200, 300, 350);
+    assertEquals("list, note 0, list, forget 0, copy 100-200", next.run());
+    assertEquals(300, next.settledEnd());
+  }
+
+  // What may leave the disks.
+
+  @Test
+  public void tellsTheTieredEndWhenListsShowIt() {
+    PaperLeader leader = new PaperLeader(store, 1, SETTLE_MS, FIRST, 0, 100, 150);
+    assertEquals("list, note 0, copy 0-100", leader.run());
+    leader.bounds = new long[] {0, 100, 200, 250};
+    assertEquals("copy 100-200", leader.runAfter(SETTLE_MS - 1));
+    assertEquals(-1, leader.settledEnd());
+
+    store.listed = segment -> segment.baseOffset() == 0;
+    assertEquals("list", leader.runAfter(1));
+    assertEquals(100, leader.settledEnd());
+    assertEquals("", leader.runAfter(SETTLE_MS - 1));
+    assertEquals(200, leader.settledEnd());
+  }
+
+  @Test
+  public void anEmptyStoreIsAGapUntilTheRightOneIsBack() {
+    copiedUpTo(200);
+    store.listed = any -> false;
+    PaperLeader leader = leader(2, 100, 200, 300, 350).set("retention.bytes", 2500);
+    assertEquals("list", leader.run());
+    assertEquals("list", leader.runAfter(ListSchedule.SOON_MS));
+    assertTrue(leader.state.hasGap());
+    assertEquals(0, leader.logStart);
+    assertEquals(-1, leader.settledEnd());
+
+    store.listed = any -> true;
+    leader.runAfter(ListSchedule.SOON_MS);
+    assertEquals("100-200@1 200-300@2", store.toString());
+    assertEquals(300, leader.settledEnd());
+  }
+
+  @Test
+  public void theHourlyListFindsALostSegmentAndDeletingPastItMendsTheGap() {
+    PaperLeader leader = copiedUpTo(300);
+    leader.bounds = new long[] {300, 350};
+    store.segments.keySet().removeIf(segment -> segment.baseOffset() == 100);
+    assertEquals("list", leader.runAfter(ListSchedule.INTERVAL_MS));
+    assertTrue(leader.state.hasGap());
+    assertEquals("what follows the gap can be read", "0-100@1 200-300@1", leader.links());
+
+    leader.logStart = 200;
+    assertEquals("note 200, delete 0-100, forget 0", leader.run());
+    assertEquals(300, leader.settledEnd());
+  }
+
+  @Test
+  public void oneEmptyListCausesNoCopy() {
+    PaperLeader leader = copiedUpTo(200);
+    store.listed = any -> false;
+    assertEquals("list", leader.runAfter(ListSchedule.INTERVAL_MS));
+    assertEquals(0, leader.settledEnd());
+    store.listed = any -> true;
+    assertEquals("list", leader.runAfter(ListSchedule.SOON_MS));
+    assertEquals(200, leader.settledEnd());
+  }
+
+  // Retention and deletion.
+
+  @Test
+  public void aNewLeaderCountsEachByteOnce() {
+    copiedUpTo(400);
+    store.put(200, 300, 0, FIRST);
+    PaperLeader next = leader(2, 200, 300, 400, 400).set("retention.bytes", 3000);
+    assertEquals("list, note 100, list, delete 0-100, forget 0", next.run());
+    assertEquals(100, next.state.sizes(next.log()).retentionPercent());
+  }
+
+  @Test
+  public void whatIsBothInTheStoreAndInTheActiveSegmentCountsOnce() {
+    copiedUpTo(400);
+    PaperLeader next = leader(2, 250, 450).set("retention.bytes", 3000);
+    next.run();
+    assertEquals(100, next.logStart);
+  }
+
+  @Test
+  public void nothingExpiresBeforeItIsCopied() {
+    PaperLeader leader = copiedUpTo(100);
+    leader.bounds = new long[] {0, 100, 200, 250};
+    leader.failing = task -> task.startsWith("copy");
+    leader.set("retention.ms", 1).set("retention.bytes", 0).run();
+    assertEquals(100, leader.logStart);
+  }
+
+  @Test
+  public void withoutCopiesOldSegmentsExpireInBothPlaces() {
+    PaperLeader leader = copiedUpTo(100).set("remote.log.copy.disable", true);
+    leader.bounds = new long[] {0, 100, 200, 300, 350};
+    assertEquals("", leader.run());
+    assertEquals("0-100@1", leader.links());
+    assertEquals("note 200, delete 0-100, forget 0", leader.set("retention.ms", 750).run());
+  }
+
+  @Test
+  public void nothingExpiresWithAnEmptyCleanupPolicy() {
+    assertEquals("", copiedUpTo(200).set("cleanup.policy", "").set("retention.ms", 1).run());
+  }
+
+  @Test
+  public void deletesOnlyWhenTheLogStartIsSavedNotedAndReplicated() {
+    PaperLeader leader = copiedUpTo(200);
+    store.put(0, 90, 0, FIRST);
+    leader.runAfter(ListSchedule.INTERVAL_MS);
+    leader.logStart = 120;
+    leader.savedStart = 0;
+    leader.lowWatermark = 0;
+    assertEquals("", leader.run());
+    leader.savedStart = 120;
+    assertEquals("note 120, forget 0", leader.run());
+    leader.lowWatermark = 120;
+    assertEquals("a duplicate, too", "delete 0-90, delete 0-100", leader.run());
+    assertEquals(Set.of(new StartNote(120, 1)), store.notes);
+  }
+
+  @Test
+  public void aFollowerThatNeverAnswersHoldsUpDeletionsOnlyForAWhile() {
+    PaperLeader leader = copiedUpTo(200);
+    leader.logStart = 100;
+    leader.lowWatermark = -1;
+    leader.run();
+    assertEquals("", leader.runAfter(TierState.PATIENCE_MS - 1));
+    assertEquals("delete 0-100", leader.runAfter(1));
+  }
+
+  @Test
+  public void aLeaderThatMissedADeletionTakesTheNotedStartOnceItIsCommitted() {
+    PaperLeader first = copiedUpTo(200);
+    first.logStart = 120;
+    first.run();
+    PaperLeader next = leader(2, 200, 250);
+    next.highWatermark = 110;
+    assertEquals("list", next.run());
+    assertEquals(110, next.logStart);
+    next.highWatermark = 250;
+    next.run();
+    assertEquals(120, next.logStart);
+    assertFalse(next.state.hasGap());
+  }
+
+  @Test
+  public void anOldNoteHidesNoRecordThatFollowedAnUncleanElection() {
+    store.notes.add(new StartNote(200, 1));
+    PaperLeader later = new PaperLeader(store, 3, 0, FIRST.with(2, 150), 0, 300);
+    later.run();
+    assertEquals(150, later.logStart);
+  }
+
+  @Test
+  public void aDeposedLeadersLateCopyAndDeletionCostNothing() {
+    PaperLeader old = leader(1, 0, 100, 200, 250);
+    TierTask paused = old.runUpTo("copy 100");
+    PaperLeader next = leader(2, 0, 100, 200, 250);
+    next.run();
+    old.end(old.carryOut(paused));
+    old.logStart = 100;
+    old.run();
+
+    next.bounds = new long[] {200, 250};
+    next.runAfter(ListSchedule.INTERVAL_MS);
+    assertEquals(100, next.logStart);
+    assertEquals("100-200@2", next.links());
+  }
+
+  @Test
+  public void aDeposedLeaderLeavesALaterLeadersSegmentsAlone() {
+    PaperLeader old = copiedUpTo(300);
+    PaperLeader unclean = leader(2, 0, 50);
+    unclean.bounds = new long[] {0, 80, 90};
+    unclean.run();
+    old.logStart = 300;
+    old.runAfter(ListSchedule.INTERVAL_MS);
+    assertEquals("0-80@2", store.toString());
+  }
+
+  // Switching off.
+
+  @Test
+  public void switchingOffRaisesTheLogStartAndEmptiesTheStore() {
+    PaperLeader leader = copiedUpTo(200);
+    leader.bounds = new long[] {100, 200, 250};
+    assertEquals(
+        "list, note 100, note emptying, list, delete 0-100, delete 100-200,"
+            + " forget 0, forget 100, forget emptying",
+        leader.set("remote.storage.enable", false).run());
+    assertEquals(100, leader.logStart);
+    assertEquals(-1, leader.settledEnd());
+    assertTrue(leader.state.isDone());
+
+    assertEquals(
+        "list, note 100, list, copy 100-200", leader.set("remote.storage.enable", true).run());
+  }
+
+  @Test
+  public void aCopyThatEndsAfterSwitchingOffIsDeleted() {
+    PaperLeader leader = leader(1, 0, 100, 150);
+    TierTask copy = leader.runUpTo("copy");
+    assertEquals("", leader.set("remote.storage.enable", false).run());
+    leader.end(leader.carryOut(copy));
+    leader.run();
+    assertEquals("", store.toString());
+  }
+
+  @Test
+  public void aDeposedLeaderThatHasYetToAnnounceItEmptiesNothing() {
+    PaperLeader old = copiedUpTo(200).set("remote.storage.enable", false);
+    TierTask paused = old.runUpTo("note emptying");
+    PaperLeader onAgain = leader(2, 0, 100, 200, 250);
+    onAgain.run();
+    onAgain.bounds = new long[] {200, 250};
+
+    old.end(old.carryOut(paused));
+    assertEquals("list", old.run());
+    onAgain.runAfter(ListSchedule.INTERVAL_MS);
+    assertEquals("0-100@1 100-200@1", onAgain.links());
+  }
+
+  @Test
+  public void whatADeposedLeaderMayStillDeleteIsCopiedAgain() {
+    PaperLeader old = copiedUpTo(200).set("remote.storage.enable", false);
+    TierTask paused = old.runUpTo("delete");
+    PaperLeader onAgain = leader(2, 0, 100, 200, 250);
+    onAgain.run();
+
+    old.end(old.carryOut(paused));
+    old.run();
+    assertEquals("0-100@2 100-200@2", store.toString());
+    assertEquals("0-100@2 100-200@2", onAgain.links());
+  }
+}
