@@ -284,7 +284,7 @@ public final class TierState {
     return !enabled && lists.hasSeenAll() && oldest().isEmpty() && contents.notes().isEmpty();
   }
 
-  /** For the log that {@link #next} was given last. */
+  /** For the log that was given last. */
   public TierSizes sizes(LocalLog log) {
     return TierSizes.of(contents.segments(), chain, log);
   }

@@ -79,7 +79,8 @@ final class LeaderTier {
 
   void onAnswered(StoreAnswered answered) throws IOException {
     if (answered.call() != call) {
-      return; // of an earlier leader epoch
+      step(); // an earlier role's, for which this one may have waited
+      return;
     }
     if (answered.result() instanceof TierResult.Failed) {
       long nextOffset = task instanceof TierTask.Copy copy ? copy.segment().nextOffset() : -1;
@@ -104,7 +105,7 @@ final class LeaderTier {
     if (raised) {
       local = read();
     }
-    TierTask next = state.next(local, nowMs).orElse(null);
+    TierTask next = role.handle.lateDeletion == null ? state.next(local, nowMs).orElse(null) : null;
     if (raised || !state.chain().equals(role.handle.stored)) {
       role.handle.stored = state.chain();
       role.publish();
@@ -189,6 +190,9 @@ final class LeaderTier {
   void resign() {
     if (call != null) {
       call.cancel();
+      if (task instanceof TierTask.Delete || task instanceof TierTask.Forget) {
+        role.handle.lateDeletion = call;
+      }
     }
     troubles.noGap();
     troubles.noFailure();

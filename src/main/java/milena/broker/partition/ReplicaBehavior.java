@@ -117,6 +117,9 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
         role.onStartSaved();
       }
     } else if (message instanceof StoreAnswered answered) {
+      if (answered.call() == handle.lateDeletion) {
+        handle.lateDeletion = null;
+      }
       role.onStoreAnswered(answered);
     } else if (message instanceof TakeOver offer) {
       onTakeOver(offer);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
+import milena.broker.tier.work.StoreCall;
 import milena.common.TopicIdPartition;
 import milena.log.PartitionLog;
 import milena.metadata.PartitionImage;
@@ -51,6 +52,12 @@ final class ReplicaHandle implements PartitionHandle {
 
   /** What the next views show of the tiered store; only for the replica's actor. */
   SegmentChain stored = SegmentChain.UNLISTED;
+
+  /**
+   * A deletion in the store that has outlasted its role, or null; only for the replica's actor. The
+   * next role waits for it: within one leader epoch, a new copy has the name of the old one.
+   */
+  StoreCall lateDeletion;
 
   /** Null unless the replica leads, and has something to do with the tiered store. */
   volatile TierSizes tierSizes;

@@ -64,7 +64,7 @@ public class LeaderTierTest extends JUnitSuite {
           problems);
   private Replicas node;
 
-  /** Puts of segments can hang, and all calls can fail. */
+  /** Puts of segments and deletions can hang, and all calls can fail. */
   private static final class Memory implements ObjectStore {
     final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
     final Semaphore hanging = new Semaphore(0);
@@ -118,6 +118,10 @@ public class LeaderTierTest extends JUnitSuite {
     @Override
     public void delete(String key) throws IOException {
       ensureThere();
+      if (!gate.isDone()) {
+        hanging.release();
+        gate.join();
+      }
       objects.remove(key);
     }
 
@@ -320,6 +324,25 @@ public class LeaderTierTest extends JUnitSuite {
     leader.tell(new PartitionReplica.DeleteRecords(2, Long.MAX_VALUE, probe.ref()));
     await(List.of(2L), store::baseOffsets);
     assertEquals(List.of(), problems.own());
+  }
+
+  @Test
+  public void theNextRoleListsOnlyWhenTheLastOnesDeletionHasEnded() throws Exception {
+    ActorRef<Command> leader = leaderOf(0, 3, tiered());
+    leader.tell(Tick.TIER);
+    awaitTieredEnd(2);
+    store.gate = new CompletableFuture<>();
+    leader.tell(new Reconfigure(tiered("remote.storage.enable", false)));
+    assertTrue(store.hanging.tryAcquire(60, TimeUnit.SECONDS));
+
+    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory));
+    leader.tell(new BecomeReplica("t", Replicas.image(2, 2, SELF, SELF), tiered(), node.directory));
+    append(leader);
+    leader.tell(Tick.TIER);
+    await(3.0, () -> gauge("copylagsegments"));
+    assertFalse(node.view(0).stored().isListed());
+    store.gate.complete(null);
+    awaitTieredEnd(3);
   }
 
   @Test
