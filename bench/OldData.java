@@ -149,7 +149,8 @@ public final class OldData {
     System.out.println("}");
   }
 
-  private static void send(Field.Writer writer, List<Wire.Peer> peers, Latencies latencies) {
+  /** Writes to the partitions in turn, for ever. */
+  static void send(Field.Writer writer, List<Wire.Peer> peers, Latencies latencies) {
     Pace pace = new Pace(RATE);
     try {
       for (long i = 0; ; i++) {

@@ -20,7 +20,7 @@ mkdir -p "$work"
 # What is measured, and with what.
 
 prepare() {
-  if ! ls "$libs"/kafka_2.13-*.jar >/dev/null 2>&1; then
+  if ! ls "$libs"/kafka-storage-*-test-fixtures.jar >/dev/null 2>&1; then
     echo "Fetching Apache Kafka ..."
     mvn -q -B -f "$here/kafka/pom.xml" dependency:copy-dependencies \
       -DincludeScope=runtime -DoutputDirectory="$libs"
@@ -96,7 +96,7 @@ now() { date +%s%3N; }
 
 keep() { # adds the lines of JSON that it reads to the results
   local prefix="" line
-  [ "$nodes" = 1 ] || prefix="three nodes: "
+  [ "$nodes" != 3 ] || prefix="three nodes: "
   while read -r line; do
     [ -n "${WARMING:-}" ] || echo "${line/\"row\":\"/\"at\":\"$(date +%H%M%S)\",\"row\":\"$prefix}" | tee -a "$out"
   done

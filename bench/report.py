@@ -17,6 +17,7 @@ FIGURES = {
     "read_per_s": "records/s read",
     "read_mib_per_s": "old data read, MiB/s",
     "disk_mib_per_s": "of it from the disk, MiB/s",
+    "copied_mib_per_s": "copied, MiB/s",
     "compacted_mb_per_s": "compacted, MB/s",
     "client_cores": "cores that the client uses",
     "cpu_s": "CPU s",
@@ -71,6 +72,7 @@ AIMS = [
     ("three nodes: idle", "cpu_s_per_min", "≤ 0.5"),
     ("three nodes: kill-(all|most)", "writable_ms", "≤ 0.4"),
     ("share group", "records_per_s", "≥ 4"),
+    ("tiered: read .*", "read_mib_per_s", "≥ 2"),
 ]
 # (row, the row of the same system that it is divided by, figure, aim)
 BESIDE = [
@@ -79,6 +81,8 @@ BESIDE = [
     ("mixed, 200 connections, 1,000 partitions", "mixed, 12 connections, 6 partitions", "p50_us", ""),
     ("mixed, 200 connections, 1,000 partitions", "mixed, 12 connections, 6 partitions", "p99_us", ""),
 ]
+# A cost that should not grow with a size at all may differ by so much between two runs.
+SAME = 1.25
 CPU = ("cpu_us_per_record", "broker's CPU µs per record")
 CALL = ("cpu_us_per_request", "broker's CPU µs per request")
 P99 = ("p99_us", "p99 of a request, µs")
@@ -162,10 +166,13 @@ def beside(rows):
     compared = list(BESIDE)
     for row, figure, _ in each(rows):
         name, _, size = row.partition(" @")
-        if "scale: " in name and figure in FIGURES:
+        if ("scale: " in name or name == "tiered: new replica") and figure in FIGURES:
             least = min(int(other.split("@")[1]) for other in rows if other.startswith(f"{name} @"))
+            bound = int(size) / least if "scale: " in name else SAME
             if int(size) > least:
-                compared.append((row, f"{name} @{least}", figure, f"≤ {int(size) / least:g}"))
+                compared.append((row, f"{name} @{least}", figure, f"≤ {bound:g}"))
+        elif name == "tiered: producers beside a copy" and figure == "p99_us":
+            compared.append((row, f"tiered: producers at rest @{size}", figure, "≤ 2"))
     for row, base, figure, aim in compared:
         if row in rows and base in rows:
             milena, kafka = (divided(rows[row][figure].get(system), rows[base][figure].get(system)) for system in COLOURS)
