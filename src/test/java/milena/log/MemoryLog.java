@@ -2,6 +2,7 @@ package milena.log;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import milena.common.OffsetAndEpoch;
@@ -21,7 +22,7 @@ import milena.record.VerificationGuard;
  */
 public final class MemoryLog {
   /** A record, identified by its batch's header. */
-  public record Entry(int epoch, long producer, int sequence) {}
+  public record Entry(int epoch, long producer, int sequence, long timestampMs) {}
 
   /**
    * The file positions of a response's batches. They are read when the response is sent; after a
@@ -57,6 +58,7 @@ public final class MemoryLog {
   private List<ByteBuffer> file = new ArrayList<>();
 
   private List<Entry> entries = new ArrayList<>();
+  private final List<Long> segmentBases = new ArrayList<>(List.of(0L));
   private LeaderEpochs epochs = LeaderEpochs.EMPTY;
   private long base;
   private long start;
@@ -85,6 +87,38 @@ public final class MemoryLog {
   /** The record at the offset; null if it is missing or deleted. */
   public Entry get(long offset) {
     return offset < start || offset >= end ? null : entries.get((int) (offset - base));
+  }
+
+  /** The records of these offsets of the segments, those below the log start too. */
+  public List<Entry> entries(long from, long to) {
+    return List.copyOf(entries.subList((int) (from - base), (int) (to - base)));
+  }
+
+  /** As {@link LogView#localStartOffset}. */
+  public long localStart() {
+    return Math.max(start, segmentBases.get(0));
+  }
+
+  /** Where the segments begin, oldest first. */
+  public List<Long> segmentBases() {
+    return Collections.unmodifiableList(segmentBases);
+  }
+
+  /** Begins a new segment. */
+  public void roll() {
+    segmentBases.add(end);
+  }
+
+  /** Deletes the closed segments that end at or below this offset. */
+  public void deleteSegmentsBelow(long offset) {
+    while (segmentBases.size() > 1 && segmentBases.get(1) <= offset) {
+      segmentBases.remove(0);
+      epochs = epochs.startingAt(Math.min(start, segmentBases.get(0)));
+    }
+  }
+
+  public LeaderEpochs epochs() {
+    return epochs;
   }
 
   /** Counts all changes. */
@@ -163,7 +197,8 @@ public final class MemoryLog {
       entries.add(null);
     }
     for (int i = 0; i <= batch.lastOffsetDelta(); i++) {
-      entries.add(new Entry(epoch, batch.producerId(), batch.baseSequence() + i));
+      entries.add(
+          new Entry(epoch, batch.producerId(), batch.baseSequence() + i, batch.maxTimestamp()));
     }
     file.add(bytes);
     end = batch.nextOffset();
@@ -192,7 +227,7 @@ public final class MemoryLog {
 
   /** As {@link PartitionLog#truncateTo}: whole batches go. */
   public void truncateTo(long offset) {
-    if (offset < base) {
+    if (offset < segmentBases.get(0)) {
       restartAt(offset);
       return;
     }
@@ -203,7 +238,9 @@ public final class MemoryLog {
     epochs = epochs.truncatedTo(end);
     if (cut) {
       entries.subList((int) (end - base), entries.size()).clear();
+      segmentBases.removeIf(segment -> segment > end);
       start = Math.min(start, end);
+      savedStart = Math.min(savedStart, start);
       flushed = Math.min(flushed, end);
       recallProducers();
       changes++;
@@ -228,6 +265,9 @@ public final class MemoryLog {
     entries = new ArrayList<>();
     epochs = LeaderEpochs.EMPTY;
     base = offset;
+    segmentBases.clear();
+    segmentBases.add(offset);
+    savedStart = Math.min(savedStart, offset);
     start = offset;
     end = offset;
     flushed = offset;
@@ -237,19 +277,28 @@ public final class MemoryLog {
 
   public void flush() {
     flushed = end;
+    saveStart();
+  }
+
+  public void saveStart() {
     savedStart = start;
+  }
+
+  public long savedStart() {
+    return savedStart;
   }
 
   /** The process crashes: written records stay, and the log start is the last saved one. */
   public void crash() {
-    start = Math.min(end, Math.max(savedStart, base));
+    start = Math.min(end, Math.max(savedStart, segmentBases.get(0)));
     epochs = epochs.truncatedTo(end).startingAt(start);
     changes++;
   }
 
   /** The machine crashes: any part of the unflushed records is lost. */
   public void crashWithMachine(Random random) {
-    truncateTo(flushed + random.nextInt((int) (end - flushed) + 1));
+    long kept = Math.max(flushed, segmentBases.get(0));
+    truncateTo(kept + random.nextInt((int) (end - kept) + 1));
     crash();
   }
 

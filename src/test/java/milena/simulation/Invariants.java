@@ -36,6 +36,9 @@ final class Invariants {
   /** From where on a replica may differ that has not cut yet what was given up. */
   private final Map<Integer, Long> excusedFrom = new HashMap<>();
 
+  /** After an unclean election, replicas may show different records until they hear of it. */
+  private boolean forked;
+
   private long acknowledgements;
   private long excuses;
   private long compared;
@@ -61,6 +64,12 @@ final class Invariants {
     if (lastResort) {
       lastResortEpochs.add(leaderEpoch);
     }
+  }
+
+  /** From now on only the end of the world is checked here, and {@link TierInvariants} go on. */
+  void electedUncleanly() {
+    forked = true;
+    committed.clear();
   }
 
   /** A decision about the partition is committed. */
@@ -145,12 +154,20 @@ final class Invariants {
   void refusedForGood(long producer, int sequence) {
     Last last = lasts.get(producer);
     boolean isCommitted = last != null && last.sequence() >= sequence;
-    if (!isCommitted && givenUp == 0) {
+    if (!isCommitted && givenUp == 0 && !forked && !hasCutEpochs()) {
       throw new Violation(
           "NoGapNoDuplicate",
           "producer %d of partition %d can't send %d after %s"
               .formatted(producer, partition, sequence, last));
     }
+  }
+
+  /**
+   * Only tiered worlds delete segments, and their leader epochs with them. A follower may then keep
+   * records below the log start that were never committed, and remember their producers.
+   */
+  private boolean hasCutEpochs() {
+    return world.tiering != null && deletedUpTo > 0;
   }
 
   /** A replica cuts what its leader does not have. */
@@ -187,7 +204,8 @@ final class Invariants {
     committed.put(offset, new Committed(entry, keepers(broker, offset, entry)));
     Last last = lasts.put(entry.producer(), new Last(offset, entry.sequence()));
     // A replica that begins behind deleted records does not know who wrote them.
-    boolean isForgotten = givenUp > 0 || last != null && last.offset() < deletedUpTo;
+    boolean isForgotten =
+        givenUp > 0 || hasCutEpochs() || last != null && last.offset() < deletedUpTo;
     if (!isForgotten && entry.sequence() != (last == null ? 0 : last.sequence() + 1)) {
       throw new Violation(
           "NoGapNoDuplicate",
@@ -214,7 +232,9 @@ final class Invariants {
 
   void acknowledged(SimulatedReplica broker, long offset) {
     acknowledgements++;
-    if (offset < deletedUpTo || offset >= excusedFrom.getOrDefault(broker.id, Long.MAX_VALUE)) {
+    if (forked
+        || offset < deletedUpTo
+        || offset >= excusedFrom.getOrDefault(broker.id, Long.MAX_VALUE)) {
       return;
     }
     Entry entry = broker.log.get(offset);
@@ -283,7 +303,9 @@ final class Invariants {
   }
 
   private long agreedEnd(SimulatedReplica broker) {
-    return Math.min(broker.highWatermark(), excusedFrom.getOrDefault(broker.id, Long.MAX_VALUE));
+    return forked
+        ? 0
+        : Math.min(broker.highWatermark(), excusedFrom.getOrDefault(broker.id, Long.MAX_VALUE));
   }
 
   private void compare(SimulatedReplica a, SimulatedReplica b) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.NewReplicas;
@@ -46,6 +47,10 @@ final class ReplicationWorld {
   final Happenings happenings;
   final Network network;
   final SimulatedQuorum quorum;
+
+  /** Null in a world without tiering. */
+  final SimulatedTiering tiering;
+
   private final List<Invariants> invariants = new ArrayList<>();
   private final List<List<SimulatedReplica>> replicas = new ArrayList<>();
   private final List<SimulatedBroker> brokers = new ArrayList<>();
@@ -65,12 +70,23 @@ final class ReplicationWorld {
   private long producerIds;
 
   ReplicationWorld(long seed, Bug bug) {
+    this(seed, bug, null);
+  }
+
+  /** A world whose topic is tiered. */
+  static ReplicationWorld tiered(long seed, TierBug bug) {
+    return new ReplicationWorld(seed, Bug.NONE, bug);
+  }
+
+  private ReplicationWorld(long seed, Bug bug, TierBug tierBug) {
     this.bug = bug;
     Random random = new Random(seed);
     int count = random.nextInt(4) == 0 ? 5 : 3;
     this.minInSync = 1 + random.nextInt(3);
     this.happenings = new Happenings(random);
-    this.restless = bug == Bug.LEAVE_THE_JOINING_BEHIND || random.nextInt(16) == 0;
+    this.tiering = tierBug == null ? null : new SimulatedTiering(this, tierBug);
+    this.restless =
+        tiering == null && (bug == Bug.LEAVE_THE_JOINING_BEHIND || random.nextInt(16) == 0);
     this.fetchedBatches = restless || random.nextBoolean() ? 50 : 10;
     this.slowAnswers = random.nextBoolean() ? 2 : 20;
     this.network = new Network(happenings, restless ? 2 : 1);
@@ -81,7 +97,7 @@ final class ReplicationWorld {
           case FORGET_WHO_WAS_ASKED_IN -> START_AFRESH;
           default -> drawn;
         };
-    int partitions = 1 + random.nextInt(3);
+    int partitions = tiering != null ? 1 : 1 + random.nextInt(3);
     for (int partition = 0; partition < partitions; partition++) {
       invariants.add(new Invariants(this, partition));
     }
@@ -180,6 +196,14 @@ final class ReplicationWorld {
     return slow ? random().nextInt(SLOW_MS) : 0;
   }
 
+  boolean isFaulty() {
+    return faulty;
+  }
+
+  boolean electsUncleanly() {
+    return tiering != null && tiering.unclean;
+  }
+
   Random random() {
     return happenings.random();
   }
@@ -246,13 +270,13 @@ final class ReplicationWorld {
     BatchBuilder batch =
         new BatchBuilder(Compression.NONE, 100).producer(producer, (short) 0, sequence);
     for (int i = 0; i < records; i++) {
-      batch.append(0, null, NO_VALUE);
+      batch.append(tiering == null ? 0 : tiering.wallMs(), null, NO_VALUE);
     }
     return batch.build();
   }
 
   private void deleteRecords() {
-    if (faulty && random().nextInt(3) == 0) {
+    if (faulty && random().nextInt(tiering == null ? 3 : 12) == 0) {
       replicas.get(random().nextInt(partitions())).forEach(SimulatedReplica::deleteRecords);
     }
   }
@@ -266,11 +290,7 @@ final class ReplicationWorld {
     switch (random().nextBoolean() ? favourite : random().nextInt(FAULTS)) {
       case 0, 1 -> crash(broker, false);
       case MACHINE_CRASH -> crash(broker, random().nextInt(4) > 0);
-      case 3 -> {
-        for (int controller = 0; controller < SimulatedQuorum.VOTERS; controller++) {
-          cutBothWays(broker.id, Network.controller(controller));
-        }
-      }
+      case 3 -> cutFromControllers(broker);
       case 4 -> {
         int other = 1 + random().nextInt(brokers.size());
         network.cut(broker.id, other);
@@ -295,6 +315,17 @@ final class ReplicationWorld {
       default -> network.heal();
     }
     happenings.in(50 + random().nextInt(500), this::fault);
+  }
+
+  private void cutFromControllers(SimulatedBroker broker) {
+    for (int controller = 0; controller < SimulatedQuorum.VOTERS; controller++) {
+      cutBothWays(broker.id, Network.controller(controller));
+    }
+  }
+
+  void cutOff(SimulatedBroker broker) {
+    cutFromControllers(broker);
+    brokers.forEach(other -> cutBothWays(broker.id, other.id));
   }
 
   private void cutBothWays(int a, int b) {
@@ -326,20 +357,40 @@ final class ReplicationWorld {
     happenings.runUntil(FAULTS_UNTIL_MS, this::check);
     faulty = false;
     network.becomeReliable();
-    happenings.runUntil(TOGETHER_BY_MS - SETTLED_MS, this::check);
-    List<Long> settled = new ArrayList<>();
-    for (int partition = 0; partition < partitions(); partition++) {
-      settled.add(replicas(partition).stream().mapToLong(each -> each.log.end()).max().orElse(0));
+    ifTiered(SimulatedTiering::calmDown);
+    // A tiered world ends as soon as it can.
+    happenings.runUntil(
+        tiering == null ? TOGETHER_BY_MS - SETTLED_MS : nowMs() + SETTLED_MS, this::check);
+    while (true) {
+      List<Long> settled = new ArrayList<>();
+      for (int partition = 0; partition < partitions(); partition++) {
+        settled.add(replicas(partition).stream().mapToLong(each -> each.log.end()).max().orElse(0));
+      }
+      ifTiered(SimulatedTiering::settle);
+      happenings.runUntil(nowMs() + SETTLED_MS, this::check);
+      try {
+        for (int partition = 0; partition < partitions(); partition++) {
+          mustBeTogether(partition, settled.get(partition));
+        }
+        ifTiered(tiered -> tiered.invariants.mustBeTidy());
+        return this;
+      } catch (Violation apart) {
+        if (nowMs() >= TOGETHER_BY_MS) {
+          throw apart;
+        }
+      }
     }
-    happenings.runUntil(TOGETHER_BY_MS, this::check);
-    for (int partition = 0; partition < partitions(); partition++) {
-      mustBeTogether(partition, settled.get(partition));
+  }
+
+  private void ifTiered(Consumer<SimulatedTiering> what) {
+    if (tiering != null) {
+      what.accept(tiering);
     }
-    return this;
   }
 
   private void check() {
     invariants.forEach(Invariants::afterEach);
+    ifTiered(tiered -> tiered.invariants.afterEach());
   }
 
   long acknowledgements() {
@@ -372,7 +423,8 @@ final class ReplicationWorld {
     SimulatedReplica leader = replica(decided(replica.partition).leader(), replica.partition);
     return replica.log.end() >= settled
         && replica.highWatermark() >= settled
-        && replica.log.start() >= leader.log.start()
+        && replica.log.start()
+            >= (tiering == null ? leader.log.start() : tiering.invariants.startBefore())
         && (settled <= leader.log.start()
             || replica.log.get(settled - 1).equals(leader.log.get(settled - 1)));
   }

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs as many worlds as wanted, each on one thread from one seed, on all processors: {@code mvn
- * -Psimulate -Dseeds=1000000}. It ends at the first that goes wrong, and says how to repeat that
- * one.
+ * Runs as many seeds as wanted on all processors, each as a world without tiering and as one with
+ * it: {@code mvn -Psimulate -Dseeds=1000000}. It ends at the first that goes wrong, and says how to
+ * repeat that one.
  */
 public final class Simulate {
   private static final long WORD_EVERY_SECONDS = 10;
@@ -27,7 +27,7 @@ public final class Simulate {
     this.count = count;
   }
 
-  /** How many worlds, and optionally the first seed; the others follow it. */
+  /** How many seeds, and optionally the first seed; the others follow it. */
   public static void main(String[] arguments) throws InterruptedException {
     boolean isGiven = arguments.length > 1 && !arguments[1].isEmpty();
     long first = isGiven ? Long.decode(arguments[1]) : System.nanoTime();
@@ -39,7 +39,7 @@ public final class Simulate {
 
   private boolean run() throws InterruptedException {
     int threads = (int) Math.min(Runtime.getRuntime().availableProcessors(), count);
-    System.out.println(count + " worlds from seed " + first + " on, on " + threads + " threads");
+    System.out.println(count + " seeds from " + first + " on, on " + threads + " threads");
     List<Thread> workers = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
       Thread worker = new Thread(this::work, "worlds-" + i);
@@ -68,12 +68,14 @@ public final class Simulate {
   private void simulate(long seed) {
     try {
       acknowledgements.addAndGet(new ReplicationWorld(seed, Bug.NONE).run().acknowledgements());
-      done.incrementAndGet();
+      ReplicationWorld tiered = ReplicationWorld.tiered(seed, TierBug.NONE).run();
+      acknowledgements.addAndGet(tiered.acknowledgements());
+      done.addAndGet(2);
     } catch (Throwable wrong) {
       if (failed.compareAndSet(false, true)) {
         wrong.printStackTrace();
         System.out.println(
-            "The world of seed "
+            "A world of seed "
                 + seed
                 + " went wrong; its story: mvn -Psimulate -Dseeds=1 -Dseed="
                 + seed

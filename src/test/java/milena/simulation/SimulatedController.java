@@ -54,7 +54,7 @@ final class SimulatedController {
     this.term = term;
     this.image = image;
     this.clock = world.newClock();
-    ElectionRules rules = new ElectionRules(world.minInSync, false);
+    ElectionRules rules = new ElectionRules(world.minInSync, world.electsUncleanly());
     this.brokers = new BrokerDecisions(rules);
     this.inSync = new InSyncDecisions(rules);
     this.reassignments = new Reassignments(rules);
@@ -90,6 +90,10 @@ final class SimulatedController {
     if (!silent.isEmpty() && !writing) {
       carryOut(() -> new Proposal<>(brokers.fence(image, silent).events(), true), 0, done -> {});
     }
+  }
+
+  void commit(MetadataEvent event) {
+    carryOut(() -> new Proposal<>(List.of(event), true), 0, done -> {});
   }
 
   void createTopic(List<Integer> replicas) {

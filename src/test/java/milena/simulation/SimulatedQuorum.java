@@ -208,7 +208,10 @@ final class SimulatedQuorum {
       throw new Violation("OneController", e.getMessage());
     }
     if (world.bug == Bug.NONE && !risky.stream().allMatch(RiskyElection::ofLastKnownLeader)) {
-      throw new Violation("NoUncleanElection", risky.toString());
+      if (!world.electsUncleanly()) {
+        throw new Violation("NoUncleanElection", risky.toString());
+      }
+      world.invariants(0).electedUncleanly();
     }
     for (int partition = 0; partition < world.partitions(); partition++) {
       PartitionImage was = before.partition(ReplicationWorld.name(partition));

@@ -31,7 +31,13 @@ final class SimulatedReplica {
 
   /** A fetch as it travels. */
   record Fetch(
-      int from, long brokerEpoch, long number, int leaderEpoch, long offset, int lastEpoch) {}
+      int from,
+      long brokerEpoch,
+      long number,
+      int leaderEpoch,
+      long offset,
+      int lastEpoch,
+      long logStart) {}
 
   /** Its answer; {@code state} is null when the leader does not serve this epoch. */
   record Fetched(Fetch fetch, FollowerState.Answer state, ByteBuffer records) {}
@@ -39,6 +45,10 @@ final class SimulatedReplica {
   final int id;
   final int partition;
   final MemoryLog log;
+
+  /** Null in a world without tiering. */
+  final SimulatedTier tier;
+
   private final SimulatedBroker broker;
   private final ReplicationWorld world;
   private final Invariants invariants;
@@ -65,6 +75,7 @@ final class SimulatedReplica {
     this.invariants = world.invariants(partition);
     this.log = new MemoryLog(world.bug == Bug.ANY_FIRST_SEQUENCE);
     this.appends = new SimulatedAppends(offset -> invariants.acknowledged(this, offset));
+    this.tier = world.tiering == null ? null : new SimulatedTier(world, this);
   }
 
   boolean isUp() {
@@ -80,7 +91,14 @@ final class SimulatedReplica {
   }
 
   void open() {
-    highWatermark = Math.min(log.end(), Math.max(log.start(), checkpoint));
+    highWatermark = Math.min(log.end(), Math.max(log.localStart(), checkpoint));
+    ifTiered(SimulatedTier::open);
+  }
+
+  private void ifTiered(Consumer<SimulatedTier> what) {
+    if (tier != null) {
+      what.accept(tier);
+    }
   }
 
   void checkpoint() {
@@ -98,6 +116,7 @@ final class SimulatedReplica {
     follower = null;
     decided = null;
     appends.crash();
+    ifTiered(SimulatedTier::resign);
   }
 
   void onDecided(PartitionImage decision) {
@@ -147,6 +166,7 @@ final class SimulatedReplica {
     leader =
         new LeaderState(
             id, broker, epoch, members, limits, log.end(), highWatermark, nowMs, before);
+    ifTiered(tiered -> tiered.lead(epoch));
     afterProgress();
   }
 
@@ -164,6 +184,7 @@ final class SimulatedReplica {
     ends.clear();
     refusedAt = -1;
     appends.resign();
+    ifTiered(SimulatedTier::resign);
   }
 
   private void follow(PartitionImage decision) {
@@ -217,10 +238,16 @@ final class SimulatedReplica {
   void deleteRecords() {
     if (leader != null && highWatermark > log.start()) {
       int most = (int) (highWatermark - log.start());
-      log.raiseStart(log.start() + 1 + world.random().nextInt(most));
+      raiseStart(log.start() + 1 + world.random().nextInt(most));
       world.trace("%s has records deleted", this);
-      invariants.deleted(log.start());
     }
+  }
+
+  /** The leader lets the records below this offset go. */
+  void raiseStart(long offset) {
+    ifTiered(tiered -> world.tiering.invariants.releases(this, offset));
+    log.raiseStart(offset);
+    invariants.deleted(offset);
   }
 
   private void afterProgress() {
@@ -272,6 +299,7 @@ final class SimulatedReplica {
     if (agrees) {
       ends.put(fetch.from(), fetch.offset());
       incarnations.put(fetch.from(), fetch.brokerEpoch());
+      leader.onFollowerLogStart(fetch.from(), fetch.brokerEpoch(), fetch.logStart());
       leader.onFollowerFetched(fetch.from(), fetch.brokerEpoch(), fetch.offset(), broker.nowMs());
       afterProgress();
       propose();
@@ -361,7 +389,13 @@ final class SimulatedReplica {
     int to = asking.leader();
     Fetch fetch =
         new Fetch(
-            id, broker.brokerEpoch(), number, asking.leaderEpoch(), log.end(), log.latestEpoch());
+            id,
+            broker.brokerEpoch(),
+            number,
+            asking.leaderEpoch(),
+            log.end(),
+            log.latestEpoch(),
+            log.start());
     world.network.sendCarelessly(id, to, () -> world.replica(to, partition).receives(fetch));
     world.happenings.in(
         200,

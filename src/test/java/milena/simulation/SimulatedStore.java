@@ -1,0 +1,108 @@
+package milena.simulation;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import milena.log.MemoryLog.Entry;
+import milena.log.segment.LeaderEpochs;
+import milena.tier.Listing;
+import milena.tier.StartNote;
+import milena.tier.StoredSegment;
+
+/** A partition's objects in one store. Lists may show a put or a deletion late. */
+final class SimulatedStore {
+  /** What a stored segment holds. */
+  record Content(StoredSegment segment, List<Entry> entries, LeaderEpochs epochs) {
+    /** Null if the offset is not in it. */
+    Entry get(long offset) {
+      boolean isIn = offset >= segment.baseOffset() && offset < segment.nextOffset();
+      return isIn ? entries.get((int) (offset - segment.baseOffset())) : null;
+    }
+  }
+
+  /** Lists show an object from one moment until another. */
+  private record Shown(long fromMs, long untilMs) {}
+
+  private final Happenings happenings;
+  private final Map<StoredSegment, Content> contents = new LinkedHashMap<>();
+  private final Map<StoredSegment, Shown> segments = new LinkedHashMap<>();
+  private final Map<StartNote, Shown> notes = new LinkedHashMap<>();
+
+  SimulatedStore(Happenings happenings) {
+    this.happenings = happenings;
+  }
+
+  void put(Content content, long lateMs) {
+    contents.put(content.segment(), content);
+    show(segments, content.segment(), lateMs);
+  }
+
+  void put(StartNote note, long lateMs) {
+    show(notes, note, lateMs);
+  }
+
+  private <T> void show(Map<T, Shown> objects, T object, long lateMs) {
+    objects.merge(
+        object,
+        new Shown(happenings.nowMs() + lateMs, Long.MAX_VALUE),
+        (old, now) -> old.untilMs() == Long.MAX_VALUE ? old : now);
+  }
+
+  /** Returns what is gone now; null if it was not there. */
+  Content delete(StoredSegment segment, long lateMs) {
+    hide(segments, segment, lateMs);
+    return contents.remove(segment);
+  }
+
+  void delete(StartNote note, long lateMs) {
+    hide(notes, note, lateMs);
+  }
+
+  private <T> void hide(Map<T, Shown> objects, T object, long lateMs) {
+    long untilMs = happenings.nowMs() + lateMs;
+    objects.computeIfPresent(
+        object, (any, old) -> new Shown(old.fromMs(), Math.min(old.untilMs(), untilMs)));
+  }
+
+  /** Null if it is not there. */
+  Content get(StoredSegment segment) {
+    return contents.get(segment);
+  }
+
+  /** A segment that has this record at this offset; null for none. */
+  Content holding(long offset, Entry entry) {
+    return contents.values().stream()
+        .filter(content -> entry.equals(content.get(offset)))
+        .findFirst()
+        .orElse(null);
+  }
+
+  Listing list() {
+    return new Listing(shown(segments), shown(notes));
+  }
+
+  private <T> List<T> shown(Map<T, Shown> objects) {
+    long nowMs = happenings.nowMs();
+    objects.values().removeIf(each -> each.untilMs() <= nowMs);
+    return objects.keySet().stream().filter(each -> objects.get(each).fromMs() <= nowMs).toList();
+  }
+
+  /** An operator moves all objects of another store here. */
+  void takeAll(SimulatedStore other) {
+    other.contents.values().forEach(content -> put(content, 0));
+    other.notes.forEach(
+        (note, shown) -> {
+          if (shown.untilMs() == Long.MAX_VALUE) {
+            put(note, 0);
+          }
+        });
+    other.contents.clear();
+    other.segments.clear();
+    other.notes.clear();
+  }
+
+  @Override
+  public String toString() {
+    return contents.keySet().stream().map(StoredSegment::id).toList() + " " + notes.keySet();
+  }
+}

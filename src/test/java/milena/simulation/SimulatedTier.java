@@ -1,0 +1,161 @@
+package milena.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import milena.common.config.LogConfig.Tiering;
+import milena.log.MemoryLog;
+import milena.log.segment.LeaderEpochs;
+import milena.replication.LeaderState;
+import milena.tier.LocalLog;
+import milena.tier.SegmentChain;
+import milena.tier.TierResult;
+import milena.tier.TierState;
+import milena.tier.TierTask;
+
+/** A replica's segments in a tiered world, and the shell around its real {@link TierState}. */
+final class SimulatedTier {
+  private final ReplicationWorld world;
+  private final SimulatedTiering tiering;
+  private final SimulatedReplica replica;
+  private final MemoryLog log;
+
+  /** Each replica rolls its segments at other offsets. */
+  private final int segmentRecords;
+
+  private SimulatedCalls calls;
+
+  /** Whether an object is being deleted. A later state starts nothing before that has ended. */
+  private boolean isDeleting;
+
+  /** Null while the replica doesn't lead. */
+  private TierState state;
+
+  SimulatedTier(ReplicationWorld world, SimulatedReplica replica) {
+    this.world = world;
+    this.tiering = world.tiering;
+    this.replica = replica;
+    this.log = replica.log;
+    this.segmentRecords = 5 + world.random().nextInt(80);
+  }
+
+  /** The broker has started. */
+  void open() {
+    state = null;
+    isDeleting = false;
+    calls = new SimulatedCalls(world, replica);
+    tick();
+  }
+
+  void lead(int leaderEpoch) {
+    state = new TierState(leaderEpoch, tiering.settleMs());
+    tiering.invariants.leads(replica, leaderEpoch);
+    calls.later(0, this::step);
+  }
+
+  void resign() {
+    state = null;
+  }
+
+  void pauseUntil(long worldMs) {
+    calls.pauseUntil(worldMs);
+  }
+
+  SimulatedStore store() {
+    return calls.store;
+  }
+
+  SegmentChain chain() {
+    return state == null ? SegmentChain.UNLISTED : state.chain();
+  }
+
+  Tiering settings() {
+    return tiering.settings(world.broker(replica.id).image());
+  }
+
+  private void tick() {
+    List<Long> bases = log.segmentBases();
+    if (log.end() - bases.get(bases.size() - 1) >= segmentRecords) {
+      log.roll();
+    }
+    if (world.random().nextBoolean()) {
+      log.saveStart();
+    }
+    if (world.random().nextBoolean()) {
+      log.deleteSegmentsBelow(log.start());
+    }
+    step();
+    calls.later(10 + world.random().nextInt(60), this::tick);
+  }
+
+  private void step() {
+    if (state == null) {
+      return;
+    }
+    LocalLog local = localLog();
+    long start = state.logStart(local, tiering.wallMs());
+    if (start > log.start()) {
+      world.trace("%s raises its log start to %d", replica, start);
+      tiering.invariants.raisesStart(replica, start);
+      replica.raiseStart(start);
+      local = localLog();
+    }
+    if (!isDeleting) {
+      state.next(local, tiering.wallMs()).ifPresent(this::begin);
+    }
+    tiering.invariants.published(replica);
+  }
+
+  private void begin(TierTask task) {
+    isDeleting = deletes(task);
+    TierState asking = state;
+    int leaderEpoch = replica.leader().leaderEpoch();
+    world.trace("%s begins %s", replica, task);
+    calls.call(task, leaderEpoch, result -> onResult(asking, task, result));
+  }
+
+  private static boolean deletes(TierTask task) {
+    return task instanceof TierTask.Delete || task instanceof TierTask.Forget;
+  }
+
+  private void onResult(TierState asking, TierTask task, TierResult result) {
+    isDeleting &= !deletes(task);
+    if (asking == state) {
+      state.onResult(result, localLog(), tiering.wallMs());
+    }
+    step();
+  }
+
+  /** The segments but the last. */
+  List<LocalLog.Segment> closed() {
+    List<Long> bases = log.segmentBases();
+    List<LocalLog.Segment> closed = new ArrayList<>();
+    for (int i = 1; i < bases.size(); i++) {
+      long base = bases.get(i - 1);
+      long next = bases.get(i);
+      long newestMs = log.entries(next - 1, next).get(0).timestampMs();
+      closed.add(new LocalLog.Segment(base, next, newestMs, (int) (next - base)));
+    }
+    return closed;
+  }
+
+  private LocalLog localLog() {
+    LeaderState leader = replica.leader();
+    long committed = replica.highWatermark();
+    List<LocalLog.Segment> closed = closed();
+    long firstUncounted =
+        log.segmentBases().get(tiering.bug == TierBug.COUNT_COPIES_TWICE ? 0 : closed.size());
+    return new LocalLog(
+        new LocalLog.Offsets(
+            log.start(),
+            log.savedStart(),
+            leader.lowWatermark(log.start()),
+            log.localStart(),
+            tiering.bug == TierBug.COPY_UNCOMMITTED ? log.end() : committed,
+            committed),
+        tiering.bug == TierBug.TRUST_ANY_HISTORY ? LeaderEpochs.EMPTY : log.epochs(),
+        closed,
+        log.end() - firstUncounted,
+        tiering.retention,
+        settings());
+  }
+}

@@ -1,0 +1,163 @@
+package milena.simulation;
+
+import java.util.Map;
+import java.util.Random;
+import milena.common.config.LogConfig.Retention;
+import milena.common.config.LogConfig.Tiering;
+import milena.metadata.ClusterEvent.ConfigsReplaced;
+import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * What a tiered world has more than another: the topic's settings, the store, and their faults. Its
+ * topic has one partition. Each record counts as one byte.
+ */
+final class SimulatedTiering {
+  private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "t");
+  private static final String MODE = "mode";
+  private static final String CHANGE = "change";
+  private static final long HOUR_MS = 3_600_000;
+
+  /** What an operator has made of the topic's settings. */
+  private enum Mode {
+    ON,
+    NO_COPIES,
+    OFF
+  }
+
+  final TierBug bug;
+  final boolean unclean;
+  final Retention retention;
+
+  /** How late the store may be with a call's effect, and its lists with that; world's time. */
+  final int lateMs;
+
+  final SimulatedStore store;
+
+  /** The store of a broker with a wrong setting. It is empty at first. */
+  final SimulatedStore wrongStore;
+
+  final TierInvariants invariants;
+  private final ReplicationWorld world;
+  private final Random random;
+  private final Retention local;
+  private final boolean switches;
+  private final boolean mistakes;
+
+  /** The wall clock runs so much faster than the world, so that long pauses end in it. */
+  private final int speed;
+
+  private long skippedMs;
+  private long awayUntilMs;
+  private int changes;
+
+  SimulatedTiering(ReplicationWorld world, TierBug bug) {
+    this.world = world;
+    this.random = world.random();
+    this.bug = bug;
+    this.unclean = random.nextInt(3) == 0 || bug.needsUncleanElections();
+    this.switches = random.nextInt(3) == 0;
+    this.mistakes = random.nextInt(5) == 0;
+    this.lateMs = random.nextInt(3) == 0 ? 0 : 100;
+    this.speed = random.nextBoolean() ? 100 : 1000;
+    this.retention = new Retention(true, limit(100, 800), limit(500 * speed, 4000 * speed));
+    this.local = new Retention(true, limit(0, 100), limit(0, 500 * speed));
+    this.store = new SimulatedStore(world.happenings);
+    this.wrongStore = new SimulatedStore(world.happenings);
+    this.invariants = new TierInvariants(world, this);
+    world.happenings.every(600, this::fault);
+  }
+
+  private long limit(int least, int most) {
+    return random.nextInt(3) == 0 ? -1 : least + random.nextInt(most - least);
+  }
+
+  long wallMs() {
+    return world.nowMs() * speed + skippedMs;
+  }
+
+  /** What the brokers are told of the store's delays; by the wall clock. */
+  long settleMs() {
+    return 2L * lateMs * speed;
+  }
+
+  Tiering settings(ClusterImage image) {
+    Mode mode = Mode.valueOf(image.config(TOPIC).getOrDefault(MODE, Mode.ON.name()));
+    return new Tiering(mode != Mode.OFF, mode == Mode.ON, local, 0, -1, true);
+  }
+
+  /** Whether the image has the newest change of the settings. */
+  boolean isUpToDate(ClusterImage image) {
+    return image.config(TOPIC).equals(world.quorum.image().config(TOPIC));
+  }
+
+  /** The store that a broker uses until it is started again. */
+  SimulatedStore drawStore() {
+    return mistakes && world.isFaulty() && random.nextInt(3) == 0 ? wrongStore : store;
+  }
+
+  boolean isAway() {
+    return world.isFaulty() && world.nowMs() < awayUntilMs;
+  }
+
+  private void fault() {
+    PartitionImage decided = world.decided(0);
+    if (!world.isFaulty() || decided == null) {
+      return;
+    }
+    if (random.nextInt(6) == 0) {
+      awayUntilMs = world.nowMs() + random.nextInt(1000);
+    }
+    if (switches && random.nextBoolean()) {
+      boolean isOn = settings(world.quorum.image()).enabled();
+      switchTo(isOn ? Mode.values()[Math.min(2, random.nextInt(5))] : Mode.ON);
+    }
+    if (decided.hasLeader() && random.nextInt(5) == 0) {
+      pause(world.broker(decided.leader()));
+    }
+  }
+
+  private void switchTo(Mode mode) {
+    world.trace("an operator wants %s", mode);
+    var change = new ConfigsReplaced(TOPIC, Map.of(MODE, mode.name(), CHANGE, "" + ++changes));
+    world.quorum.controllers().forEach(controller -> controller.commit(change));
+  }
+
+  /** A leader is about to delete a segment: the worst moment for a pause. */
+  void onDeleting(SimulatedReplica leader) {
+    boolean empties = !leader.tier.settings().enabled();
+    if (world.isFaulty() && random.nextInt(empties ? 3 : 40) == 0) {
+      pause(world.broker(leader.id));
+      if (empties) {
+        switchTo(Mode.ON);
+      }
+    }
+  }
+
+  /** A broker stands still with its calls. It wakes, and may work on before it hears any news. */
+  private void pause(SimulatedBroker broker) {
+    int ms = 300 + random.nextInt(1800);
+    world.trace("%s is paused for %d ms", broker, ms);
+    world.cutOff(broker);
+    broker.replica(0).tier.pauseUntil(world.nowMs() + ms);
+    world.happenings.in(ms + random.nextInt(500), world.network::heal);
+  }
+
+  /** The faults are over. An operator mends the wrong settings and moves the stray objects. */
+  void calmDown() {
+    for (SimulatedReplica replica : world.replicas(0)) {
+      if (replica.isUp() && replica.tier.store() == wrongStore) {
+        world.broker(replica.id).crash(false, random);
+        world.broker(replica.id).start();
+      }
+    }
+    world.happenings.in(lateMs + 10, () -> store.takeAll(wrongStore));
+  }
+
+  /** Another stretch without faults begins, an hour later: so each leader lists the store again. */
+  void settle() {
+    skippedMs += HOUR_MS;
+    invariants.settle();
+  }
+}

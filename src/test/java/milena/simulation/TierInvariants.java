@@ -1,0 +1,231 @@
+package milena.simulation;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import milena.common.config.LogConfig.Retention;
+import milena.log.MemoryLog;
+import milena.log.MemoryLog.Entry;
+import milena.log.segment.LeaderEpochs;
+import milena.metadata.ClusterImage;
+import milena.simulation.SimulatedStore.Content;
+import milena.tier.LocalLog;
+import milena.tier.SegmentChain;
+import milena.tier.SegmentChain.Link;
+
+/**
+ * What must always be true of a tiered partition. A record is <i>owed</i> to readers from its
+ * commit on, until retention or an operator lets it go, or an unclean election gives it up.
+ */
+final class TierInvariants {
+  private final ReplicationWorld world;
+  private final SimulatedTiering tiering;
+  private final TreeMap<Long, Entry> owed = new TreeMap<>();
+
+  /** By leader epoch, the offset below which its records are owed, or were. */
+  private final Map<Integer, Long> counted = new HashMap<>();
+
+  /** The epochs that each leader began with. */
+  private final List<LeaderEpochs> histories = new ArrayList<>();
+
+  /** The replica that has led in the newest epoch, and that epoch. */
+  private SimulatedReplica leader;
+
+  private int leaderEpoch = -1;
+  private long countedUpTo;
+
+  /** Replicas were told that the records below it may leave their disks. */
+  private long toldUpTo;
+
+  private SegmentChain checked;
+  private ClusterImage image;
+  private long copies;
+  private long deletions;
+
+  /** What was due when the present stretch began. */
+  private long closedBefore;
+
+  private long startBefore;
+
+  TierInvariants(ReplicationWorld world, SimulatedTiering tiering) {
+    this.world = world;
+    this.tiering = tiering;
+  }
+
+  long copies() {
+    return copies;
+  }
+
+  long deletions() {
+    return deletions;
+  }
+
+  long startBefore() {
+    return startBefore;
+  }
+
+  private boolean isLeader(SimulatedReplica replica) {
+    return replica == leader
+        && replica.leader() != null
+        && replica.leader().leaderEpoch() == leaderEpoch;
+  }
+
+  /** {@link Invariants#leads} says whether a new leader may lack records. */
+  void leads(SimulatedReplica replica, int epoch) {
+    if (epoch >= leaderEpoch) {
+      leader = replica;
+      leaderEpoch = epoch;
+      countedUpTo = 0;
+      histories.add(replica.log.epochs());
+      owed.entrySet().removeIf(each -> !each.getValue().equals(replica.log.get(each.getKey())));
+      toldUpTo = Math.min(toldUpTo, owed.isEmpty() ? 0 : owed.lastKey() + 1);
+    }
+  }
+
+  private void count(MemoryLog log, long from, long to, boolean isOwed) {
+    for (long offset = Math.max(from, log.start()); offset < to; offset++) {
+      Entry entry = log.get(offset);
+      if (offset >= counted.getOrDefault(entry.epoch(), 0L)) {
+        counted.put(entry.epoch(), offset + 1);
+        if (isOwed && !wasGivenUp(offset, entry.epoch())) {
+          owed.put(offset, entry);
+        }
+      }
+    }
+  }
+
+  /** Whether a later leader lacked the record. An unclean election may bring it back, unowed. */
+  private boolean wasGivenUp(long offset, int epoch) {
+    return epoch < leaderEpoch
+        && histories.stream()
+            .anyMatch(
+                each ->
+                    each.latest() > epoch
+                        && each.epochOf(offset) >= 0
+                        && each.epochOf(offset) != epoch);
+  }
+
+  /** The replica is about to raise its log start, with good reason. */
+  void releases(SimulatedReplica replica, long start) {
+    count(replica.log, 0, start, false);
+    owed.headMap(start).entrySet().removeIf(e -> e.getValue().equals(replica.log.get(e.getKey())));
+  }
+
+  /** The log start rises only as retention allows, or over what switching off has given up. */
+  void raisesStart(SimulatedReplica replica, long start) {
+    Retention limits = tiering.retention;
+    long from = replica.tier.settings().enabled() ? 0 : replica.log.localStart();
+    for (Map.Entry<Long, Entry> each : owed.subMap(Math.min(from, start), start).entrySet()) {
+      long ageMs = tiering.wallMs() - each.getValue().timestampMs();
+      long following = replica.log.end() - each.getKey() - 1;
+      boolean expired =
+          limits.ms() >= 0 && ageMs > limits.ms()
+              || limits.bytes() >= 0 && following >= limits.bytes();
+      if (!expired && each.getValue().equals(replica.log.get(each.getKey()))) {
+        throw new Violation(
+            "OnlyExpiredGoes",
+            "%s starts at %d, past %s; %s".formatted(replica, start, each, limits));
+      }
+    }
+  }
+
+  void copies(SimulatedReplica replica, long nextOffset) {
+    copies++;
+    if (nextOffset > replica.highWatermark()) {
+      throw new Violation("CopiedIsCommitted", replica + " copies up to " + nextOffset);
+    }
+  }
+
+  void deleted(Content gone) {
+    deletions++;
+    long to = Math.min(toldUpTo, gone.segment().nextOffset());
+    mustBeStored(gone.segment().baseOffset(), to, "after the deletion of " + gone.segment().id());
+  }
+
+  private void mustBeStored(long from, long to, String when) {
+    Content last = null;
+    for (Map.Entry<Long, Entry> each : owed.subMap(Math.min(from, to), to).entrySet()) {
+      if (last == null || !each.getValue().equals(last.get(each.getKey()))) {
+        last = holding(each.getKey(), each.getValue());
+      }
+      if (last == null) {
+        throw new Violation("NoGap", "%s no object has %s: %s".formatted(when, each, leader));
+      }
+    }
+  }
+
+  private Content holding(long offset, Entry entry) {
+    Content right = tiering.store.holding(offset, entry);
+    return right != null ? right : tiering.wrongStore.holding(offset, entry);
+  }
+
+  /** The replica has published its chain. */
+  void published(SimulatedReplica replica) {
+    SegmentChain chain = replica.tier.chain();
+    if (chain.equals(checked)) {
+      return;
+    }
+    checked = chain;
+    chain.links().forEach(link -> mustAgree(replica, link));
+    if (isLeader(replica)
+        && tiering.isUpToDate(world.broker(replica.id).image())
+        && chain.settledEnd() > toldUpTo) {
+      mustBeStored(toldUpTo, chain.settledEnd(), "with the told end " + chain.settledEnd());
+      toldUpTo = chain.settledEnd();
+    }
+  }
+
+  /** Equal records at one offset have equal records before them, so the last one tells. */
+  private void mustAgree(SimulatedReplica replica, Link link) {
+    Content content = replica.tier.store().get(link.segment());
+    long last = link.to() - 1;
+    Entry own = replica.log.get(last);
+    if (content != null && last >= replica.log.start() && !content.get(last).equals(own)) {
+      throw new Violation(
+          "ChainIsCommitted",
+          "%s has %s at %d, and %s has %s".formatted(replica, own, last, link, content.get(last)));
+    }
+  }
+
+  void afterEach() {
+    if (image != world.quorum.image()) {
+      image = world.quorum.image();
+      toldUpTo = tiering.settings(image).enabled() ? toldUpTo : 0;
+    }
+    if (leader != null && isLeader(leader)) {
+      count(leader.log, countedUpTo, leader.highWatermark(), true);
+      countedUpTo = leader.highWatermark();
+    }
+  }
+
+  /** A stretch without faults begins: what is due now must be done at its end. */
+  void settle() {
+    if (leader == null) {
+      return;
+    }
+    List<LocalLog.Segment> closed = leader.tier.closed();
+    closedBefore = closed.isEmpty() ? 0 : closed.get(closed.size() - 1).nextOffset();
+    startBefore = leader.log.start();
+  }
+
+  /** All that is closed is copied, all that counts is there, and nothing else stays. */
+  void mustBeTidy() {
+    SimulatedStore store = tiering.store;
+    SegmentChain chain = leader.tier.chain();
+    boolean isTidy =
+        leader.tier.settings().enabled()
+            ? chain.tieredEnd() >= (leader.tier.settings().copies() ? closedBefore : 0)
+                && chain.links().stream().allMatch(link -> store.get(link.segment()) != null)
+                && store.list().segments().stream().allMatch(s -> s.nextOffset() > startBefore)
+            : store.list().segments().isEmpty() && store.list().notes().isEmpty();
+    // That mistake leaves notes behind, too, but a world must find its real harm.
+    if (!isTidy && tiering.bug != TierBug.NOTE_FOR_ALL_HISTORIES) {
+      throw new Violation(
+          "StoreConverges",
+          "%s, %s, ends at %d in %s"
+              .formatted(leader, leader.tier.settings(), chain.tieredEnd(), store));
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package milena.simulation;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import milena.testing.SeedRule;
+import org.junit.Rule;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/**
+ * Tiered storage under the faults of replication and those of a store: no record that is owed to
+ * readers is ever out of reach, and the mistakes that are put in are found.
+ */
+public class TierSimulationTest extends JUnitSuite {
+  private static final int WORLDS = 300;
+
+  @Rule public final SeedRule seeds = new SeedRule();
+
+  @Test
+  public void thereIsNeverAGap() {
+    long copies = 0;
+    long deletions = 0;
+    for (int i = 0; i < WORLDS; i++) {
+      TierInvariants checked = run(seeds.seed() + i).tiering.invariants;
+      copies += checked.copies();
+      deletions += checked.deletions();
+    }
+    assertTrue("segments were copied: " + copies, copies > WORLDS * 10L);
+    assertTrue("segments were deleted: " + deletions, deletions > WORLDS * 5L);
+  }
+
+  private static ReplicationWorld run(long seed) {
+    try {
+      return ReplicationWorld.tiered(seed, TierBug.NONE).run();
+    } catch (Throwable e) {
+      throw new AssertionError(
+          "A world went wrong; repeat it: mvn -Psimulate -Dseeds=1 -Dseed=" + seed, e);
+    }
+  }
+
+  @Test
+  public void everySeededBugIsFound() {
+    Set<TierBug> bugs = EnumSet.complementOf(EnumSet.of(TierBug.NONE));
+    assertEquals(
+        "missed",
+        List.of(),
+        SeededBugs.missed(
+            bugs, seeds.seed(), (seed, bug) -> ReplicationWorld.tiered(seed, bug).run()));
+  }
+}
