@@ -21,8 +21,9 @@ final class Backoff {
     pauseMs = 0;
   }
 
+  /** Also if the clock was set back, which would otherwise revive an old pause. */
   boolean isOver(long nowMs) {
-    return nowMs >= untilMs;
+    return nowMs >= untilMs || untilMs - nowMs > LONGEST_MS;
   }
 
   /** When the pause ends; MAX_VALUE if there is none. */

@@ -68,6 +68,14 @@ public class TierStateTest extends JUnitSuite {
   }
 
   @Test
+  public void aClockThatIsSetBackLengthensNoPause() {
+    PaperLeader leader = leader(1, 0, 100, 150);
+    leader.runUpTo("copy");
+    leader.end(new TierResult.Failed(false));
+    assertEquals("copy 0-100", leader.runAfter(-3_600_000));
+  }
+
+  @Test
   public void pausesLongerAfterEachFailure() {
     PaperLeader leader = leader(1, 0, 100, 150);
     leader.failing = any -> true;
