@@ -1,5 +1,7 @@
 package milena.metadata;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.config.LogConfig;
@@ -11,7 +13,26 @@ import org.apache.kafka.common.config.ConfigResource;
  * disk for all of it, so the settings of such a topic have a version that they refuse.
  */
 public final class TieredTopics {
+  /** What the cluster knows of its store. No API reaches it, and earlier releases can read it. */
+  public static final ConfigResource STORE =
+      new ConfigResource(ConfigResource.Type.UNKNOWN, "store");
+
+  private static final String SEAL = "seal";
+
   private TieredTopics() {}
+
+  /** The name of the empty object that only the cluster's store has; empty before its first use. */
+  public static Optional<String> seal(ClusterImage image) {
+    return Optional.ofNullable(image.config(STORE).get(SEAL));
+  }
+
+  /** The events that make this the {@link #seal}; none if there is one. */
+  public static List<MetadataEvent> sealedWith(ClusterImage image, String seal) {
+    Map<String, String> known = new HashMap<>(image.config(STORE));
+    return known.putIfAbsent(SEAL, seal) == null
+        ? List.of(new ClusterEvent.ConfigsReplaced(STORE, known))
+        : List.of();
+  }
 
   /** Whether the event gives a topic settings with tiering on. */
   public static boolean isOfOne(MetadataEvent event) {

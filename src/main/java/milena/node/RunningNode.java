@@ -19,6 +19,7 @@ import milena.broker.raft.RaftSettings;
 import milena.common.Problem;
 import milena.common.config.BrokerConfig;
 import milena.http.HttpHandler;
+import milena.kafka.api.ControllerClient;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
@@ -143,7 +144,9 @@ final class RunningNode implements NodeGuardian.EndListener {
     policies = PolicyPlugins.load(settings);
     groupPlugins = new NodeGroupPlugins(settings);
     if (settings.tier().isEnabled()) {
-      store = Optional.of(NodeStore.open(settings.tier(), this::image, config.problems()));
+      store =
+          Optional.of(
+              NodeStore.open(settings.tier(), this::image, this::controller, config.problems()));
     }
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();
     nodes = new NodeNetwork(config, openLog);
@@ -197,6 +200,10 @@ final class RunningNode implements NodeGuardian.EndListener {
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began),
         network.map(BrokerNetwork::description).orElse("controller only"),
         disks);
+  }
+
+  private ControllerClient controller() {
+    return up.join().core().controllerClient();
   }
 
   private ClusterImage image() {

@@ -4,7 +4,10 @@ import static milena.it.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import milena.common.Problems;
 import milena.node.CannotStart;
 import milena.testing.LogLines;
@@ -21,6 +24,25 @@ public class MissingStoreIT extends JUnitSuite {
   @After
   public void stopCluster() {
     cluster.close();
+  }
+
+  @Test
+  public void withAnotherStoreItCopiesNothingAndKeepsAllRecords() throws Exception {
+    Assume.assumeFalse(TestBroker.isApacheKafka());
+    cluster.open();
+    cluster.awaitUpkeep(1);
+    Path other = Files.createDirectory(cluster.store().root().resolveSibling("other"));
+    try (LogLines log = new LogLines(Problems.class)) {
+      cluster.start(2, Map.of("milena.tier.store", other.toString()));
+      Await.until(
+          "it reports that before it leads",
+          () -> !log.containing("it isn't this cluster's store").isEmpty());
+    }
+    TieredTopic led = TieredTopic.empty(cluster, List.of(2, 1), "retention.bytes", 1);
+    led.write(0, 250);
+    cluster.awaitUpkeep(1);
+    assertEquals(offsets(0, 250), led.read());
+    assertEquals(List.of(), List.of(other.toFile().list()));
   }
 
   @Test

@@ -7,6 +7,7 @@ import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
+import milena.metadata.TieredTopics;
 import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
@@ -15,8 +16,8 @@ import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The controller's commands about the cluster as a whole: its group protocols, keys and voters.
- * Nodes exchange them, as those of {@link Controller}, so their names never change.
+ * The controller's commands about the cluster as a whole: its group protocols, keys, store and
+ * voters. Nodes exchange them, as those of {@link Controller}, so their names never change.
  */
 public final class ClusterCommands {
   private ClusterCommands() {}
@@ -76,6 +77,30 @@ public final class ClusterCommands {
 
   /** The result of {@link AnnounceKeys}. */
   public record KeysAnnounced(Outcome outcome) implements CborSerializable {}
+
+  /** Offers the {@link TieredTopics#seal} that a node has put into its store. The first counts. */
+  public record SealStore(String seal, ActorRef<StoreSealed> replyTo)
+      implements DecidingCommand<StoreSealed> {
+    @Override
+    public Proposal<StoreSealed> decide(ClusterImage image, Deciders deciders) {
+      return new Proposal<>(
+          TieredTopics.sealedWith(image, seal),
+          new StoreSealed(Outcome.SUCCESS, TieredTopics.seal(image).orElse(seal)));
+    }
+
+    @Override
+    public void refuse(Outcome outcome) {
+      replyTo.tell(new StoreSealed(outcome, ""));
+    }
+
+    @Override
+    public int since() {
+      return ReadableMetadata.WITH_TIERING;
+    }
+  }
+
+  /** The seal that counts. */
+  public record StoreSealed(Outcome outcome, String seal) implements CborSerializable {}
 
   /**
    * Lets a running controller vote, or removes one that is gone for good.

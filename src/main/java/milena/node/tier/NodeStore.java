@@ -1,24 +1,32 @@
 package milena.node.tier;
 
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import milena.broker.controller.ClusterCommands.SealStore;
+import milena.broker.controller.ClusterCommands.StoreSealed;
 import milena.broker.tier.store.BucketSegments;
 import milena.broker.tier.store.FolderObjects;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.S3Objects;
 import milena.broker.tier.store.SegmentStore;
 import milena.broker.tier.store.StoreCounters;
+import milena.broker.tier.store.StoreException;
 import milena.broker.tier.store.StoreHealth;
 import milena.broker.tier.store.WatchedSegments;
 import milena.broker.tier.upkeep.OwnedObjects;
+import milena.broker.tier.upkeep.StoredImage;
 import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.TierConfig;
 import milena.common.config.TierStore;
+import milena.kafka.api.ControllerClient;
 import milena.metadata.ClusterImage;
 import milena.metrics.Metrics;
+import milena.tier.TieredPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The tiered store of one run of a node. Opening and closing ask nothing of the store, so one that
@@ -27,14 +35,23 @@ import milena.metrics.Metrics;
 public final class NodeStore implements AutoCloseable {
   private static final long OWNER_CHECK_MS = 30_000;
 
+  /** Its list is empty, and fails in a wrong store. */
+  private static final TieredPartition NO_PARTITION =
+      new TieredPartition("none", Uuid.ZERO_UUID, 0);
+
   private final Optional<ObjectStore> objects;
   private final SegmentStore segments;
   private final StoreCounters counters = new StoreCounters();
   private final StoreHealth health;
+  private volatile boolean isConfirmed;
+
+  /** The last try to confirm the store; only for the caller of {@link #look}. */
+  private Thread probe;
 
   private NodeStore(
       Optional<ObjectStore> objects, SegmentStore plain, TierConfig config, Problems problems) {
     this.objects = objects;
+    this.isConfirmed = objects.isEmpty();
     this.health =
         new StoreHealth(
             plain.toString(),
@@ -47,18 +64,40 @@ public final class NodeStore implements AutoCloseable {
   /**
    * @param config has a store
    * @param image is asked at each call to the store, and not before
+   * @param controller likewise; it may wait until the node is up
    * @throws StartFailure if a library is missing
    */
-  public static NodeStore open(TierConfig config, Supplier<ClusterImage> image, Problems problems) {
+  public static NodeStore open(
+      TierConfig config,
+      Supplier<ClusterImage> image,
+      Supplier<ControllerClient> controller,
+      Problems problems) {
     ObjectStore objects =
         new OwnedObjects(
             objectsOf(config.store().orElseThrow()),
             image,
+            seal -> offer(seal, controller),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
             Math.min(OWNER_CHECK_MS, config.chores().intervalMs()));
     Supplier<String> clusterId = () -> image.get().clusterId().orElseThrow();
     return new NodeStore(
         Optional.of(objects), new BucketSegments(objects, clusterId), config, problems);
+  }
+
+  private static String offer(String seal, Supplier<ControllerClient> controller)
+      throws StoreException {
+    try {
+      StoreSealed sealed =
+          controller
+              .get()
+              .<StoreSealed>ask(ControllerClient.TIMEOUT_MS, to -> new SealStore(seal, to))
+              .toCompletableFuture()
+              .join();
+      sealed.outcome().requireOk();
+      return sealed.seal();
+    } catch (RuntimeException e) {
+      throw new StoreException("its first use waits for a controller", e);
+    }
   }
 
   /**
@@ -114,6 +153,23 @@ public final class NodeStore implements AutoCloseable {
   public void look(ClusterImage image) {
     health.look();
     counters.keepOnly(topic -> image.topic(topic) != null);
+    if (!isConfirmed
+        && (probe == null || !probe.isAlive())
+        && StoredImage.seal(image).isPresent()) {
+      probe = new Thread(this::confirm, "milena-tier-probe");
+      probe.setDaemon(true);
+      probe.start();
+    }
+  }
+
+  /** So a node that only follows reports a wrong store, too. */
+  private void confirm() {
+    try {
+      segments.list(NO_PARTITION);
+      isConfirmed = true;
+    } catch (IOException e) {
+      // The store's health has it, and the next look tries again.
+    }
   }
 
   @Override

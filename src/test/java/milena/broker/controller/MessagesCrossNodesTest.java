@@ -174,6 +174,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             true,
             ref(ClusterCommands.KeysAnnounced.class)),
         new ClusterCommands.KeysAnnounced(FAILED),
+        new ClusterCommands.SealStore("seal-1", ref(ClusterCommands.StoreSealed.class)),
+        new ClusterCommands.StoreSealed(Outcome.SUCCESS, "seal-1"),
         new Controller.AllocateProducerIds(1, 5, ref(Controller.ProducerIdBlock.class)),
         new Controller.ChangeTransactionVersion(
             (short) 1, ref(Controller.TransactionVersionChanged.class)),

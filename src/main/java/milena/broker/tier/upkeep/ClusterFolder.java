@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.ObjectStore.Content;
+import milena.broker.tier.store.StoreException;
 import milena.tier.ObjectName;
 import milena.tier.TieredPartition;
 import milena.tier.upkeep.WholeCopy;
@@ -40,6 +41,16 @@ public record ClusterFolder(ObjectStore objects, String clusterId) {
   /** Puts an empty object beside the metadata. */
   public void note(String name) throws IOException {
     objects.put(metadata() + name, Content.of(new byte[0]));
+  }
+
+  /** Whether a {@link #note} is there, even if lists don't show it yet. */
+  boolean hasNote(String name) throws IOException {
+    try {
+      objects.get(metadata() + name, 0, 0);
+      return true;
+    } catch (StoreException.Missing e) {
+      return false;
+    }
   }
 
   /** Puts a copy into a folder with these names, and deletes the copies that it replaces. */

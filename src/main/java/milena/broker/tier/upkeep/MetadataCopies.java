@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.ObjectStore.Content;
+import milena.broker.tier.store.StoreException;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
@@ -66,18 +67,33 @@ record MetadataCopies(
             topic -> isNeeded(image, topic),
             nowMs,
             deletedTopicsMs);
+    try {
+      copy(cluster, names, sweep, lead < 0 ? image : null);
+    } catch (StoreException e) {
+      empty(cluster, sweep.toEmpty()); // a full store takes nothing before it has room again
+      throw e;
+    }
+    return empty(cluster, sweep.toEmpty());
+  }
+
+  /**
+   * @param image null if the store has it
+   */
+  private void copy(ClusterFolder cluster, List<String> names, Sweep sweep, ClusterImage image)
+      throws IOException {
     for (UnusedMark mark : sweep.toMark()) {
       cluster.note(mark.name());
     }
     for (UnusedMark mark : sweep.toUnmark()) {
       objects.delete(cluster.metadata() + mark.name());
     }
-    if (lead < 0) {
+    if (image != null) {
+      int owner = StoredImage.owner(image).number();
       byte[] bytes = StoredImage.encode(image);
-      WholeCopy copy = new WholeCopy(owner, 0, image.lastSequence(), nowMs, bytes.length);
+      WholeCopy copy =
+          new WholeCopy(owner, 0, image.lastSequence(), wallMs.getAsLong(), bytes.length);
       cluster.add(cluster.metadata(), names, copy, Content.of(bytes));
     }
-    return empty(cluster, sweep.toEmpty());
   }
 
   private boolean empty(ClusterFolder cluster, List<TieredPartition> topics) throws IOException {

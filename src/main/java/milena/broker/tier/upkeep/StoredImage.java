@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import milena.common.config.BrokerSettings;
 import milena.common.config.Setting;
 import milena.metadata.ClusterEvent;
@@ -12,27 +13,30 @@ import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent.AclCreated;
 import milena.metadata.SecurityEvent.QuotaReplaced;
+import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.format.ImageCodec;
 import milena.tier.upkeep.Owner;
-import org.apache.kafka.common.config.ConfigResource;
 
 /** What a store keeps of the metadata, and what the metadata keep of the store. */
 public final class StoredImage {
-  /** No API reaches this resource, and earlier releases can read it. */
-  private static final ConfigResource OWNER =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "store");
-
   private StoredImage() {}
 
   /** The cluster as its store knows it. */
   public static Owner owner(ClusterImage image) {
-    return Owner.parse(image.config(OWNER).getOrDefault("owner", "")).orElse(Owner.FIRST);
+    return Owner.parse(image.config(TieredTopics.STORE).getOrDefault("owner", ""))
+        .orElse(Owner.FIRST);
   }
 
-  /** The event that gives a new or restored cluster its {@link #owner}. */
+  /** The object that the cluster's store must have. A restore has put one, too: its owner. */
+  public static Optional<String> seal(ClusterImage image) {
+    return TieredTopics.seal(image)
+        .or(() -> Optional.of(owner(image)).filter(own -> own.number() > 0).map(Owner::name));
+  }
+
+  /** The event that gives a new or restored cluster its {@link #owner}, and drops its seal. */
   public static MetadataEvent ownedBy(Owner owner) {
-    return new ConfigsReplaced(OWNER, Map.of("owner", owner.name()));
+    return new ConfigsReplaced(TieredTopics.STORE, Map.of("owner", owner.name()));
   }
 
   /**

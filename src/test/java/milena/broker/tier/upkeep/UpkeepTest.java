@@ -30,6 +30,7 @@ import milena.metadata.DelegationToken;
 import milena.metadata.MetadataEvent;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent;
+import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.TopicEvent.TopicDeleted;
 import milena.metadata.decision.FeatureLevels;
@@ -188,7 +189,7 @@ public class UpkeepTest extends JUnitSuite {
 
   @Test
   public void anOlderClusterStopsWhenItSeesTheRestoredOne() throws IOException {
-    ObjectStore owned = new OwnedObjects(store, () -> image, () -> nowMs, CHECK_MS);
+    ObjectStore owned = owned(store, () -> image);
     String key = cluster.of(ORDERS) + SEGMENT;
     owned.put(key, NOTHING);
     assertEquals(Optional.of(Owner.FIRST), Owner.among(store.list(cluster.metadata())));
@@ -208,10 +209,56 @@ public class UpkeepTest extends JUnitSuite {
   public void aNewClusterWithTheOldIdKeepsOut() throws IOException {
     cluster.note(new Owner(0, 7).name());
     apply(StoredImage.ownedBy(new Owner(0, 8)), new TopicDeleted(ORDERS.topicId()));
-    store = new OwnedObjects(store, () -> image, () -> nowMs, CHECK_MS);
+    store = owned(store, () -> image);
     String reason = Assert.assertThrows(StoreException.class, this::round).getMessage();
     assertTrue(reason, reason.contains("another cluster with the same id"));
     assertEquals(List.of("owner-0-7"), cluster.objects().list(cluster.metadata()));
+  }
+
+  @Test
+  public void ofTwoStoresOnlyTheFirstInUseCountsUntilItsObjectsAreCopied() throws IOException {
+    ObjectStore other = new FolderObjects(folder.newFolder().toPath());
+    String key = cluster.of(ORDERS) + SEGMENT;
+    ClusterImage unsealed = image;
+    owned(store, () -> image).put(key, NOTHING);
+    for (ClusterImage known : List.of(unsealed, image)) {
+      ObjectStore wrong = owned(other, () -> known);
+      Assert.assertThrows(StoreException.class, () -> wrong.put(key, NOTHING));
+      Assert.assertThrows(StoreException.class, () -> wrong.list(cluster.of(ORDERS)));
+    }
+    for (String name : store.list(cluster.metadata())) {
+      other.put(cluster.metadata() + name, NOTHING);
+    }
+    owned(other, () -> image).put(key, NOTHING);
+  }
+
+  @Test
+  public void aClusterMayChangeItsStoreBeforeItsFirstTieredTopic() throws IOException {
+    apply(tiering(false));
+    owned(store, () -> image).put("shop/a", NOTHING);
+    owned(new FolderObjects(folder.newFolder().toPath()), () -> image).put("shop/a", NOTHING);
+  }
+
+  @Test
+  public void aFullStoreIsStillSwept() throws IOException {
+    apply(new TopicDeleted(ORDERS.topicId()));
+    round();
+    nowMs += DAY_MS;
+    apply(tiering(false));
+    // A folder that has the next copy's name makes its put fail.
+    int bytes = StoredImage.encode(image).length;
+    cluster.note(new WholeCopy(0, 0, image.lastSequence(), nowMs, bytes).name() + "/a");
+    Assert.assertThrows(StoreException.class, this::round);
+    assertEquals(List.of(), store.list(cluster.of(ORDERS)));
+  }
+
+  private ObjectStore owned(ObjectStore objects, Supplier<ClusterImage> known) {
+    OwnedObjects.Sealing controller =
+        seal -> {
+          image = image.applyAll(TieredTopics.sealedWith(image, seal));
+          return TieredTopics.seal(image).orElseThrow();
+        };
+    return new OwnedObjects(objects, known, controller, () -> nowMs, CHECK_MS);
   }
 
   @Test
