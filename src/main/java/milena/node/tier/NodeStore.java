@@ -48,16 +48,12 @@ public final class NodeStore implements AutoCloseable {
   /** The last try to confirm the store; only for the caller of {@link #look}. */
   private Thread probe;
 
-  private NodeStore(
-      Optional<ObjectStore> objects, SegmentStore plain, TierConfig config, Problems problems) {
+  private NodeStore(Optional<ObjectStore> objects, SegmentStore plain, Problems problems) {
     this.objects = objects;
     this.isConfirmed = objects.isEmpty();
     this.health =
         new StoreHealth(
-            plain.toString(),
-            problems,
-            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
-            config.tickMs());
+            plain.toString(), problems, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     this.segments = new WatchedSegments(plain, counters, health);
   }
 
@@ -80,8 +76,7 @@ public final class NodeStore implements AutoCloseable {
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
             Math.min(OWNER_CHECK_MS, config.chores().intervalMs()));
     Supplier<String> clusterId = () -> image.get().clusterId().orElseThrow();
-    return new NodeStore(
-        Optional.of(objects), new BucketSegments(objects, clusterId), config, problems);
+    return new NodeStore(Optional.of(objects), new BucketSegments(objects, clusterId), problems);
   }
 
   private static String offer(String seal, Supplier<ControllerClient> controller)

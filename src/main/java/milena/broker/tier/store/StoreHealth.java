@@ -26,8 +26,11 @@ public final class StoreHealth implements Metrics.Source {
   /** The problem outlasts its last failure by this. */
   static final long QUIET_MS = 2_000;
 
-  /** Other words of a standing problem are logged no more often. */
-  static final long RETELL_MS = 60_000;
+  /** A standing problem changes its words, which are logged, no more often. */
+  static final long RETELL_MS = 15_000;
+
+  /** Work that hasn't failed again for so long is no longer tried. Leaders pause for less. */
+  private static final long FORGET_MS = 120_000;
 
   /** Failures of further work aren't noted until some of these have ended. */
   private static final int FAILURES_MAX = 1_000;
@@ -62,7 +65,6 @@ public final class StoreHealth implements Metrics.Source {
   private final String store;
   private final Problems problems;
   private final LongSupplier clockMs;
-  private final long forgetMs;
   private final Set<Call> running = ConcurrentHashMap.newKeySet();
   private final Map<Task, Failure> failures = new LinkedHashMap<>();
   private boolean isReported;
@@ -72,13 +74,11 @@ public final class StoreHealth implements Metrics.Source {
 
   /**
    * @param clockMs never goes back
-   * @param tickMs the pause after which replicas repeat their work
    */
-  public StoreHealth(String store, Problems problems, LongSupplier clockMs, long tickMs) {
+  public StoreHealth(String store, Problems problems, LongSupplier clockMs) {
     this.store = store;
     this.problems = problems;
     this.clockMs = clockMs;
-    this.forgetMs = 2 * (Math.min(tickMs, Integer.MAX_VALUE) + OVERDUE_MS);
   }
 
   /** One call to the store, for the thread that makes it. */
@@ -149,7 +149,7 @@ public final class StoreHealth implements Metrics.Source {
   /** Brings the node's problems up to date. Call it every second or so. */
   public synchronized void look() {
     long nowMs = clockMs.getAsLong();
-    failures.values().removeIf(failure -> nowMs - failure.atMs() > forgetMs);
+    failures.values().removeIf(failure -> nowMs - failure.atMs() > FORGET_MS);
     Map<Task, String> troubled = new LinkedHashMap<>();
     failures.forEach(
         (task, failure) -> {

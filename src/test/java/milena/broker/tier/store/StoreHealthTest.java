@@ -22,7 +22,7 @@ public class StoreHealthTest extends JUnitSuite {
   private final Problems problems = new Problems(7);
   private final LogLines log = new LogLines(Problems.class);
   private long nowMs;
-  private final StoreHealth health = new StoreHealth("s3://b", problems, () -> nowMs, TICK_MS);
+  private final StoreHealth health = new StoreHealth("s3://b", problems, () -> nowMs);
 
   @After
   public void close() {
@@ -106,8 +106,8 @@ public class StoreHealthTest extends JUnitSuite {
   }
 
   @Test
-  public void changingReasonsAreLoggedOnceAMinute() {
-    for (int second = 0; second < 100; second++) {
+  public void changingReasonsAreLoggedRarely() {
+    for (int second = 0; second < 30; second++) {
       fails(Work.DELETE, 1, new StoreException("reason " + second));
       after(1_000);
     }
