@@ -28,6 +28,8 @@ public final class LogCleanup {
   private final ProducerStates producers;
   private final ProducerSnapshots snapshots;
   private final LogStatus status;
+  private final LeaderEpochCheckpoint epochs;
+  private final TierMark mark;
   private long cleanedUpTo;
 
   /** The compaction that is planned and not finished; null if there is none. */
@@ -42,6 +44,8 @@ public final class LogCleanup {
       ProducerStates producers,
       ProducerSnapshots snapshots,
       LogStatus status,
+      LeaderEpochCheckpoint epochs,
+      TierMark mark,
       long cleanedUpTo) {
     this.directory = directory;
     this.config = config;
@@ -51,6 +55,8 @@ public final class LogCleanup {
     this.producers = producers;
     this.snapshots = snapshots;
     this.status = status;
+    this.epochs = epochs;
+    this.mark = mark;
     this.cleanedUpTo = cleanedUpTo;
   }
 
@@ -64,13 +70,51 @@ public final class LogCleanup {
 
   /** Selects the segments to delete by time, by size and by log start offset. */
   public RetentionPlan planRetention(long nowMs, long highWatermark) throws IOException {
-    return RetentionPlan.of(
-        segments.all(),
-        config.get(),
-        status.startOffset(),
-        tail.writtenEnd(),
-        highWatermark,
-        nowMs);
+    return planRetention(nowMs, highWatermark, -1);
+  }
+
+  /** The same for a log whose records below {@code tieredEnd} are in the store. */
+  public RetentionPlan planRetention(long nowMs, long highWatermark, long tieredEnd)
+      throws IOException {
+    // A prepared deletion comes first. Else a log that grows fast would prepare for ever.
+    long prepared = mark.wantedLocalStart();
+    long end = prepared > segments.first().baseOffset() ? Math.min(prepared, tieredEnd) : tieredEnd;
+    var offsets =
+        new RetentionPlan.Offsets(status.startOffset(), tail.writtenEnd(), highWatermark, end);
+    return RetentionPlan.of(segments.all(), config.get(), offsets, nowMs);
+  }
+
+  private long endOf(RetentionPlan plan) {
+    List<Segment> all = segments.all();
+    int count = plan.segmentCount();
+    return count < all.size() ? all.get(count).baseOffset() : tail.writtenEnd();
+  }
+
+  /** Whether the plan's records stay in the log, since the store has them. */
+  private boolean leavesToStore(RetentionPlan plan) {
+    return config.get().tiering().enabled() && endOf(plan) > status.startOffset();
+  }
+
+  /**
+   * Prepares a plan that isn't empty. Segments that stay in the store may go only when their epochs
+   * and producers' states are safely on disk, since nothing could rebuild those.
+   *
+   * @return true if {@link #delete} may follow; else flush the log, and plan again
+   */
+  public boolean prepare(RetentionPlan plan, long nowMs) throws IOException {
+    status.ensureOpen();
+    long end = endOf(plan);
+    if (leavesToStore(plan) && mark.wantedLocalStart() != end) {
+      status.changes();
+      if (end > segments.active().baseOffset()) {
+        tail.roll(nowMs);
+      }
+      if (snapshots.newest(end) < end) {
+        snapshots.write(end, producers.idleSince(end));
+      }
+      mark.want(new TierMark.Version(status.startOffset(), end, epochs.current().truncatedTo(end)));
+    }
+    return !leavesToStore(plan) || mark.allows(end);
   }
 
   /**
@@ -83,6 +127,12 @@ public final class LogCleanup {
     if (plan.isEmpty()) {
       return new DeletedSegments(List.of());
     }
+    boolean keepsStart = leavesToStore(plan);
+    if (!keepsStart) {
+      mark.remove();
+    } else if (!mark.allows(endOf(plan))) {
+      throw new IllegalStateException("The deletion of tiered segments is not prepared");
+    }
     cancelCompaction();
     if (plan.segmentCount() >= segments.all().size()) {
       tail.roll(nowMs);
@@ -90,7 +140,7 @@ public final class LogCleanup {
     DeletedSegments gone = segments.takeOldest(plan.segmentCount());
     long firstOffset = segments.first().baseOffset();
     snapshots.deleteBelow(firstOffset);
-    status.deletedBelow(firstOffset);
+    status.deletedBelow(keepsStart ? mark.logStart() : firstOffset);
     return gone;
   }
 

@@ -13,6 +13,8 @@ public final class LogFlush {
   private final Path directory;
   private final List<Segment> segments;
   private final LeaderEpochs newEpochs;
+  private final TierMark mark;
+  private final TierMark.Version newMark;
   private final boolean newFiles;
   private final boolean isFirst;
   private final long endOffset;
@@ -29,6 +31,7 @@ public final class LogFlush {
       Path directory,
       List<Segment> segments,
       LeaderEpochs newEpochs,
+      TierMark mark,
       boolean newFiles,
       boolean isFirst,
       long endOffset,
@@ -36,6 +39,8 @@ public final class LogFlush {
     this.directory = directory;
     this.segments = segments;
     this.newEpochs = newEpochs;
+    this.mark = mark;
+    this.newMark = mark.unwritten();
     this.newFiles = newFiles;
     this.isFirst = isFirst;
     this.endOffset = endOffset;
@@ -76,6 +81,9 @@ public final class LogFlush {
       if (isFirst) {
         DurableFiles.forceFile(directory.resolve(LogFiles.PARTITION_METADATA));
         DurableFiles.forceDirectory(directory.toAbsolutePath().getParent());
+      }
+      if (newMark != null) {
+        mark.store(newMark);
       }
     } finally {
       segments.forEach(segment -> segment.file().close());

@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
  * all batches past the recovery point are verified, and the log is truncated at the first invalid
  * one. Indexes and leader epochs are rebuilt where they differ from the batches. Producer states
  * come from the newest valid snapshot and the batches after it.
+ *
+ * <p>A log starts at or after its first segment, unless it has a {@link TierMark}.
  */
 final class LogRecovery {
 
@@ -38,6 +40,7 @@ final class LogRecovery {
   final List<Segment> segments = new ArrayList<>();
   final ProducerStates producers = new ProducerStates();
   ProducerSnapshots snapshots;
+  TierMark mark;
   LeaderEpochs epochs;
   LeaderEpochs epochsOnDisk;
   long logStartOffset;
@@ -63,15 +66,16 @@ final class LogRecovery {
         files.has(LogFiles.LEADER_EPOCHS)
             ? LeaderEpochs.read(directory.resolve(LogFiles.LEADER_EPOCHS))
             : null;
-    epochs = found == null ? LeaderEpochs.EMPTY : found;
-    epochsOnDisk = epochs;
+    mark = files.has(LogFiles.TIER_MARK) ? TierMark.read(directory) : TierMark.none(directory);
+    epochsOnDisk = found == null ? LeaderEpochs.EMPTY : found;
+    long savedStart = Math.max(options.logStartOffset(), mark.logStart());
     if (files.segments().isEmpty()) {
-      startAt(Math.max(options.logStartOffset(), endIfClean()));
-      if (logEndOffset > options.logStartOffset()) {
-        reportDamage(options.logStartOffset(), logEndOffset, "the segments are missing");
-      }
+      recoverWithoutSegments(savedStart);
       return;
     }
+    long firstBase = files.segments().first();
+    epochs = found == null ? mark.epochs().truncatedTo(firstBase) : found;
+    changed = !epochs.equals(epochsOnDisk);
     for (long base : files.segments()) {
       segments.add(
           new Segment(
@@ -86,24 +90,43 @@ final class LogRecovery {
     }
     int firstInDoubt = recoverSegments();
     checkSealed(firstInDoubt, files);
-    if (logEndOffset < options.logStartOffset()) {
+    if (logEndOffset < savedStart) {
       LOG.warn(
           "{}: the log ends at {}, below its start offset {}; starting an empty log there",
           directory,
           logEndOffset,
-          options.logStartOffset());
+          savedStart);
       deleteFrom(0);
-      startAt(options.logStartOffset());
+      mark.remove();
+      startAt(savedStart);
       return;
     }
     if (!options.cleanShutdown()) {
       segments.get(segments.size() - 1).markCut();
     }
-    logStartOffset = Math.max(options.logStartOffset(), segments.get(0).baseOffset());
+    logStartOffset = mark.exists() ? savedStart : Math.max(savedStart, firstBase);
     epochs = epochs.truncatedTo(logEndOffset).startingAt(logStartOffset);
     recoveryPoint =
         options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
+    if (mark.exists()) {
+      // The snapshot there was forced, and knows the transactions that began in the store.
+      recoveryPoint = Math.max(recoveryPoint, firstBase);
+    }
     recoverProducers(firstInDoubt);
+  }
+
+  private void recoverWithoutSegments(long savedStart) throws IOException {
+    long end = Math.max(savedStart, endIfClean());
+    if (end == savedStart) {
+      mark.remove();
+    } else {
+      reportDamage(savedStart, end, "the segments are missing");
+    }
+    startAt(end);
+    if (mark.exists()) { // a higher log start would delete what the store has
+      logStartOffset = savedStart;
+      epochs = mark.epochs();
+    }
   }
 
   private void startAt(long offset) throws IOException {

@@ -125,11 +125,15 @@ final class LogSegments {
     return resume.endOffset();
   }
 
-  /** Deletes all segments and starts an empty one at the offset. */
-  void restart(long offset) throws IOException {
+  /** Deletes all segments. Only {@link #restart} may follow. */
+  void eraseAll() throws IOException {
     while (!segments.isEmpty()) {
       segments.remove(segments.size() - 1).erase();
     }
+  }
+
+  /** Starts an empty segment at the offset, in the place of all earlier ones. */
+  void restart(long offset) throws IOException {
     begin(offset);
     DurableFiles.forceDirectory(directory);
   }

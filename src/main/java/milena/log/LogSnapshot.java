@@ -1,6 +1,7 @@
 package milena.log;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -11,12 +12,14 @@ import milena.common.OffsetAndEpoch;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.LogView.ProducerStateView;
 import milena.log.LogView.TimestampAndOffset;
+import milena.log.producer.ProducerSnapshots;
 import milena.log.producer.ProducerState;
 import milena.log.producer.ProducerStates;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogCipher;
+import milena.log.segment.OffsetMovedException;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.log.segment.Segment;
 import milena.log.segment.SegmentFile;
@@ -24,6 +27,8 @@ import milena.log.segment.SegmentIndexes;
 import milena.log.segment.TransactionIndex;
 import milena.record.RecordBatch;
 import milena.record.VerificationGuard;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The view that a log's writer has published.
@@ -40,6 +45,7 @@ record LogSnapshot(
     int activeSize,
     SegmentIndexes.Largest activeLargest,
     long logStartOffset,
+    long localStartOffset,
     long logEndOffset,
     long sealedBytes,
     LeaderEpochs epochs,
@@ -48,6 +54,7 @@ record LogSnapshot(
     LogCipher cipher,
     int decompressedMaxBytes)
     implements LogView {
+  private static final Logger LOG = LoggerFactory.getLogger(LogSnapshot.class);
 
   @Override
   public long sizeInBytes() {
@@ -60,15 +67,23 @@ record LogSnapshot(
   }
 
   @Override
-  public long localStartOffset() {
-    return segments.length == 0 ? 0 : Math.max(logStartOffset, segments[0].baseOffset());
-  }
-
-  @Override
   public List<ClosedSegment> closedSegments() {
     return IntStream.range(0, segments.length - 1)
         .mapToObj(i -> new ClosedSegment(this, segments[i], endOffsetOf(i)))
         .toList();
+  }
+
+  @Override
+  public TieredHistory historyUpTo(long offset) throws IOException {
+    Segment first = segments[indexOf(offset)];
+    long start = Math.max(logStartOffset, first.baseOffset());
+    Path directory = first.file().path().getParent();
+    List<ProducerState> states = ProducerSnapshots.read(directory, start);
+    if (states == null) {
+      LOG.warn("{}: no valid producer snapshot at {}; using the present states", directory, start);
+      states = producers.idleSince(start);
+    }
+    return new TieredHistory(logStartOffset, start, epochs, states);
   }
 
   @Override
@@ -82,6 +97,9 @@ record LogSnapshot(
               + logStartOffset
               + " to "
               + logEndOffset);
+    }
+    if (fromOffset < localStartOffset) {
+      throw new OffsetMovedException(fromOffset, localStartOffset);
     }
     long end = Math.min(upToOffset, logEndOffset);
     // Compaction may have left a segment without batches at or past the offset.

@@ -44,16 +44,16 @@ final class LogStatus {
     changed = true;
   }
 
-  /** Records below the offset were deleted from the segments. */
+  /** Records below the offset were deleted for good. */
   void deletedBelow(long offset) {
     raiseStart(offset);
     epochs.note(epochs.current().startingAt(offset));
   }
 
-  /** The log is empty and starts at this offset, possibly below its old start. */
+  /** The log has no records and starts at this offset, possibly below its old start. */
   void restartedAt(long offset) {
     startOffset = offset;
-    endsAt(offset);
+    damagedFrom = -1;
   }
 
   /** The log was truncated at this offset, with any damage past it. */

@@ -18,6 +18,7 @@ record LogTruncation(
     ProducerSnapshots snapshots,
     RecoveryPoint recoveryPoint,
     LogStatus status,
+    TierMark mark,
     LogCleanup cleanup) {
 
   /** Truncates to the offset; false if the log already ends there or before. */
@@ -28,17 +29,23 @@ record LogTruncation(
       return false;
     }
     if (offset < segments.first().baseOffset()) {
-      restartAt(offset);
+      // A tiered log doesn't know its producers there. It keeps its start, and its leader says
+      // where to go on.
+      restartAt(mark.exists() ? Math.min(offset, status.startOffset()) : offset);
       return true;
     }
     status.changes();
     cleanup.cancelCompaction();
+    mark.cancel();
     snapshots.deleteAbove(offset);
     long end =
         segments.cutAt(
             offset, epochs.current(), indexIntervalBytes, offset < recoveryPoint.offset());
     recoveryPoint.truncatedTo(end);
     status.endsAt(end);
+    if (end < mark.logStart()) {
+      mark.remove(); // it would hide the next records
+    }
     endAt(end);
     snapshots.deleteAbove(end);
     ProducerReplay.bringUpToDate(producers, snapshots, segments.all(), end, end);
@@ -47,16 +54,44 @@ record LogTruncation(
 
   /** Deletes all records; the next one gets the offset. */
   void restartAt(long offset) throws IOException {
+    eraseAll();
+    mark.remove();
+    epochs.note(LeaderEpochs.EMPTY);
+    beginAt(offset, offset);
+  }
+
+  /**
+   * Deletes all records, and goes on behind the history. The new segment comes last: without one,
+   * recovery finds an empty log without a history.
+   */
+  void restartBehind(TieredHistory history) throws IOException {
+    eraseAll();
+    long start = history.localStart();
+    snapshots.write(start, history.producers());
+    producers.restore(history.producers());
+    epochs.note(history.epochs());
+    epochs.write();
+    TierMark.Version version = new TierMark.Version(history.logStart(), start, history.epochs());
+    mark.want(version);
+    mark.store(version);
+    beginAt(history.logStart(), start);
+  }
+
+  private void eraseAll() throws IOException {
     status.changes();
     cleanup.cancelCompaction();
+    mark.cancel();
     tail.drop();
     snapshots.deleteAbove(-1);
-    segments.restart(offset);
+    segments.eraseAll();
     producers.clear();
-    epochs.note(LeaderEpochs.EMPTY);
-    recoveryPoint.restartedAt(offset);
-    status.restartedAt(offset);
-    endAt(offset);
+  }
+
+  private void beginAt(long logStart, long localStart) throws IOException {
+    segments.restart(localStart);
+    recoveryPoint.restartedAt(localStart);
+    status.restartedAt(logStart);
+    endAt(localStart);
   }
 
   private void endAt(long offset) throws IOException {

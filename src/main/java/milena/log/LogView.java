@@ -34,12 +34,19 @@ public interface LogView {
   LeaderEpochs epochs();
 
   /**
+   * What another log needs to begin behind the store: at the last segment that starts at or below
+   * {@code offset}, or else at the local start. Reads a file.
+   */
+  TieredHistory historyUpTo(long offset) throws IOException;
+
+  /**
    * Returns whole batches from one segment, starting with the one that contains {@code fromOffset}:
    * as many as fit {@code maxBytes} and end at or before {@code upToOffset}. With {@code
    * atLeastOneBatch}, the first batch may be larger.
    *
    * @return an empty slice when there is nothing between the two offsets
    * @throws OffsetOutOfLogException when {@code fromOffset} is below the log start or past the end
+   * @throws milena.log.segment.OffsetMovedException when it is only below the local start
    */
   LogSlice read(long fromOffset, long upToOffset, int maxBytes, boolean atLeastOneBatch)
       throws IOException;
@@ -56,7 +63,8 @@ public interface LogView {
   List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) throws IOException;
 
   /**
-   * The first record by offset with at least this timestamp (KIP-79).
+   * The first record by offset with at least this timestamp (KIP-79). Like the next two methods, it
+   * searches only this disk.
    *
    * @throws milena.record.OversizedRecordException if the search meets such a record
    */

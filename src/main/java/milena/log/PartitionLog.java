@@ -62,6 +62,7 @@ public final class PartitionLog implements Closeable {
           0,
           0,
           0,
+          0,
           LeaderEpochs.EMPTY,
           new ProducerStates(),
           new RecentWrites(),
@@ -78,6 +79,7 @@ public final class PartitionLog implements Closeable {
   private final LogTail tail;
   private final RecoveryPoint recoveryPoint;
   private final LogStatus status;
+  private final TierMark mark;
   private final LogCleanup cleanup;
   private final LogTruncation truncation;
   private LogConfig config;
@@ -102,6 +104,7 @@ public final class PartitionLog implements Closeable {
             directory, recovered.epochs, recovered.epochsOnDisk, options.cleanShutdown());
     this.producers = recovered.producers;
     this.snapshots = recovered.snapshots;
+    this.mark = recovered.mark;
     this.status =
         new LogStatus(
             name,
@@ -112,7 +115,7 @@ public final class PartitionLog implements Closeable {
     this.tail =
         new LogTail(name, segments, epochs, producers, snapshots, recovered.logEndOffset, nowMs);
     this.recoveryPoint =
-        new RecoveryPoint(directory, segments, epochs, recovered.recoveryPoint, nowMs);
+        new RecoveryPoint(directory, segments, epochs, mark, recovered.recoveryPoint, nowMs);
     this.cleanup =
         new LogCleanup(
             directory,
@@ -123,10 +126,12 @@ public final class PartitionLog implements Closeable {
             producers,
             snapshots,
             status,
+            epochs,
+            mark,
             Math.min(options.cleanedUpTo(), recovered.logEndOffset));
     this.truncation =
         new LogTruncation(
-            segments, tail, epochs, producers, snapshots, recoveryPoint, status, cleanup);
+            segments, tail, epochs, producers, snapshots, recoveryPoint, status, mark, cleanup);
   }
 
   /** Opens the log in the directory, which is created if missing. Recovers the log if necessary. */
@@ -202,6 +207,7 @@ public final class PartitionLog implements Closeable {
         active.size(),
         active.indexes().largestSoFar(),
         status.startOffset(),
+        localStartOffset(),
         tail.writtenEnd(),
         segments.sealedBytes(),
         epochs.current(),
@@ -213,6 +219,13 @@ public final class PartitionLog implements Closeable {
 
   public long logStartOffset() {
     return status.startOffset();
+  }
+
+  /** Offset of the first record on this disk: above the log start only in a tiered log. */
+  public long localStartOffset() {
+    long start = status.startOffset();
+    // Without the mark, offsets before the first segment are a gap that compaction has left.
+    return mark.exists() ? Math.max(start, segments.first().baseOffset()) : start;
   }
 
   /** Offset of the next append, after all staged batches. */
@@ -393,7 +406,7 @@ public final class PartitionLog implements Closeable {
 
   /**
    * Truncates the log to {@code offset}, with the epochs that begin there; false if the log already
-   * ends there or before.
+   * ends there or before. Below its first segment, a tiered log becomes empty at its log start.
    */
   public boolean truncateTo(long offset) throws IOException {
     status.ensureOpen();
@@ -404,6 +417,19 @@ public final class PartitionLog implements Closeable {
   public void truncateFullyAndStartAt(long offset) throws IOException {
     status.ensureOpen();
     truncation.restartAt(offset);
+  }
+
+  /** Deletes all records; the next one follows those of the history, which the store has. */
+  public void restartBehind(TieredHistory history) throws IOException {
+    status.ensureOpen();
+    truncation.restartBehind(history);
+  }
+
+  /** Gives up the records that only the store has: the log start becomes the local start. */
+  public void leaveTier() throws IOException {
+    status.ensureOpen();
+    raiseLogStart(localStartOffset());
+    mark.remove();
   }
 
   /**
@@ -449,6 +475,7 @@ public final class PartitionLog implements Closeable {
     if (!status.isClosed()) {
       status.closes();
       cleanup.cancelCompaction();
+      mark.cancel();
       tail.drop();
       segments.release();
     }

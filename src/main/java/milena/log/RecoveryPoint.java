@@ -21,6 +21,7 @@ final class RecoveryPoint {
   private final Path directory;
   private final LogSegments segments;
   private final LeaderEpochCheckpoint epochs;
+  private final TierMark mark;
   private long offset;
   private long lastFlushMs;
   private int truncations;
@@ -29,11 +30,13 @@ final class RecoveryPoint {
       Path directory,
       LogSegments segments,
       LeaderEpochCheckpoint epochs,
+      TierMark mark,
       long offset,
       long openedMs) {
     this.directory = directory;
     this.segments = segments;
     this.epochs = epochs;
+    this.mark = mark;
     this.offset = offset;
     this.lastFlushMs = openedMs;
   }
@@ -55,7 +58,7 @@ final class RecoveryPoint {
             || segments.active().isCutUnforced() && segments.active().size() >= LARGE_BYTES);
   }
 
-  /** Starts a flush of all written batches, up to {@code endOffset}. */
+  /** Starts a flush of all written batches, up to {@code endOffset}, and of the tier's mark. */
   LogFlush startFlush(long endOffset) throws IOException {
     Segment active = segments.active();
     active.indexes().save();
@@ -68,6 +71,7 @@ final class RecoveryPoint {
         directory,
         segments.retainUnforced(offset),
         epochs.unforced(),
+        mark,
         newFiles,
         endOffset > 0 && offset <= segments.first().baseOffset(),
         endOffset,

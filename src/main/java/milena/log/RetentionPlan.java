@@ -3,7 +3,7 @@ package milena.log;
 import java.io.IOException;
 import java.util.List;
 import milena.common.config.LogConfig;
-import milena.log.segment.Segment;
+import milena.log.segment.SegmentFacts;
 
 /** The number of old segments to delete, and the reason. */
 public record RetentionPlan(int segmentCount, Reason reason) {
@@ -12,11 +12,18 @@ public record RetentionPlan(int segmentCount, Reason reason) {
     NONE,
     /** All of the segment lies below the log start offset. */
     LOG_START,
-    /** {@code retention.ms}: the segment's last record is too old. */
+    /** {@code retention.ms}, or the local limit: the segment's last record is too old. */
     TIME,
-    /** {@code retention.bytes}: the log is large enough without the segment. */
+    /** {@code retention.bytes}, or the local limit: the log is large enough without the segment. */
     SIZE
   }
+
+  /**
+   * Where a log stands.
+   *
+   * @param tieredEnd the store surely has the log's records below it; -1 if that is unknown
+   */
+  public record Offsets(long logStart, long logEnd, long highWatermark, long tieredEnd) {}
 
   static final RetentionPlan NOTHING = new RetentionPlan(0, Reason.NONE);
 
@@ -27,36 +34,36 @@ public record RetentionPlan(int segmentCount, Reason reason) {
   /**
    * Plans the deletion for these segments. Keeps everything at or past the high watermark, and the
    * last segment if it is empty.
+   *
+   * <p>A tiered log loses only what lies below the log start, or is in the store and past the local
+   * limits. Its leader applies the total limits, by raising the log start. While copies are
+   * disabled, those are the only ones.
    */
-  static RetentionPlan of(
-      List<Segment> segments,
-      LogConfig config,
-      long logStartOffset,
-      long logEndOffset,
-      long highWatermark,
-      long nowMs)
+  public static RetentionPlan of(
+      List<? extends SegmentFacts> segments, LogConfig config, Offsets offsets, long nowMs)
       throws IOException {
-    long excess = 0;
-    for (Segment segment : segments) {
+    LogConfig.Tiering tiering = config.tiering();
+    LogConfig.Retention limits = tiering.enabled() ? tiering.local() : config.retention();
+    long limitedEnd =
+        !tiering.enabled() ? Long.MAX_VALUE : tiering.copies() ? offsets.tieredEnd() : -1;
+    long excess = -limits.bytes();
+    for (SegmentFacts segment : segments) {
       excess += segment.size();
     }
-    excess -= config.retention().bytes();
-    // The leader of a tiered log raises the log start instead, when the store has the records.
-    boolean expires = config.retention().enabled() && !config.tiering().enabled();
-    boolean bySize = expires && config.retention().bytes() >= 0;
-    boolean byTime = expires && config.retention().ms() >= 0;
+    boolean bySize = limits.enabled() && limits.bytes() >= 0;
+    boolean byTime = limits.enabled() && limits.ms() >= 0;
     RetentionPlan plan = NOTHING;
     for (int i = 0; i < segments.size(); i++) {
-      Segment segment = segments.get(i);
+      SegmentFacts segment = segments.get(i);
       boolean last = i == segments.size() - 1;
-      long end = last ? logEndOffset : segments.get(i + 1).baseOffset();
-      if (end > highWatermark || last && segment.size() == 0) {
+      long end = last ? offsets.logEnd() : segments.get(i + 1).baseOffset();
+      if (end > offsets.highWatermark() || last && segment.size() == 0) {
         break;
       }
-      byTime = byTime && nowMs - segment.lastUsedMs() > config.retention().ms();
-      bySize = bySize && excess >= segment.size();
+      byTime = byTime && end <= limitedEnd && nowMs - segment.lastUsedMs() > limits.ms();
+      bySize = bySize && end <= limitedEnd && excess >= segment.size();
       excess -= segment.size();
-      boolean byStart = end <= logStartOffset && (!last || config.tiering().enabled());
+      boolean byStart = end <= offsets.logStart() && (!last || tiering.enabled());
       if (!byStart && !byTime && !bySize) {
         break;
       }

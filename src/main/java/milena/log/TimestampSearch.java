@@ -32,11 +32,11 @@ final class TimestampSearch {
 
   /** As {@link LogView#offsetForTimestamp}. */
   Optional<TimestampAndOffset> offsetForTimestamp(long timestampMs) throws IOException {
-    for (int i = log.indexOf(log.logStartOffset()); i < segments.length; i++) {
+    for (int i = log.indexOf(log.localStartOffset()); i < segments.length; i++) {
       if (largestOf(i).timestampMs() >= timestampMs) {
         long before = segments[i].indexes().offsetBefore(timestampMs);
         Optional<TimestampAndOffset> found =
-            search(i, Math.max(before + 1, log.logStartOffset()), timestampMs);
+            search(i, Math.max(before + 1, log.localStartOffset()), timestampMs);
         if (found.isPresent()) {
           return found;
         }
@@ -47,7 +47,7 @@ final class TimestampSearch {
 
   /** As {@link LogView#firstFrom}. */
   Optional<TimestampAndOffset> firstFrom(long offset) throws IOException {
-    long from = Math.max(offset, log.logStartOffset());
+    long from = Math.max(offset, log.localStartOffset());
     for (int i = log.indexOf(from); i < segments.length; i++) {
       Optional<TimestampAndOffset> found = search(i, from, ANY_TIME);
       if (found.isPresent()) {
@@ -59,7 +59,7 @@ final class TimestampSearch {
 
   /** As {@link LogView#offsetOfMaxTimestamp}. */
   Optional<TimestampAndOffset> offsetOfMaxTimestamp() throws IOException {
-    int first = log.indexOf(log.logStartOffset());
+    int first = log.indexOf(log.localStartOffset());
     SegmentIndexes.Largest largest = largestVisibleOf(first);
     int of = first;
     for (int i = first + 1; i < segments.length; i++) {
@@ -78,22 +78,22 @@ final class TimestampSearch {
   /** The first visible record with the timestamp, from the batch on that the index names. */
   private Optional<TimestampAndOffset> recordOf(int i, SegmentIndexes.Largest largest)
       throws IOException {
-    return search(i, largest.offset(), log.logStartOffset(), largest.timestampMs());
+    return search(i, largest.offset(), log.localStartOffset(), largest.timestampMs());
   }
 
   private SegmentIndexes.Largest largestOf(int i) throws IOException {
     return i == segments.length - 1 ? log.activeLargest() : segments[i].indexes().largest();
   }
 
-  /** As {@link #largestOf}, of the records at or past the log start. */
+  /** As {@link #largestOf}, of the records at or past the local start. */
   private SegmentIndexes.Largest largestVisibleOf(int i) throws IOException {
     SegmentIndexes.Largest largest = largestOf(i);
-    boolean allVisible = log.logStartOffset() <= segments[i].baseOffset();
+    boolean allVisible = log.localStartOffset() <= segments[i].baseOffset();
     return allVisible
             || largest.timestampMs() < 0
-            || largest.offset() >= log.logStartOffset() && recordOf(i, largest).isPresent()
+            || largest.offset() >= log.localStartOffset() && recordOf(i, largest).isPresent()
         ? largest
-        : largestSince(i, log.logStartOffset());
+        : largestSince(i, log.localStartOffset());
   }
 
   /** The largest timestamp of the segment's records at or past the offset. */

@@ -2,6 +2,7 @@ package milena.replication;
 
 import java.util.function.IntFunction;
 import milena.common.OffsetAndEpoch;
+import milena.log.TieredHistory;
 
 /**
  * A follower's state in one leader epoch: decides what to do with the leader's answers.
@@ -13,12 +14,16 @@ import milena.common.OffsetAndEpoch;
  * least one epoch, so this ends. Truncating to the high watermark would lose data: a follower's
  * lags behind its leader's, so records above it may be committed.
  *
+ * <p>In a tiered topic the leader also tells how far the store has its records. That says something
+ * about this log only while the two agree, and only in this epoch.
+ *
  * <p>Plain and single-threaded; the replica's actor owns it.
  */
 public final class FollowerState {
   private final int leader;
   private final int leaderEpoch;
   private long highWatermark;
+  private long tieredEnd = -1;
 
   /**
    * Begins a leader epoch.
@@ -37,9 +42,21 @@ public final class FollowerState {
    * @param diverging the largest epoch of the leader at or below the follower's, and its end
    *     offset; null when the leader's log has the follower's last record
    * @param outOfRange whether the follower's log end is outside the leader's log
+   * @param tieredEnd the store surely has the leader's records below it; -1 if that is unknown
+   * @param moved null unless only the store has the records at the follower's log end
    */
   public record Answer(
-      long highWatermark, long logStart, OffsetAndEpoch diverging, boolean outOfRange) {}
+      long highWatermark,
+      long logStart,
+      OffsetAndEpoch diverging,
+      boolean outOfRange,
+      long tieredEnd,
+      TieredHistory moved) {
+    /** The answer for a topic without tiering. */
+    public Answer(long highWatermark, long logStart, OffsetAndEpoch diverging, boolean outOfRange) {
+      this(highWatermark, logStart, diverging, outOfRange, -1, null);
+    }
+  }
 
   /** The follower's next step after an answer. */
   public sealed interface Step {}
@@ -55,6 +72,9 @@ public final class FollowerState {
   /** Delete all records and restart the log at the leader's log start. */
   public record StartAt(long offset) implements Step {}
 
+  /** Delete all records and restart the log behind those that the store has. */
+  public record StartBehind(TieredHistory history) implements Step {}
+
   /**
    * Decides what to do with the answer to a fetch from the log's end.
    *
@@ -62,10 +82,15 @@ public final class FollowerState {
    *     offset; epoch -1 when there is none
    */
   public Step onAnswer(Answer answer, long logEnd, IntFunction<OffsetAndEpoch> endOfEpoch) {
+    forgetTieredEnd();
+    if (answer.moved() != null) {
+      return new StartBehind(answer.moved());
+    }
     if (answer.outOfRange()) {
       return new StartAt(answer.logStart());
     }
     if (answer.diverging() == null) {
+      tieredEnd = answer.tieredEnd();
       return Take.RECORDS;
     }
     OffsetAndEpoch leaders = answer.diverging();
@@ -79,9 +104,19 @@ public final class FollowerState {
     return new TruncateTo(Math.min(common, logEnd));
   }
 
-  /** The log was restarted at the leader's log start. */
-  public void onStartedAt(long logStart) {
-    highWatermark = logStart;
+  /** The log was restarted at this offset, below which all is committed. */
+  public void onStartedAt(long localStart) {
+    highWatermark = localStart;
+  }
+
+  /** What the leader has told may no longer be true, as when the store is emptied. */
+  public void forgetTieredEnd() {
+    tieredEnd = -1;
+  }
+
+  /** The store surely has this log's records below this offset; -1 if that is unknown. */
+  public long tieredEnd() {
+    return Math.min(tieredEnd, highWatermark);
   }
 
   /** The log was truncated to this end. */

@@ -34,7 +34,7 @@ public class RecoveryPointTest extends JUnitSuite {
         new LogSegments(directory, new ArrayList<>(List.of(Segment.create(directory, 0, ""))));
     LeaderEpochCheckpoint epochs =
         new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, true);
-    point = new RecoveryPoint(directory, segments, epochs, 0, OPENED_MS);
+    point = new RecoveryPoint(directory, segments, epochs, TierMark.none(directory), 0, OPENED_MS);
   }
 
   @After

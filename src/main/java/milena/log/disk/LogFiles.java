@@ -37,6 +37,9 @@ public final class LogFiles {
   public static final String LEADER_EPOCHS = "leader-epoch-checkpoint";
   public static final String PARTITION_METADATA = "partition.metadata";
 
+  /** Says that the log begins in the store, below its first segment. */
+  public static final String TIER_MARK = "tier-mark";
+
   private static final int DIGITS = 20;
 
   private LogFiles() {}

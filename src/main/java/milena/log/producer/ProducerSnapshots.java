@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,6 +61,11 @@ public final class ProducerSnapshots {
   }
 
   public void write(long offset, Collection<ProducerState> states) throws IOException {
+    DurableFiles.replace(path(offset), format(states), false);
+    offsets.add(offset);
+  }
+
+  public static ByteBuffer format(Collection<ProducerState> states) {
     int most = 1 + (ProducerState.KEPT_BATCHES - 1) * BATCH_SIZE;
     ByteBuffer bytes = ByteBuffer.allocate(HEADER_SIZE + states.size() * (ENTRY_SIZE + most));
     bytes.putShort(VERSION).putInt(0).putInt(states.size());
@@ -76,9 +82,17 @@ public final class ProducerSnapshots {
           .putLong(state.txnStartOffset());
     }
     states.forEach(state -> putEarlierBatches(bytes, state.batches()));
-    bytes.flip().putInt(CRC_POSITION, checksum(bytes));
-    DurableFiles.replace(path(offset), bytes, false);
-    offsets.add(offset);
+    return bytes.flip().putInt(CRC_POSITION, checksum(bytes));
+  }
+
+  /** Reads the snapshot at exactly this offset; null if it is missing or invalid. Any thread. */
+  public static List<ProducerState> read(Path directory, long offset) throws IOException {
+    try {
+      Path file = LogFiles.path(directory, offset, LogFiles.PRODUCER_SNAPSHOT);
+      return parse(SparseIndex.readFile(file));
+    } catch (NoSuchFileException missing) {
+      return null;
+    }
   }
 
   /**

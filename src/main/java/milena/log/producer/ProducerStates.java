@@ -52,6 +52,14 @@ public final class ProducerStates {
     return Collections.unmodifiableCollection(producers.values());
   }
 
+  /**
+   * The producers without a batch from this offset on; any thread. They can stand in for a lost
+   * snapshot there, since the later batches tell of the others.
+   */
+  public List<ProducerState> idleSince(long offset) {
+    return producers.values().stream().filter(state -> state.lastOffset() < offset).toList();
+  }
+
   /** As {@code LogView.guard}. */
   public VerificationGuard guard(long producerId, short epoch, int sequence, boolean ownEpoch) {
     ProducerState known = producers.get(producerId);
@@ -183,7 +191,7 @@ public final class ProducerStates {
   }
 
   /** Loads the states of a snapshot. */
-  void restore(List<ProducerState> states) {
+  public void restore(List<ProducerState> states) {
     clear();
     for (ProducerState state : states) {
       producers.put(state.producerId(), state);

@@ -106,11 +106,7 @@ public record LeaderEpochs(List<Start> starts) {
   /** Reads the checkpoint; null if it is missing or invalid. */
   public static LeaderEpochs read(Path file) throws IOException {
     try {
-      LeaderEpochs read = EMPTY;
-      for (String[] fields : CheckpointLines.entries(Files.readAllLines(file))) {
-        read = read.with(Integer.parseInt(fields[0]), Long.parseLong(fields[1]));
-      }
-      return read;
+      return of(CheckpointLines.entries(Files.readAllLines(file)));
     } catch (NoSuchFileException
         | MalformedInputException
         | IllegalArgumentException
@@ -119,11 +115,25 @@ public record LeaderEpochs(List<Start> starts) {
     }
   }
 
-  public void write(Path file) throws IOException {
+  /** Parses a checkpoint's entries; an invalid one causes a runtime exception. */
+  public static LeaderEpochs of(List<String[]> entries) {
+    LeaderEpochs read = EMPTY;
+    for (String[] fields : entries) {
+      read = read.with(Integer.parseInt(fields[0]), Long.parseLong(fields[1]));
+    }
+    return read;
+  }
+
+  /** The entries of a checkpoint. */
+  public List<String> lines() {
     List<String> entries = new ArrayList<>();
     for (Start start : starts) {
       entries.add(start.epoch() + " " + start.offset());
     }
-    DurableFiles.replace(file, CheckpointLines.format(entries), false);
+    return entries;
+  }
+
+  public void write(Path file) throws IOException {
+    DurableFiles.replace(file, CheckpointLines.format(lines()), false);
   }
 }

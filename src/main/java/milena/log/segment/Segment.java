@@ -14,7 +14,7 @@ import milena.record.RecordBatch;
  * and writes to it, and {@link #seal}s it in the end. Any thread may look things up, within the
  * size in its view.
  */
-public final class Segment {
+public final class Segment implements SegmentFacts {
   private static final ByteBuffer[] NONE = new ByteBuffer[0];
 
   /** Room for more staged batches than this is given up after a write. */
@@ -90,6 +90,7 @@ public final class Segment {
     return LogFiles.path(directory, baseOffset, ending + suffix);
   }
 
+  @Override
   public long baseOffset() {
     return baseOffset;
   }
@@ -106,6 +107,7 @@ public final class Segment {
     return aborted;
   }
 
+  @Override
   public int size() {
     return size;
   }
@@ -293,7 +295,7 @@ public final class Segment {
     return Files.exists(unforcedMark());
   }
 
-  /** The segment's age for retention: its largest timestamp, or its file's time. */
+  @Override
   public long lastUsedMs() throws IOException {
     long byRecords = indexes.largest().timestampMs();
     return byRecords >= 0 ? byRecords : Files.getLastModifiedTime(file.path()).toMillis();

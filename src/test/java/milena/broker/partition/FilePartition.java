@@ -22,6 +22,7 @@ import milena.common.TopicIdPartition;
 import milena.log.ClosedSegment;
 import milena.log.LogSlice;
 import milena.log.LogView;
+import milena.log.TieredHistory;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.metrics.ReplicaCounter;
@@ -295,6 +296,11 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
     @Override
     public List<ClosedSegment> closedSegments() {
       return List.of();
+    }
+
+    @Override
+    public TieredHistory historyUpTo(long offset) {
+      throw new UnsupportedOperationException();
     }
 
     @Override

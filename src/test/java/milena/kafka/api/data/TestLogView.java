@@ -6,6 +6,7 @@ import milena.common.OffsetAndEpoch;
 import milena.log.ClosedSegment;
 import milena.log.LogSlice;
 import milena.log.LogView;
+import milena.log.TieredHistory;
 import milena.log.segment.LeaderEpochs;
 import milena.record.VerificationGuard;
 
@@ -24,6 +25,11 @@ public record TestLogView(long logEndOffset, long sizeInBytes) implements LogVie
   @Override
   public List<ClosedSegment> closedSegments() {
     return List.of();
+  }
+
+  @Override
+  public TieredHistory historyUpTo(long offset) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

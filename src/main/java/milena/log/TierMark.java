@@ -1,0 +1,134 @@
+package milena.log;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import milena.log.disk.CheckpointLines;
+import milena.log.disk.DurableFiles;
+import milena.log.disk.LogFiles;
+import milena.log.segment.LeaderEpochs;
+
+/**
+ * The file which says that a log begins below its first segment, in the store. Without it, recovery
+ * starts a log at its first segment, so that a stale checkpoint is never taken for a gap.
+ *
+ * <p>It holds what the segments can no longer tell: a log start from which on the store had all
+ * records, and the leader epochs from there. It is a checkpoint whose first entry is that log
+ * start; each other entry is an epoch and its first offset.
+ *
+ * <p>Owned by the log's writer. A flush writes the file on another thread, so that no writer waits
+ * for the disk; a lock keeps it from bringing back a file that the writer has removed.
+ */
+public final class TierMark {
+  /**
+   * A version of the file.
+   *
+   * @param localStart the segments below it may go once it is written; -1 for none
+   */
+  record Version(long logStart, long localStart, LeaderEpochs epochs) {}
+
+  private final Path directory;
+
+  /** What the next flush writes; null for nothing. */
+  private volatile Version wanted;
+
+  /** What the file holds; null if there is none. */
+  private volatile Version written;
+
+  private TierMark(Path directory, Version written) {
+    this.directory = directory;
+    this.written = written;
+  }
+
+  static TierMark none(Path directory) {
+    return new TierMark(directory, null);
+  }
+
+  /** Reads the file. A damaged one still counts: a log start that is too low deletes nothing. */
+  static TierMark read(Path directory) throws IOException {
+    byte[] bytes = Files.readAllBytes(directory.resolve(LogFiles.TIER_MARK));
+    try {
+      List<String[]> entries =
+          CheckpointLines.entries(new String(bytes, StandardCharsets.UTF_8).lines().toList());
+      long logStart = Math.max(0, Long.parseLong(entries.get(0)[0]));
+      LeaderEpochs epochs = LeaderEpochs.of(entries.subList(1, entries.size()));
+      return new TierMark(directory, new Version(logStart, -1, epochs));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
+      return new TierMark(directory, new Version(0, -1, LeaderEpochs.EMPTY));
+    }
+  }
+
+  /** Marks the folder of a closed log, for good. */
+  public static void write(Path directory, long logStart, LeaderEpochs epochs) throws IOException {
+    List<String> entries = new ArrayList<>(List.of(Long.toString(logStart)));
+    entries.addAll(epochs.startingAt(logStart).lines());
+    Path file = directory.resolve(LogFiles.TIER_MARK);
+    DurableFiles.replace(file, CheckpointLines.format(entries), true);
+  }
+
+  boolean exists() {
+    return written != null;
+  }
+
+  /** 0 without a file. */
+  long logStart() {
+    Version now = written;
+    return now == null ? 0 : now.logStart();
+  }
+
+  LeaderEpochs epochs() {
+    Version now = written;
+    return now == null ? LeaderEpochs.EMPTY : now.epochs();
+  }
+
+  /** Has the next flush write this version. */
+  void want(Version version) {
+    wanted = version;
+  }
+
+  /** The local start that was last wanted; -1 for none. */
+  long wantedLocalStart() {
+    return wanted == null ? -1 : wanted.localStart();
+  }
+
+  /** Whether the segments below this offset may go. */
+  boolean allows(long localStart) {
+    return wantedLocalStart() == localStart && wanted == written;
+  }
+
+  /** What a flush that starts now passes to {@link #store}; null for nothing. */
+  Version unwritten() {
+    return wanted == written ? null : wanted;
+  }
+
+  /**
+   * Forces the producer snapshot at the local start and writes the file, unless the version is no
+   * longer wanted. Any thread.
+   */
+  synchronized void store(Version version) throws IOException {
+    if (version == wanted) {
+      DurableFiles.forceFile(
+          LogFiles.path(directory, version.localStart(), LogFiles.PRODUCER_SNAPSHOT));
+      write(directory, version.logStart(), version.epochs());
+      written = version;
+    }
+  }
+
+  /** The log is truncated or closed: no running flush may write, and no segment may go yet. */
+  synchronized void cancel() {
+    wanted = null;
+  }
+
+  /** Removes the file for good, if there is one. */
+  void remove() throws IOException {
+    cancel();
+    if (written != null) {
+      Files.deleteIfExists(directory.resolve(LogFiles.TIER_MARK));
+      DurableFiles.forceDirectory(directory);
+      written = null;
+    }
+  }
+}
