@@ -82,8 +82,8 @@ record LogTruncation(
     cleanup.cancelCompaction();
     mark.cancel();
     tail.drop();
-    snapshots.deleteAbove(-1);
     segments.eraseAll();
+    snapshots.deleteAbove(-1); // after the segments: they can't tell of the producers in the store
     producers.clear();
   }
 

@@ -425,11 +425,15 @@ public final class PartitionLog implements Closeable {
     truncation.restartBehind(history);
   }
 
-  /** Gives up the records that only the store has: the log start becomes the local start. */
-  public void leaveTier() throws IOException {
+  /**
+   * Gives up the records that only the store has: the log start becomes the local start. False if
+   * there are none.
+   */
+  public boolean leaveTier() throws IOException {
     status.ensureOpen();
-    raiseLogStart(localStartOffset());
+    boolean rose = raiseLogStart(localStartOffset());
     mark.remove();
+    return rose;
   }
 
   /**

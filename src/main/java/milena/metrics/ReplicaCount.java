@@ -11,6 +11,14 @@ public enum ReplicaCount {
       "FailedProduceRequestsPerSec", "Appends to single partitions that were refused.", true),
   FETCHED("TotalFetchRequestsPerSec", "Reads of single partitions.", true),
   FETCH_FAILED("FailedFetchRequestsPerSec", "Reads of single partitions that failed.", true),
+  BEHIND_TIER(
+      "BuildRemoteLogAuxStateRequestsPerSec",
+      "Times that followers were to skip tiered records.",
+      true),
+  BEHIND_TIER_FAILED(
+      "BuildRemoteLogAuxStateErrorsPerSec",
+      "Times that followers failed to skip tiered records.",
+      true),
   REPLICATION_BYTES_IN("ReplicationBytesInPerSec", "Bytes fetched from leaders.", false),
   REPLICATION_BYTES_OUT("ReplicationBytesOutPerSec", "Bytes sent to followers.", false),
   REASSIGNMENT_BYTES_IN(

@@ -181,6 +181,12 @@ final class FetcherPartitions {
     exclude(partition);
   }
 
+  /** Pauses a partition briefly, because the last answer had no room for it. */
+  void postpone(FetcherPartition partition, long nowNanos) {
+    partition.pauseUntil(nowNanos + TimeUnit.MILLISECONDS.toNanos(SHORTEST_PAUSE_MS));
+    exclude(partition);
+  }
+
   /**
    * Pauses the throttled partitions that are not caught up, while the node exceeds its replication
    * quota.

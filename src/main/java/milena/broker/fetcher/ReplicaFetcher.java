@@ -19,6 +19,7 @@ import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.ResponseMemory;
 import milena.common.OffsetAndEpoch;
 import milena.common.TopicIdPartition;
+import milena.log.TieredHistory;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.replication.FollowerState.Answer;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -203,6 +204,9 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             .setMinBytes(setup.settings().minBytes())
             .setMaxBytes(setup.settings().responseMaxBytes());
     partitions.fill(request, setup.settings().partitionMaxBytes());
+    if (setup.hasStore()) {
+      TierFields.skipCopied(request, setup.skipsCopied());
+    }
     requestPending = true;
     FetcherConnection by = connection;
     getContext()
@@ -251,6 +255,10 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       return;
     }
     Errors error = Errors.forCode(data.errorCode());
+    if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
+      onMoved(partition, data, memory);
+      return;
+    }
     boolean outOfRange = error == Errors.OFFSET_OUT_OF_RANGE && data.logStartOffset() >= 0;
     if (error != Errors.NONE && !outOfRange) {
       getContext().getLog().debug("Broker {} refused the fetch of {}: {}", leader, id, error);
@@ -261,9 +269,37 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
         data.divergingEpoch().endOffset() < 0
             ? null
             : new OffsetAndEpoch(data.divergingEpoch().endOffset(), data.divergingEpoch().epoch());
+    long tieredEnd = setup.hasStore() ? TierFields.tieredEnd(data) : -1;
+    Answer answer =
+        new Answer(
+            data.highWatermark(), data.logStartOffset(), diverging, outOfRange, tieredEnd, null);
+    pass(partition, answer, data, memory);
+  }
+
+  /** Only the store has the records that the replica lacks. */
+  private void onMoved(FetcherPartition partition, PartitionData data, ResponseMemory memory) {
+    byte[] bytes = TierFields.history(data);
+    if (bytes == null) {
+      partitions.postpone(partition, System.nanoTime());
+      return;
+    }
+    TieredHistory history = TieredHistory.parse(bytes).orElse(null);
+    if (history == null) {
+      getContext()
+          .getLog()
+          .warn("Broker {} sent an invalid history of {}.", leader, partition.id());
+      partitions.pause(partition, System.nanoTime());
+      return;
+    }
+    Answer answer = new Answer(data.highWatermark(), history.logStart(), null, false, -1, history);
+    pass(partition, answer, data, memory);
+  }
+
+  private void pass(
+      FetcherPartition partition, Answer answer, PartitionData data, ResponseMemory memory) {
     ByteBuffer records =
         data.records() instanceof MemoryRecords inMemory ? inMemory.buffer() : NOTHING;
-    if (setup.throttles().followers().covers(id)) {
+    if (setup.throttles().followers().covers(partition.id())) {
       setup.throttles().followers().moved(records.remaining());
     }
     partitions.startProcessing(partition, data.highWatermark());
@@ -274,7 +310,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             new PartitionReplica.Fetched(
                 partition.position().leaderEpoch(),
                 partition.position().offset(),
-                new Answer(data.highWatermark(), data.logStartOffset(), diverging, outOfRange),
+                answer,
                 records,
                 memory,
                 getContext().getSelf()));

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import milena.broker.partition.FetcherCommand;
 import milena.broker.partition.FetcherCommand.Follow;
@@ -36,6 +37,8 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
    *
    * @param brokerEpoch this broker's epoch; -1 while it has none
    * @param listener the name of the inter-broker listener
+   * @param hasStore false if this node couldn't read tiered records, so that it must keep its own
+   * @param skipsCopied whether an empty follower begins where the store ends
    */
   public record Setup(
       int brokerId,
@@ -44,7 +47,9 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
       String listener,
       FetcherConnection.Dialer dialer,
       Fetching settings,
-      ReplicationThrottles throttles) {
+      ReplicationThrottles throttles,
+      boolean hasStore,
+      BooleanSupplier skipsCopied) {
 
     Optional<Endpoint> endpointOf(int broker) {
       BrokerImage image = images.current().brokers().get(broker);

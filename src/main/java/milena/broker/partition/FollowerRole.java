@@ -7,12 +7,14 @@ import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
 import milena.log.PartitionLog;
+import milena.log.TieredHistory;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.AppendOutcome.Refused;
 import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCount;
 import milena.replication.FollowerState;
 import milena.replication.FollowerState.StartAt;
+import milena.replication.FollowerState.StartBehind;
 import milena.replication.FollowerState.TruncateTo;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -61,6 +63,18 @@ final class FollowerRole extends ReplicaRole {
   @Override
   long highWatermark() {
     return state.highWatermark();
+  }
+
+  @Override
+  long tieredEnd() {
+    return state.tieredEnd();
+  }
+
+  @Override
+  void onReconfigured() {
+    if (!log.get().config().tiering().enabled()) {
+      state.forgetTieredEnd();
+    }
   }
 
   @Override
@@ -154,6 +168,8 @@ final class FollowerRole extends ReplicaRole {
       }
       open.truncateFullyAndStartAt(start.offset());
       state.onStartedAt(start.offset());
+    } else if (step instanceof StartBehind start) {
+      return startBehind(start.history());
     } else {
       // Before the append: an empty log may start within the leader's first batch.
       open.raiseLogStart(fetched.answer().logStart());
@@ -170,5 +186,28 @@ final class FollowerRole extends ReplicaRole {
       state.onTaken(fetched.answer().highWatermark(), open.logEndOffset());
     }
     return true;
+  }
+
+  private boolean startBehind(TieredHistory history) throws IOException {
+    PartitionLog open = log.get();
+    long end = open.logEndOffset();
+    boolean started = false;
+    handle.counter().one(ReplicaCount.BEHIND_TIER);
+    try {
+      // With older settings than the leader's, this log would take tiering for switched off.
+      if (open.config().tiering().enabled() && history.localStart() > end) {
+        open.restartBehind(history);
+        state.onStartedAt(history.localStart());
+        started = true;
+        LOG.info(
+            "{} goes on at offset {} instead of {}: the store has the records before it.",
+            open.name(),
+            history.localStart(),
+            end);
+      }
+    } finally {
+      handle.counter().add(ReplicaCount.BEHIND_TIER_FAILED, started ? 0 : 1);
+    }
+    return started;
   }
 }

@@ -12,6 +12,7 @@ import milena.log.segment.OffsetOutOfLogException;
 import milena.replication.FollowerState;
 import milena.replication.FollowerState.Answer;
 import milena.replication.FollowerState.StartAt;
+import milena.replication.FollowerState.StartBehind;
 import milena.replication.FollowerState.Step;
 import milena.replication.FollowerState.TruncateTo;
 
@@ -55,6 +56,10 @@ final class LogCopy {
       copy.truncateFullyAndStartAt(start.offset());
       return false;
     }
+    if (step instanceof StartBehind start) {
+      copy.restartBehind(start.history());
+      return false;
+    }
     copy.raiseLogStart(source.logStartOffset());
     long end = source.logEndOffset();
     if (copy.logEndOffset() < end) {
@@ -67,19 +72,26 @@ final class LogCopy {
   }
 
   /** The step that a follower would take if the source were its leader. */
-  private Step next(LogView source) {
+  private Step next(LogView source) throws IOException {
     long end = copy.logEndOffset();
     int epoch = copy.latestEpoch();
     OffsetAndEpoch there = epoch < 0 ? null : source.endOffsetForEpoch(epoch);
     boolean agrees = there == null || (there.leaderEpoch() == epoch && there.offset() >= end);
     boolean isUnknown = !agrees && there.leaderEpoch() < 0;
-    boolean isOutside = agrees && (end < source.logStartOffset() || end > source.logEndOffset());
+    long localStart = source.localStartOffset();
+    // A source that was restarted may hold records that the store no longer has.
+    boolean lacksOld = copy.localStartOffset() > Math.max(copy.logStartOffset(), localStart);
+    boolean isOutside =
+        agrees && (end < source.logStartOffset() || end > source.logEndOffset() || lacksOld);
+    boolean isMoved = agrees && !isOutside && end < localStart;
     Answer answer =
         new Answer(
             end,
             source.logStartOffset(),
             agrees || isUnknown ? null : there,
-            isUnknown || isOutside);
+            isUnknown || isOutside,
+            -1,
+            isMoved ? source.historyUpTo(localStart) : null);
     return new FollowerState(-1, epoch, end).onAnswer(answer, end, copy::endOffsetForEpoch);
   }
 

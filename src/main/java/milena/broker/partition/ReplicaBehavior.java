@@ -216,17 +216,22 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   }
 
   /** A log that is closed after an error gets the settings when it opens again. */
-  private void reconfigure(LogConfig changed) {
-    if (log.isOpen()) {
-      log.reconfigure(changed);
-      role.onReconfigured();
-    }
+  private void reconfigure(LogConfig changed) throws IOException {
     config = changed;
     checked = null; // a message may be older than the image
+    if (log.isOpen()) {
+      boolean startRose = log.reconfigure(changed);
+      role.onReconfigured();
+      if (startRose) {
+        role.publish();
+        role.tellFetchers();
+        log.saveStart();
+      }
+    }
   }
 
   /** Takes a new encryption key from the image, without waiting for the reconciler's message. */
-  private void followKey() {
+  private void followKey() throws IOException {
     NewestSettings.Version newest = host.settings().current();
     if (newest != checked && log.isOpen()) {
       LogConfig now = newest.of(handle.id().topicId());
@@ -246,6 +251,9 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     }
     if (log.forced(forced)) {
       role.onForced();
+      if (log.cleanup().awaitsFlush()) {
+        onRetention();
+      }
     }
     return this;
   }
@@ -253,8 +261,13 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   private void onRetention() throws IOException {
     if (log.isOpen()) {
       role.write();
-      if (log.cleanup().applyRetention(role.highWatermark())) {
+      long start = log.get().logStartOffset();
+      if (log.cleanup().applyRetention(role.highWatermark(), role.tieredEnd())) {
         role.publish();
+      } else if (log.cleanup().awaitsFlush()) {
+        log.startFlush();
+      }
+      if (log.get().logStartOffset() > start) {
         role.tellFetchers(); // the leader sends no consumer here for the deleted records
       }
     }

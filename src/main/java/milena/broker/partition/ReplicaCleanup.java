@@ -40,6 +40,7 @@ final class ReplicaCleanup {
   private Compaction compaction;
 
   private boolean retentionWaits;
+  private boolean awaitsFlush;
 
   ReplicaCleanup(ActorContext<Command> context, ReplicaHost host, ReplicaHandle handle) {
     this.context = context;
@@ -52,6 +53,7 @@ final class ReplicaCleanup {
     log = opened;
     compaction = null;
     retentionWaits = false;
+    awaitsFlush = false;
     if (opened != null) {
       handle.uncompactable = false;
     }
@@ -61,15 +63,20 @@ final class ReplicaCleanup {
     return compacting;
   }
 
-  /** Deletes expired segments; false when there are none, or a compaction must end first. */
-  boolean applyRetention(long highWatermark) throws IOException {
+  /**
+   * Deletes expired segments; false when there are none, or a compaction or a flush must end first.
+   *
+   * @param tieredEnd the store surely has the records below it
+   */
+  boolean applyRetention(long highWatermark, long tieredEnd) throws IOException {
     long nowMs = host.nowMs();
-    RetentionPlan plan = log.cleanup().planRetention(nowMs, highWatermark);
+    RetentionPlan plan = log.cleanup().planRetention(nowMs, highWatermark, tieredEnd);
     retentionWaits = compaction != null && !plan.isEmpty();
     if (retentionWaits && plan.segmentCount() >= compaction.segmentCount()) {
       log.cleanup().cancelCompaction(); // nothing of its result would stay
     }
-    if (plan.isEmpty() || retentionWaits) {
+    awaitsFlush = !plan.isEmpty() && !retentionWaits && !log.cleanup().prepare(plan, nowMs);
+    if (plan.isEmpty() || retentionWaits || awaitsFlush) {
       return false;
     }
     DeletedSegments deleted = log.cleanup().delete(plan, nowMs);
@@ -87,6 +94,11 @@ final class ReplicaCleanup {
   /** Whether retention was put off for a compaction. */
   boolean retentionWaits() {
     return retentionWaits;
+  }
+
+  /** Whether retention was put off until the log is flushed. */
+  boolean awaitsFlush() {
+    return awaitsFlush;
   }
 
   /** Starts a compaction while none is running; false when there is too little to gain. */

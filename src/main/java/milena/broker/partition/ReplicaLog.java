@@ -117,7 +117,8 @@ final class ReplicaLog {
     use(opened);
     note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
     committedEnd =
-        Math.min(log.logEndOffset(), Math.max(log.logStartOffset(), directory.highWatermark(name)));
+        Math.min(
+            log.logEndOffset(), Math.max(log.localStartOffset(), directory.highWatermark(name)));
     // An error may have interrupted a truncation.
     directory.lowerRecoveryPoint(name, log.recoveryPoint());
   }
@@ -138,9 +139,15 @@ final class ReplicaLog {
     handle.recoveryPoint = log.recoveryPoint();
   }
 
-  void reconfigure(LogConfig config) {
+  /** Applies the settings; true if that has raised the log start, since tiering is off. */
+  boolean reconfigure(LogConfig config) throws IOException {
     log.reconfigure(config);
     handle.compacted = config.compaction().enabled();
+    boolean rose = !config.tiering().enabled() && log.leaveTier();
+    if (rose) {
+      LOG.info("{} starts at offset {} now: its tiering is off.", handle, log.logStartOffset());
+    }
+    return rose;
   }
 
   /**

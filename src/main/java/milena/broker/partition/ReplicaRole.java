@@ -60,6 +60,11 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
     return log.committedEnd();
   }
 
+  /** The store surely has this log's records below this offset; -1 if that is unknown. */
+  long tieredEnd() {
+    return handle.view().stored().settledEnd();
+  }
+
   /** Applies a decision if it leaves this role and its epoch in force; false otherwise. */
   boolean continueIn(PartitionImage decided) {
     return false;

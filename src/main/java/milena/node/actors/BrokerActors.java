@@ -207,7 +207,9 @@ public final class BrokerActors {
         broker.listeners().interBroker(),
         endpoints.dialer(),
         broker.replication().fetching(),
-        throttles);
+        throttles,
+        broker.tier().isEnabled(),
+        () -> core.settings().broker().tier().followersSkipCopied());
   }
 
   /** Registers the broker. Call {@link #open} before: its replicas may be used at once. */

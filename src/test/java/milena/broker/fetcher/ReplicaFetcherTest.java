@@ -96,7 +96,9 @@ public class ReplicaFetcherTest extends JUnitSuite {
                       "replica.fetch.max.bytes", 1000, "replica.fetch.response.max.bytes", 10_000))
               .replication()
               .fetching(),
-          throttles);
+          throttles,
+          true,
+          () -> true);
   private final ActorRef<FetcherCommand> fetcher = kit.spawn(ReplicaFetcher.create(LEADER, setup));
 
   @After

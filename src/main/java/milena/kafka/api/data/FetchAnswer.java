@@ -7,10 +7,24 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 
 /** A Fetch response. */
 public final class FetchAnswer extends FetchResponseData implements RecordsAnswer {
+  /** Null unless a follower needs histories. */
+  private MovedPartitions moved;
+
   static FetchAnswer failed(Errors error, int sessionId) {
     FetchAnswer answer = new FetchAnswer();
     answer.setErrorCode(error.code()).setSessionId(sessionId);
     return answer;
+  }
+
+  boolean hasMoved() {
+    return moved != null;
+  }
+
+  MovedPartitions moved() {
+    if (moved == null) {
+      moved = new MovedPartitions();
+    }
+    return moved;
   }
 
   @Override

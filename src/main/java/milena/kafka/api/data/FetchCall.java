@@ -35,6 +35,7 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
   private Future<?> delay;
   private volatile boolean delayed;
   private boolean due; // answer with whatever there is
+  private boolean answering; // another thread completes the answer
 
   /** A call whose response lists all positions. */
   static FetchCall full(FetchParams params, FetchSession session, List<FetchPosition> positions) {
@@ -82,7 +83,7 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
    * @return whether the call is done
    */
   private boolean attempt(boolean now) {
-    if (isDone()) {
+    if (isDone() || answering) {
       return true;
     }
     due |= now;
@@ -106,10 +107,32 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
       return false;
     }
     stopWaiting();
+    answering = answer.hasMoved();
+    if (answering) {
+      sendWithHistories(answer);
+    } else {
+      send(answer);
+    }
+    return true;
+  }
+
+  private void sendWithHistories(FetchAnswer answer) {
+    params
+        .readAhead()
+        .onDisk(() -> answer.moved().addHistories(params))
+        .whenComplete(
+            (added, failure) -> {
+              if (failure != null) {
+                completeExceptionally(failure);
+              }
+              send(answer);
+            });
+  }
+
+  private void send(FetchAnswer answer) {
     if (!complete(answer)) {
       answer.close();
     }
-    return true;
   }
 
   private void watchAll() {

@@ -35,6 +35,11 @@ record FetchClient(
     return committedOnly ? view.lastStableOffset() : view.highWatermark();
   }
 
+  /** The offset below which a follower may delete its copies; -1 for none, and for a consumer. */
+  long tieredEnd(PartitionView view) {
+    return isFollower() ? view.stored().settledEnd() : -1;
+  }
+
   /** Whether a fetch from this offset may be answered from the new view, if not from the old. */
   boolean mayProceed(long fetchOffset, PartitionView before, PartitionView view) {
     return end(view) > fetchOffset

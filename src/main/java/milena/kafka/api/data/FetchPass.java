@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import milena.broker.fetcher.TierFields;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.common.Keyed;
@@ -248,6 +249,11 @@ final class FetchPass {
       outOfRange(position, view);
       return;
     }
+    if (params.client().isFollower() && offset < view.log().localStartOffset()) {
+      PartitionData moved = fail(position, Errors.OFFSET_MOVED_TO_TIERED_STORAGE);
+      answer.moved().add(position, handle, view, moved);
+      return;
+    }
     if (redirects(position, handle, view)) {
       return;
     }
@@ -256,7 +262,10 @@ final class FetchPass {
       exhausted.add(new Exhausted(position, handle, view));
     }
     LogSlice slice = records.read(position, view, end);
-    if (slice == null && changesOnly && position.isSent(view.highWatermark(), logStart)) {
+    long tieredEnd = params.client().tieredEnd(view);
+    if (slice == null
+        && changesOnly
+        && position.isSent(view.highWatermark(), logStart, tieredEnd)) {
       return;
     }
     urgent |=
@@ -418,7 +427,9 @@ final class FetchPass {
         count(each.replica, data.records().sizeInBytes());
       }
       if (data.errorCode() == Errors.NONE.code()) {
-        each.position.sent(data.highWatermark(), data.logStartOffset());
+        long tieredEnd = params.client().tieredEnd(each.view);
+        TierFields.putTieredEnd(data, tieredEnd);
+        each.position.sent(data.highWatermark(), data.logStartOffset(), tieredEnd);
       } else {
         each.position.sentError();
       }

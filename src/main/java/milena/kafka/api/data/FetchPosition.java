@@ -1,6 +1,7 @@
 package milena.kafka.api.data;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import milena.broker.fetcher.TierFields;
 import milena.broker.partition.PartitionView;
 import milena.common.OffsetAndEpoch;
 import milena.common.TopicIdPartition;
@@ -35,9 +36,12 @@ final class FetchPosition {
   private int lastFetchedEpoch;
   private int maxBytes;
   private long followerLogStart;
+  private boolean skipsCopied;
   private TopicIdPartition id;
   private long sentHighWatermark = UNSENT;
   private long sentLogStart = UNSENT;
+  private long sentTieredEnd = -1;
+  private boolean wasTiered;
 
   FetchPosition(Key key, FetchPartition wanted) {
     this.key = key;
@@ -50,6 +54,11 @@ final class FetchPosition {
     lastFetchedEpoch = wanted.lastFetchedEpoch();
     maxBytes = wanted.partitionMaxBytes();
     followerLogStart = wanted.logStartOffset();
+    skipsCopied = followerLogStart >= 0 && lastFetchedEpoch < 0 && TierFields.skipsCopied(wanted);
+    if (wasTiered) {
+      // The follower may have dropped the last answer, or forgotten it with its leader epoch.
+      sentTieredEnd = Long.MIN_VALUE;
+    }
   }
 
   int currentLeaderEpoch() {
@@ -84,6 +93,11 @@ final class FetchPosition {
     return followerLogStart;
   }
 
+  /** Whether an empty follower wants to begin where the store ends. */
+  boolean skipsCopied() {
+    return skipsCopied;
+  }
+
   /** The partition's id in a topic of this id; cached. */
   TopicIdPartition id(Uuid topicId) {
     if (id == null || !id.topicId().equals(topicId)) {
@@ -92,9 +106,11 @@ final class FetchPosition {
     return id;
   }
 
-  /** Whether the client knows these two offsets. */
-  boolean isSent(long highWatermark, long logStart) {
-    return sentHighWatermark == highWatermark && sentLogStart == logStart;
+  /** Whether the client knows these offsets. */
+  boolean isSent(long highWatermark, long logStart, long tieredEnd) {
+    return sentHighWatermark == highWatermark
+        && sentLogStart == logStart
+        && sentTieredEnd == tieredEnd;
   }
 
   /** Whether the client knows another high watermark than this. */
@@ -102,9 +118,11 @@ final class FetchPosition {
     return sentHighWatermark != UNSENT && sentHighWatermark != highWatermark;
   }
 
-  void sent(long highWatermark, long logStart) {
+  void sent(long highWatermark, long logStart, long tieredEnd) {
     sentHighWatermark = highWatermark;
     sentLogStart = logStart;
+    sentTieredEnd = tieredEnd;
+    wasTiered |= tieredEnd >= 0;
   }
 
   /** The client got an error, so the next answer lists the partition in any case. */

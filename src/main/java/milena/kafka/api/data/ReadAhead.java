@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -218,6 +219,15 @@ public final class ReadAhead {
 
   private boolean isWithinBounds(int ahead) {
     return pieces.size() < PIECES_MAX && (ahead == 0 || bytes + ahead <= AHEAD_BYTES_MAX);
+  }
+
+  /** Runs another read that a fetch waits for. */
+  CompletableFuture<Void> onDisk(Runnable read) {
+    try {
+      return CompletableFuture.runAsync(read, disk);
+    } catch (RejectedExecutionException stopping) {
+      return CompletableFuture.failedFuture(stopping);
+    }
   }
 
   private void read(Piece piece, Place place) {

@@ -1,0 +1,57 @@
+package milena.kafka.api.data;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import milena.broker.fetcher.TierFields;
+import milena.broker.partition.PartitionHandle;
+import milena.broker.partition.PartitionView;
+import milena.log.TieredHistory;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+
+/**
+ * The partitions of one answer in which a follower lacks records that only the store has. It
+ * doesn't copy those: it gets their {@link TieredHistory}, and begins behind them.
+ *
+ * <p>An answer has at most {@link #HISTORIES_MAX} histories, and no further one once they fill the
+ * fetch's bytes. The other partitions get only the error, and the follower asks again soon.
+ */
+final class MovedPartitions {
+  /** The follower forces files for each, and fetches none of its partitions meanwhile. */
+  static final int HISTORIES_MAX = 16;
+
+  /**
+   * @param upTo the follower may begin here, or earlier
+   */
+  private record Moved(PartitionHandle handle, PartitionView view, long upTo, PartitionData data) {}
+
+  private final List<Moved> moved = new ArrayList<>();
+
+  /**
+   * @param data says OFFSET_MOVED_TO_TIERED_STORAGE
+   */
+  void add(FetchPosition position, PartitionHandle handle, PartitionView view, PartitionData data) {
+    data.setHighWatermark(view.highWatermark());
+    if (moved.size() < HISTORIES_MAX) {
+      // The follower may lead next. So it skips only what any leader will find in the store.
+      long copied = Math.min(view.stored().settledEnd(), view.lastStableOffset());
+      moved.add(new Moved(handle, view, position.skipsCopied() ? copied : -1, data));
+    }
+  }
+
+  /** Puts the histories into the answer. Blocks. */
+  void addHistories(FetchParams params) {
+    long bytes = 0;
+    for (int i = 0; i < moved.size() && bytes <= params.maxBytes(); i++) {
+      Moved each = moved.get(i);
+      try {
+        byte[] history = each.view.log().historyUpTo(each.upTo).toBytes();
+        TierFields.putHistory(each.data, history);
+        bytes += history.length;
+      } catch (IOException e) {
+        each.data.setErrorCode(
+            params.partitions().readErrors().of(each.handle, each.view, e).code());
+      }
+    }
+  }
+}
