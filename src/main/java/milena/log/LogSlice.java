@@ -5,7 +5,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import milena.log.segment.DamagedLogException;
+import milena.log.segment.LogCipher;
 import milena.log.segment.MissingKeyException;
+import milena.record.RecordBatch;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /**
  * A range of a segment file, to be sent by the kernel or read. It keeps the file open: call {@link
@@ -15,6 +19,30 @@ import milena.log.segment.MissingKeyException;
  * {@link #decrypted} or {@link #readBatches}.
  */
 public interface LogSlice extends AutoCloseable {
+  /** The result of a read that found no batches. */
+  static LogSlice empty(long nextOffset) {
+    return SegmentSlice.empty(nextOffset);
+  }
+
+  /** A batch without records, as compaction leaves one. It moves a reader past this offset. */
+  static LogSlice emptyBatchAt(long offset, int leaderEpoch) {
+    ByteBuffer batch = ByteBuffer.allocate(RecordBatch.HEADER_SIZE);
+    DefaultRecordBatch.writeEmptyHeader(
+        batch,
+        RecordBatch.MAGIC_V2,
+        RecordBatch.NO_PRODUCER_ID,
+        RecordBatch.NO_PRODUCER_EPOCH,
+        RecordBatch.NO_SEQUENCE,
+        offset,
+        offset,
+        leaderEpoch,
+        TimestampType.CREATE_TIME,
+        RecordBatch.NO_TIMESTAMP,
+        false,
+        false);
+    return new DecryptedSlice(batch.flip(), offset + 1);
+  }
+
   /** The file; null if the slice {@link #isInMemory}. */
   FileChannel channel();
 
@@ -38,6 +66,11 @@ public interface LogSlice extends AutoCloseable {
       }
       at += read;
     }
+  }
+
+  /** The same stored bytes, known to have encrypted batches. Takes this slice over. */
+  default LogSlice encrypted(LogCipher cipher) {
+    return new EncryptedSlice(this, cipher);
   }
 
   /** Whether its batches may be encrypted. */

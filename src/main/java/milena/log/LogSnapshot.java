@@ -265,6 +265,12 @@ record LogSnapshot(
   }
 
   @Override
+  public Optional<TimestampAndOffset> search(LogSlice stored, long fromOffset, long timestampMs)
+      throws IOException {
+    return new TimestampSearch(this, decompressedMaxBytes).search(stored, fromOffset, timestampMs);
+  }
+
+  @Override
   public OffsetAndEpoch endOffsetForEpoch(int leaderEpoch) {
     return epochs.endOf(leaderEpoch, logEndOffset);
   }

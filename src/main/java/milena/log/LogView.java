@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import milena.common.OffsetAndEpoch;
 import milena.log.segment.LeaderEpochs;
+import milena.log.segment.LogCipher;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.record.VerificationGuard;
 
@@ -81,6 +82,16 @@ public interface LogView {
    * #offsetForTimestamp}.
    */
   Optional<TimestampAndOffset> offsetOfMaxTimestamp() throws IOException;
+
+  /**
+   * The first record at or past both an offset and a timestamp, in batches of this log that have
+   * come back from the store. Fails as {@link #offsetForTimestamp}.
+   */
+  Optional<TimestampAndOffset> search(LogSlice stored, long fromOffset, long timestampMs)
+      throws IOException;
+
+  /** Decrypts the log's batches, wherever they lie. */
+  LogCipher cipher();
 
   /**
    * The largest known epoch at or below {@code leaderEpoch} and its end offset; (-1, -1) if there

@@ -119,7 +119,7 @@ final class TimestampSearch {
       requireEnd(i, headers);
       return new SegmentIndexes.Largest(timestampMs, offset);
     } catch (InvalidRecordException e) {
-      throw damaged(i, e);
+      throw damaged(segments[i], e);
     }
   }
 
@@ -146,32 +146,53 @@ final class TimestampSearch {
       int i, long scanFrom, long fromOffset, long timestampMs) throws IOException {
     try (SegmentFile file = segments[i].file().retain()) {
       BatchHeaders headers = headersFrom(file, i, scanFrom);
-      while (headers.next()) {
-        RecordBatch header = headers.header();
-        if (header.maxTimestamp() < timestampMs || header.lastOffset() < fromOffset) {
-          continue;
-        }
-        int epoch = header.partitionLeaderEpoch();
-        RecordBatch plain = log.cipher().decrypt(headers.readWhole());
-        if (timestampMs == ANY_TIME && header.hasData() && !plain.hasData()) {
-          // Its key is erased. Each survey of the lag would read all such batches that follow.
-          long offset = Math.max(fromOffset, header.baseOffset());
-          return Optional.of(new TimestampAndOffset(header.maxTimestamp(), offset, epoch));
-        }
-        try (RecordScanner records = scan(plain)) {
-          while (records.next()) {
-            if (records.timestampMs() >= timestampMs && records.offset() >= fromOffset) {
-              return Optional.of(
-                  new TimestampAndOffset(records.timestampMs(), records.offset(), epoch));
-            }
+      Optional<TimestampAndOffset> found = search(headers, fromOffset, timestampMs);
+      if (found.isEmpty()) {
+        requireEnd(i, headers);
+      }
+      return found;
+    } catch (InvalidRecordException e) {
+      throw damaged(segments[i], e);
+    }
+  }
+
+  /** As {@link LogView#search}. */
+  Optional<TimestampAndOffset> search(LogSlice stored, long fromOffset, long timestampMs)
+      throws IOException {
+    int start = (int) stored.position();
+    try {
+      BatchHeaders headers =
+          new BatchHeaders(stored.channel(), start, start + stored.sizeInBytes());
+      return search(headers, fromOffset, timestampMs);
+    } catch (InvalidRecordException e) {
+      throw damaged("the store", e);
+    }
+  }
+
+  private Optional<TimestampAndOffset> search(
+      BatchHeaders headers, long fromOffset, long timestampMs) throws IOException {
+    while (headers.next()) {
+      RecordBatch header = headers.header();
+      if (header.maxTimestamp() < timestampMs || header.lastOffset() < fromOffset) {
+        continue;
+      }
+      int epoch = header.partitionLeaderEpoch();
+      RecordBatch plain = log.cipher().decrypt(headers.readWhole());
+      if (timestampMs == ANY_TIME && header.hasData() && !plain.hasData()) {
+        // Its key is erased. Each survey of the lag would read all such batches that follow.
+        long offset = Math.max(fromOffset, header.baseOffset());
+        return Optional.of(new TimestampAndOffset(header.maxTimestamp(), offset, epoch));
+      }
+      try (RecordScanner records = scan(plain)) {
+        while (records.next()) {
+          if (records.timestampMs() >= timestampMs && records.offset() >= fromOffset) {
+            return Optional.of(
+                new TimestampAndOffset(records.timestampMs(), records.offset(), epoch));
           }
         }
       }
-      requireEnd(i, headers);
-      return Optional.empty();
-    } catch (InvalidRecordException e) {
-      throw damaged(i, e);
     }
+    return Optional.empty();
   }
 
   private RecordScanner scan(RecordBatch batch) {
@@ -192,10 +213,10 @@ final class TimestampSearch {
     }
   }
 
-  private DamagedLogException damaged(int i, InvalidRecordException e) {
+  private static DamagedLogException damaged(Object place, InvalidRecordException e) {
     if (e instanceof OversizedRecordException) {
       throw e;
     }
-    return new DamagedLogException("in " + segments[i] + ": " + e.getMessage());
+    return new DamagedLogException("in " + place + ": " + e.getMessage());
   }
 }

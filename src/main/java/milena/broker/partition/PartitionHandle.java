@@ -1,6 +1,8 @@
 package milena.broker.partition;
 
 import akka.actor.typed.ActorRef;
+import java.util.Optional;
+import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
 import milena.metrics.ReplicaCounter;
 
@@ -36,6 +38,12 @@ public interface PartitionHandle {
     return false;
   }
 
+  /** The node's cache of stored records; empty if the node has no store. */
+  Optional<TierCache> cache();
+
+  /** Tells the watchers that records have arrived from the store; any thread. */
+  void loaded();
+
   /**
    * Calls {@code watcher} after each later publication, on the replica's thread, until {@link
    * #unwatch}. Read {@link #view()} once more after this call: a view published just before it is
@@ -48,6 +56,9 @@ public interface PartitionHandle {
   /** Receives each published view and the replica's end; must not block. */
   interface Watcher {
     void published(PartitionView view);
+
+    /** Some of the partition's records have arrived from the store; called on any thread. */
+    default void loaded() {}
 
     /** Whether this watcher waits for records to be committed; called on any thread. */
     default boolean awaitsCommits() {

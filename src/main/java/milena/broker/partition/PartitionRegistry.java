@@ -1,9 +1,11 @@
 package milena.broker.partition;
 
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
 
 /** The replicas on this node. Replicas register themselves; any thread reads. */
@@ -13,6 +15,16 @@ public final class PartitionRegistry {
   private final ConcurrentHashMap<TopicIdPartition, Copy> copies = new ConcurrentHashMap<>();
   private final CopyOnWriteArrayList<Consumer<PartitionHandle>> arrivals =
       new CopyOnWriteArrayList<>();
+  private volatile Optional<TierCache> cache = Optional.empty();
+
+  /** Gives the replicas' readers the way to the store. Call it before the first replica opens. */
+  public void readThrough(TierCache ofNode) {
+    cache = Optional.of(ofNode);
+  }
+
+  Optional<TierCache> cache() {
+    return cache;
+  }
 
   /** The replica's handle; null when this node doesn't have it (yet). */
   public PartitionHandle find(TopicIdPartition id) {

@@ -3,9 +3,11 @@ package milena.broker.partition;
 import akka.actor.typed.ActorRef;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
+import milena.broker.tier.cache.TierCache;
 import milena.broker.tier.work.StoreCall;
 import milena.common.TopicIdPartition;
 import milena.log.PartitionLog;
@@ -153,6 +155,16 @@ final class ReplicaHandle implements PartitionHandle {
 
   void moved(ReplicaDirectory to) {
     directory = to;
+  }
+
+  @Override
+  public Optional<TierCache> cache() {
+    return host.registry().cache();
+  }
+
+  @Override
+  public void loaded() {
+    watchers.forEach(Watcher::loaded);
   }
 
   @Override

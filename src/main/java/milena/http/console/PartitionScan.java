@@ -136,6 +136,11 @@ final class PartitionScan {
     Chunk chunk = Asking.one(cluster.read(leader, id, from, CHUNK_BYTES));
     if (chunk.error() == Errors.OFFSET_OUT_OF_RANGE) {
       return to; // deleted meanwhile
+    } else if (chunk.error() == Errors.REQUEST_TIMED_OUT) {
+      throw HttpFailure.of(
+          chunk.error(),
+          "The tiered store hasn't delivered offset %d of partition %d yet. Try again, and see the cluster's problems."
+              .formatted(from, id.partition()));
     } else if (chunk.error() != Errors.NONE) {
       throw HttpFailure.of(
           chunk.error(),

@@ -22,7 +22,7 @@ public record Standing(long behindMs, ReaderPace pace) {
   /** Others never pause, so a small share of time is enough to blame a quota. */
   private static final long PAUSED_PERCENT = 5;
 
-  /** Whoever reads old records waits for a disk now and then. */
+  /** Whoever reads old records waits for a disk or the store now and then. */
   private static final long DISK_PERCENT = 30;
 
   /** A consumer that has most of what it should read is busy with it. */
@@ -53,7 +53,8 @@ public record Standing(long behindMs, ReaderPace pace) {
         Math.max(one.roundMs(), other.roundMs()),
         Math.max(one.pausedPercent(), other.pausedPercent()),
         Math.max(one.diskPercent(), other.diskPercent()),
-        oldest.inHandPercent());
+        oldest.inHandPercent(),
+        Math.max(one.storePercent(), other.storePercent()));
   }
 
   /** Whether it is worth a word. Whoever reads live is always some records behind. */
@@ -68,9 +69,13 @@ public record Standing(long behindMs, ReaderPace pace) {
         && pace.roundMs() <= LIVE_ROUND_MS;
   }
 
-  /** Whether a quota or a disk is to blame, so that the consumer can't help it. */
+  /** Whether a quota, a disk or the store is to blame, so that the consumer can't help it. */
   public boolean isHeldBack() {
-    return pace.pausedPercent() >= PAUSED_PERCENT || pace.diskPercent() >= DISK_PERCENT;
+    return pace.pausedPercent() >= PAUSED_PERCENT || waitedPercent() >= DISK_PERCENT;
+  }
+
+  private long waitedPercent() {
+    return Math.max(pace.diskPercent(), pace.storePercent());
   }
 
   /**
@@ -97,8 +102,10 @@ public record Standing(long behindMs, ReaderPace pace) {
   }
 
   private String cause() {
-    if (pace.pausedPercent() >= PAUSED_PERCENT && pace.pausedPercent() >= pace.diskPercent()) {
+    if (pace.pausedPercent() >= PAUSED_PERCENT && pace.pausedPercent() >= waitedPercent()) {
       return "its quota holds it back " + pace.pausedPercent() + " % of the time";
+    } else if (pace.storePercent() >= Math.max(DISK_PERCENT, pace.diskPercent())) {
+      return "the tiered store holds it back " + pace.storePercent() + " % of the time";
     } else if (pace.diskPercent() >= DISK_PERCENT) {
       return "the disk of broker %d holds it back %d %% of the time"
           .formatted(pace.leader(), pace.diskPercent());

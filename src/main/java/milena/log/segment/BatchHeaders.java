@@ -54,6 +54,11 @@ public final class BatchHeaders {
     return new BatchHeaders(file, position, limit, SCAN_READS, ByteBuffer.allocate(FIRST_READ));
   }
 
+  /** The same with the caller's buffer, which saves a copy if it is direct. */
+  public static BatchHeaders forScan(FileChannel file, int position, int limit, ByteBuffer buffer) {
+    return new BatchHeaders(file, position, limit, buffer.capacity(), buffer);
+  }
+
   /** Moves to the next whole batch; false at the limit or at invalid data. */
   public boolean next() throws IOException {
     position = next;

@@ -7,9 +7,11 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.RegistrationState;
 import milena.broker.fetcher.FetcherConnection;
@@ -30,11 +32,13 @@ import milena.broker.partition.UpkeepSettings;
 import milena.broker.reconciler.DirectoryAssignment;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottles;
+import milena.broker.tier.cache.TierCache;
 import milena.broker.tier.upkeep.TierUpkeep;
 import milena.broker.tier.work.TierWork;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
+import milena.common.config.TierConfig;
 import milena.group.GroupPlugins;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
@@ -43,7 +47,10 @@ import milena.node.keys.NodeKeys;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DiskWatch;
+import milena.node.tier.NodeStore;
+import milena.node.tier.ReaderThreads;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * Starts a broker's actors: replicas, coordinators and registration. They are children of the
@@ -163,6 +170,7 @@ public final class BrokerActors {
     loaded = read;
     read.directories().forEach(new DiskWatch(config.problems())::failed);
     core.metrics().add(new DirectoryGauges(read.directories()));
+    core.store().ifPresent(this::readFrom);
     replication.connect(
         // Fetchers share the replicas' dispatcher, which saves thread switches.
         spawn(ReplicaFetchers.create(fetching()), "fetchers", PARTITIONS),
@@ -196,6 +204,29 @@ public final class BrokerActors {
             "replicas");
     coordinators.start(this::spawn);
     GroupShards.serveEarlierReleases(context.getSystem(), core.images(), core.blocking());
+  }
+
+  /** Lets the replicas' readers have the records that are only in the store. */
+  private void readFrom(NodeStore store) {
+    Supplier<TierConfig.Reading> limits = () -> core.settings().broker().tier().reading();
+    ReaderThreads threads = new ReaderThreads(host.brokerId(), () -> limits.get().threads());
+    context.getSystem().getWhenTerminated().thenRun(threads::stop);
+    List<ReplicaDirectory> all = loaded.directories();
+    TierCache cache =
+        new TierCache(
+            new TierCache.Setup(
+                store.segments(),
+                limits,
+                () ->
+                    all.stream()
+                        .filter(ReplicaDirectory::isOnline)
+                        .map(ReplicaDirectory::path)
+                        .toList(),
+                threads,
+                Time.SYSTEM::hiResClockMs,
+                core.problems()));
+    registry.readThrough(cache);
+    core.metrics().add(cache);
   }
 
   private ReplicaFetchers.Setup fetching() {

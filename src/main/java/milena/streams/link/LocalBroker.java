@@ -7,10 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.PatientRead;
+import milena.broker.reading.WholeLog;
+import milena.broker.tier.cache.NotLoadedException;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.DamagedLogException;
@@ -41,6 +45,9 @@ public record LocalBroker(
     int id, PartitionRegistry registry, BrokerApis apis, int maxReadBytes, Executor blocking) {
   /** Additional time for a replica after its deadline, before it counts as failed. */
   private static final int GRACE_MS = 2_000;
+
+  /** How long a read waits for the store: less than its sender waits for the network. */
+  private static final int STORE_WAIT_MS = 4_000;
 
   /** The first version with topic ids; since version 12, the broker adds the partition. */
   private static final short PRODUCE_VERSION = 13;
@@ -158,12 +165,29 @@ public record LocalBroker(
   }
 
   private CompletableFuture<ReadAnswer> readAside(PartitionHandle handle, ReadRequest request) {
-    return CompletableFuture.supplyAsync(() -> readNow(handle, request), blocking);
+    return CompletableFuture.supplyAsync(() -> readPatiently(handle, request), blocking)
+        .thenCompose(Function.identity());
   }
 
-  private ReadAnswer readNow(PartitionHandle handle, ReadRequest request) {
-    PartitionView view = handle.view();
-    Errors error = check(handle, view, request.offset());
+  private CompletionStage<ReadAnswer> readPatiently(PartitionHandle handle, ReadRequest request) {
+    try {
+      return done(readNow(new WholeLog(handle, handle.view()), request));
+    } catch (NotLoadedException e) {
+      // An answer without records and errors would say that there are none.
+      return PatientRead.start(handle, log -> readNow(log, request), STORE_WAIT_MS, blocking)
+          .exceptionally(
+              late ->
+                  ReadAnswer.empty(
+                      late instanceof NotLoadedException
+                          ? Errors.REQUEST_TIMED_OUT
+                          : Errors.NOT_LEADER_OR_FOLLOWER,
+                      handle.view().highWatermark()));
+    }
+  }
+
+  private ReadAnswer readNow(WholeLog log, ReadRequest request) throws NotLoadedException {
+    PartitionView view = log.view();
+    Errors error = check(log.replica(), view, request.offset());
     if (error != Errors.NONE) {
       return ReadAnswer.empty(error, view.highWatermark());
     }
@@ -172,16 +196,18 @@ public record LocalBroker(
       return ReadAnswer.empty(Errors.NONE, view.highWatermark());
     }
     int maxBytes = Math.max(0, Math.min(request.maxBytes(), maxReadBytes));
-    try (LogSlice slice = view.log().read(request.offset(), end, maxBytes, true)) {
+    try (LogSlice slice = log.read(request.offset(), end, maxBytes, true)) {
       List<AbortedTransaction> aborted =
           request.committedOnly()
-              ? view.log().abortedTransactions(request.offset(), end)
+              ? log.abortedTransactions(request.offset(), slice.nextOffset())
               : List.of();
       return new ReadAnswer(Errors.NONE, view.highWatermark(), aborted, slice.readBatches());
+    } catch (NotLoadedException e) {
+      throw e;
     } catch (OffsetOutOfLogException e) {
       return ReadAnswer.empty(Errors.OFFSET_OUT_OF_RANGE, view.highWatermark());
     } catch (IOException e) {
-      return ReadAnswer.empty(errorOf(handle, view, e), view.highWatermark());
+      return ReadAnswer.empty(errorOf(log.replica(), view, e), view.highWatermark());
     }
   }
 
@@ -214,10 +240,10 @@ public record LocalBroker(
     CompletionStage<ReadAnswer> start() {
       CompletableFuture<ReadAnswer> answer =
           due.completeOnTimeout(null, request.maxWaitMs(), TimeUnit.MILLISECONDS)
-              .thenApplyAsync(
+              .thenComposeAsync(
                   over -> {
                     handle.unwatch(this);
-                    return readNow(handle, request);
+                    return readPatiently(handle, request);
                   },
                   blocking);
       handle.watch(this);

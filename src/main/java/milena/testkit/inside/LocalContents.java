@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.kafka.lag.GroupDescription;
 import milena.metadata.TopicImage;
@@ -71,9 +72,10 @@ record LocalContents(LiveBrokers brokers, Transactions transactions, ResetStarts
     TopicImage topic = brokers.topic(name);
     List<PartitionRecords> all = new ArrayList<>();
     for (int partition = 0; partition < topic.partitions().size(); partition++) {
-      PartitionView leader = brokers.replica(topic, partition).view();
+      PartitionHandle replica = brokers.replica(topic, partition);
+      PartitionView leader = replica.view();
       long start = Math.max(leader.log().logStartOffset(), starts.of(leader.id()));
-      all.add(new PartitionRecords(leader, start));
+      all.add(new PartitionRecords(replica, leader, start));
     }
     return all;
   }

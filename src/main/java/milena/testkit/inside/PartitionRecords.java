@@ -8,8 +8,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
+import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.PatientRead;
 import milena.log.LogSlice;
 import milena.testkit.TopicRecord;
 import milena.testkit.inside.Wait.NotYet;
@@ -25,8 +29,9 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param start the first offset that counts
  */
-record PartitionRecords(PartitionView leader, long start) {
+record PartitionRecords(PartitionHandle replica, PartitionView leader, long start) {
   private static final int READ_BYTES = 1 << 20;
+  private static final long STORE_WAIT_MS = 2_000;
 
   /** Whether a transaction may be open, or wait for its marker. */
   boolean isUnstable() {
@@ -91,17 +96,27 @@ record PartitionRecords(PartitionView leader, long start) {
   private void forEachBatch(Consumer<RecordBatch> receiver) {
     long end = leader.log().logEndOffset();
     for (long offset = start; offset < end; ) {
-      try (LogSlice slice = leader.log().read(offset, end, READ_BYTES, true)) {
+      try (LogSlice slice = read(offset, end)) {
         if (slice.sizeInBytes() == 0) {
           return;
         }
         LogSlice plain = slice.decrypted(READ_BYTES);
         MemoryRecords.readableRecords(plain.readBatches()).batches().forEach(receiver);
         offset = plain.nextOffset();
-      } catch (IOException e) { // as when compaction has replaced a segment
+      } catch (IOException | CompletionException e) { // as when compaction has replaced a segment
         throw new NotYet(leader.name() + " can't be read: " + e);
       }
     }
+  }
+
+  /** Waits for the store, since beginning anew would need all earlier pieces again. */
+  private LogSlice read(long offset, long end) {
+    return PatientRead.start(
+            replica,
+            log -> log.read(offset, end, READ_BYTES, true),
+            STORE_WAIT_MS,
+            ForkJoinPool.commonPool())
+        .join();
   }
 
   private TopicRecord copy(Record record) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import milena.broker.tier.cache.TierCache;
 import milena.common.OffsetAndEpoch;
 import milena.common.TopicIdPartition;
 import milena.log.ClosedSegment;
@@ -24,6 +25,7 @@ import milena.log.LogSlice;
 import milena.log.LogView;
 import milena.log.TieredHistory;
 import milena.log.segment.LeaderEpochs;
+import milena.log.segment.LogCipher;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.metrics.ReplicaCounter;
 import milena.record.BatchBuilder;
@@ -241,6 +243,16 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
   }
 
   @Override
+  public Optional<TierCache> cache() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void loaded() {
+    watchers.forEach(Watcher::loaded);
+  }
+
+  @Override
   public void watch(Watcher watcher) {
     watchers.add(watcher);
   }
@@ -375,6 +387,16 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
       }
       return Optional.ofNullable(max)
           .map(batch -> new TimestampAndOffset(batch.timestampMs, batch.base, leaderEpoch));
+    }
+
+    @Override
+    public Optional<TimestampAndOffset> search(LogSlice stored, long from, long timestampMs) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public LogCipher cipher() {
+      throw new UnsupportedOperationException();
     }
 
     @Override

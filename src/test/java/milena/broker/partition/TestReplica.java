@@ -2,7 +2,9 @@ package milena.broker.partition;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import akka.actor.typed.ActorRef;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
 import milena.metrics.ReplicaCounter;
 
@@ -12,15 +14,21 @@ public final class TestReplica implements PartitionHandle {
   private final ReplicaCounter counter = new ReplicaCounter();
   private final ReplicaDirectory directory;
   private volatile PartitionView view;
+  private PartitionRegistry registry;
 
   public TestReplica(PartitionView view, ReplicaDirectory directory) {
     this.view = view;
     this.directory = directory;
   }
 
-  public TestReplica enter(PartitionRegistry registry) {
+  public TestReplica enter(PartitionRegistry ofNode) {
+    registry = ofNode;
     registry.enter(this);
     return this;
+  }
+
+  public int watchers() {
+    return watchers.size();
   }
 
   public void publish(PartitionView next) {
@@ -56,6 +64,16 @@ public final class TestReplica implements PartitionHandle {
   @Override
   public boolean isOffline() {
     return false;
+  }
+
+  @Override
+  public Optional<TierCache> cache() {
+    return registry == null ? Optional.empty() : registry.cache();
+  }
+
+  @Override
+  public void loaded() {
+    watchers.forEach(Watcher::loaded);
   }
 
   @Override

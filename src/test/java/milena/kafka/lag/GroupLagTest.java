@@ -19,7 +19,8 @@ public class GroupLagTest extends JUnitSuite {
   private static final long NOW_MS = 100_000;
 
   /** Its next record is a minute old, and a quota pauses it half of the time. */
-  private static final ReaderPace PAUSED = new ReaderPace(1, 40_000, 5_000, 10, 20, 100, 50, 0, 0);
+  private static final ReaderPace PAUSED =
+      new ReaderPace(1, 40_000, 5_000, 10, 20, 100, 50, 0, 0, 0);
 
   private static Member member(String client) {
     return new Member(client, null, client, "/10.0.0.1", Set.of(PARTITION), false);

@@ -15,7 +15,7 @@ public class StandingTest extends JUnitSuite {
 
   private static ReaderPace pace(
       long ageMs, long read, long written, long round, long paused, long disk, long inHand) {
-    return new ReaderPace(3, NOW - ageMs, 60_000, read, written, round, paused, disk, inHand);
+    return new ReaderPace(3, NOW - ageMs, 60_000, read, written, round, paused, disk, inHand, 0);
   }
 
   private static void says(String expected, ReaderPace... paces) {
@@ -61,7 +61,7 @@ public class StandingTest extends JUnitSuite {
   public void onlyThoseWhoWereMeasuredAndAreLateAreSlow() {
     assertTrue(Standing.of(List.of(pace(2_000, 1, 1, 1, 0, 0, 0)), NOW).isSlow());
     assertFalse(Standing.of(List.of(pace(200, 1, 1, 1, 0, 0, 0)), NOW).isSlow());
-    ReaderPace fresh = new ReaderPace(3, NOW - 5_000, 100, 1, 1, 1, 1, 1, 1);
+    ReaderPace fresh = new ReaderPace(3, NOW - 5_000, 100, 1, 1, 1, 1, 1, 1, 0);
     assertFalse(Standing.of(List.of(fresh), NOW).isSlow());
   }
 }

@@ -25,14 +25,15 @@ final class ReadBatches {
   /**
    * Reads the headers.
    *
-   * @param upTo batches that begin after this offset are left out
+   * @param upTo batches that begin after this offset are left out, unless the first does: the
+   *     offsets before it have no records
    * @param aborted the transactions whose records are hidden
    */
   ReadBatches(LogSlice slice, long upTo, List<AbortedTransaction> aborted) throws IOException {
     this.slice = slice;
     while (end < slice.sizeInBytes()) {
       RecordBatch batch = headerAt(end);
-      if (batch.baseOffset() > upTo) {
+      if (batch.baseOffset() > upTo && end > 0) {
         return;
       }
       boolean hidden = !batch.hasData() || isAborted(batch, aborted);

@@ -213,7 +213,11 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     setup
         .states()
         .ask(key, new ShareStateRequest.Read(leaderEpoch))
-        .thenApplyAsync(read -> new Loaded(read, log.firstOffset(read, settings)), setup.disk())
+        .thenComposeAsync(
+            read ->
+                log.firstOffset(read, settings, setup.disk())
+                    .thenApply(first -> new Loaded(read, first)),
+            setup.disk())
         .whenComplete(
             (loaded, failure) -> self.tell(failure == null ? loaded : new NotFound(failure)));
     return this;

@@ -1,11 +1,18 @@
 package milena.broker.share.delivery;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.IntUnaryOperator;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.PatientRead;
+import milena.broker.reading.TimeSearch;
+import milena.broker.reading.WholeLog;
+import milena.broker.tier.cache.NotLoadedException;
 import milena.common.FirstOffset;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
@@ -28,37 +35,43 @@ public record ShareLog(PartitionHandle replica, Time time) {
   /** Records for dead letters are read in pieces of this size, or one batch. */
   private static final int LETTER_READ_BYTES = 64 << 10;
 
+  /** After this time, the node's log says that a group waits for the store. */
+  private static final long SEARCH_MS = 30_000;
+
   public TopicPartition partition() {
     return replica.view().name();
   }
 
-  /** Where a group begins that has never used the partition; blocks. */
-  long firstOffset(ShareStateResponse read, ShareSettings settings) {
+  /**
+   * Where a group begins that has never used the partition; blocks.
+   *
+   * @param disk goes on with a search that has waited for the store
+   */
+  CompletionStage<Long> firstOffset(
+      ShareStateResponse read, ShareSettings settings, Executor disk) {
     PartitionView view = replica.view();
     if (!(read instanceof ShareStateResponse.State state)
         || state.startOffset() != ShareStateRequest.NO_START_OFFSET) {
-      return -1;
+      return completedFuture(-1L);
     }
     if (settings.firstOffset() instanceof FirstOffset.Ago ago) {
-      try {
-        return view.log()
-            .offsetForTimestamp(time.milliseconds() - ago.duration().toMillis())
-            .map(TimestampAndOffset::offset)
-            .orElse(view.highWatermark());
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      TimeSearch search = new TimeSearch(time.milliseconds() - ago.duration().toMillis());
+      return PatientRead.start(replica, search, SEARCH_MS, disk)
+          .thenApply(found -> found.map(TimestampAndOffset::offset).orElse(view.highWatermark()));
     }
-    return settings.firstOffset() == FirstOffset.Edge.EARLIEST
-        ? view.log().logStartOffset()
-        : view.highWatermark();
+    return completedFuture(
+        settings.firstOffset() == FirstOffset.Edge.EARLIEST
+            ? view.log().logStartOffset()
+            : view.highWatermark());
   }
 
   /** Whether the next records may have left the page cache. */
   boolean isOld(SharePartition state) {
     PartitionView view = replica.view();
     long from = state.nextOffset();
-    return from < view.highWatermark() && !view.log().isRecent(from, time.milliseconds());
+    return from < view.highWatermark()
+        && !WholeLog.isStored(view, from)
+        && !view.log().isRecent(from, time.milliseconds());
   }
 
   /** Loads records into the page cache, and returns the offset after them; blocks. */
@@ -73,7 +86,8 @@ public record ShareLog(PartitionHandle replica, Time time) {
   }
 
   /**
-   * Acquires the next records that a consumer may read, and reads their batches.
+   * Acquires the next records that a consumer may read, and reads their batches. It acquires none
+   * while they are on their way from the store.
    *
    * @param to the log is read only below this offset
    */
@@ -93,13 +107,13 @@ public record ShareLog(PartitionHandle replica, Time time) {
     if (from >= end || state.isFull()) {
       return Delivery.NOTHING;
     }
-    LogSlice slice = view.log().read(from, end, maxBytes, true);
+    WholeLog log = new WholeLog(replica, view);
+    LogSlice slice = LogSlice.empty(from);
     boolean isDelivered = false;
     try {
+      slice = log.read(from, end, maxBytes, true);
       List<AbortedTransaction> aborted =
-          settings.committedOnly()
-              ? view.log().abortedTransactions(from, slice.nextOffset())
-              : List.of();
+          settings.committedOnly() ? log.abortedTransactions(from, slice.nextOffset()) : List.of();
       long upTo = Math.max(from, state.endOffset()) + demand.recordsMax();
       ReadBatches read = new ReadBatches(slice, upTo, aborted);
       if (slice.isEncrypted() && read.sizeInBytes() > 0) {
@@ -114,6 +128,8 @@ public record ShareLog(PartitionHandle replica, Time time) {
               read.part(acquired.get(0).first(), acquired.get(acquired.size() - 1).last()),
               acquired)
           : Delivery.NOTHING;
+    } catch (NotLoadedException e) {
+      return Delivery.NOTHING;
     } finally {
       if (!isDelivered) {
         slice.close();
@@ -125,7 +141,8 @@ public record ShareLog(PartitionHandle replica, Time time) {
    * Makes a batch of the parcel's first letters; blocks. Records that can't be read any more get
    * letters without content.
    *
-   * @throws IOException if the records can't be read now, as without their key
+   * @throws IOException if the records can't be read now, as without their key or before the store
+   *     has delivered them
    */
   public LetterBatch letters(Parcel parcel, LetterBatch.Format format) throws IOException {
     PartitionView view = replica.view();
@@ -144,9 +161,10 @@ public record ShareLog(PartitionHandle replica, Time time) {
     return letters;
   }
 
-  private static void readInto(LetterBatch letters, PartitionView view) throws IOException {
+  private void readInto(LetterBatch letters, PartitionView view) throws IOException {
     long from = letters.nextOffset();
-    try (LogSlice slice = view.log().read(from, view.highWatermark(), LETTER_READ_BYTES, true)) {
+    WholeLog log = new WholeLog(replica, view);
+    try (LogSlice slice = log.read(from, view.highWatermark(), LETTER_READ_BYTES, true)) {
       if (slice.sizeInBytes() == 0) {
         letters.skipTo(view.highWatermark());
         return;

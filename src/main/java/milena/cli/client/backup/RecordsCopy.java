@@ -134,7 +134,7 @@ final class RecordsCopy {
         throw new CommandFailure(
             "Nothing more comes from "
                 + left.iterator().next()
-                + ": repeat the command when it has a leader, and no key is missing.");
+                + ": repeat the command when it has a leader, no key is missing, and the tiered store answers.");
       }
       left.removeIf(name -> consumer.position(name) >= metadata.extents().get(name).end());
       consumer.pause(copies.keySet().stream().filter(name -> !left.contains(name)).toList());

@@ -9,11 +9,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.tier.cache.TierCache;
 
 /**
  * A Fetch request in progress. It reads its positions; if that yields too little, it watches the
  * partitions and reads again when one of them changes or the request's time is up. Old records are
- * always waited for.
+ * always waited for. A call that has nothing but waits for the store takes {@code
+ * remote.fetch.max.wait.ms} instead of the request's time, so no client asks in a tight loop.
  *
  * <p>Runs on the connection's event loop; partitions and the disk only wake it.
  */
@@ -33,6 +35,8 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
   private final List<Watch> watches = new ArrayList<>();
   private Future<?> timeout;
   private Future<?> delay;
+  private Future<?> hold;
+  private boolean isHoldOver;
   private volatile boolean delayed;
   private boolean due; // answer with whatever there is
   private boolean answering; // another thread completes the answer
@@ -87,7 +91,7 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
       return true;
     }
     due |= now;
-    FetchPass pass = new FetchPass(params, positions == null, this);
+    FetchPass pass = new FetchPass(params, positions == null, !isHoldOver, this);
     FetchAnswer answer;
     try {
       answer =
@@ -103,6 +107,9 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
       if (pass.mayBeDelayed() && !delayed) {
         delayed = true;
         delay = answerIn(DELAY_NANOS);
+      }
+      if (hold == null && pass.heldBy() != null) {
+        holdFor(pass.heldBy());
       }
       return false;
     }
@@ -135,6 +142,16 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
     }
   }
 
+  private void holdFor(TierCache cache) {
+    Runnable end =
+        () -> {
+          isHoldOver = true;
+          cache.meters().fetchExpired();
+          attempt(true);
+        };
+    hold = schedule(end, TimeUnit.MILLISECONDS.toNanos(cache.limits().fetchWaitMs()));
+  }
+
   private void watchAll() {
     if (positions == null) {
       session.watch(this, params);
@@ -162,14 +179,15 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
     }
     timeout = cancelled(timeout);
     delay = cancelled(delay);
+    hold = cancelled(hold);
   }
 
   private Future<?> answerIn(long nanos) {
-    return params
-        .context()
-        .connection()
-        .eventLoop()
-        .schedule(() -> attempt(true), nanos, TimeUnit.NANOSECONDS);
+    return schedule(() -> attempt(true), nanos);
+  }
+
+  private Future<?> schedule(Runnable task, long nanos) {
+    return params.context().connection().eventLoop().schedule(task, nanos, TimeUnit.NANOSECONDS);
   }
 
   private static Future<?> cancelled(Future<?> timer) {
@@ -225,6 +243,11 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
       if (client.mayProceed(fetchOffset, before, view) || handle.isOffline()) {
         wake(!client.isFollower() || view.awaited() || handle.isOffline());
       }
+    }
+
+    @Override
+    public void loaded() {
+      published(handle.view());
     }
 
     @Override

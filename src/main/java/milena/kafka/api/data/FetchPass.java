@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.fetcher.TierFields;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.WholeLog;
+import milena.broker.tier.cache.TierCache;
 import milena.common.Keyed;
 import milena.common.OffsetAndEpoch;
 import milena.log.LogSlice;
@@ -51,6 +53,7 @@ final class FetchPass {
 
   private final FetchParams params;
   private final boolean changesOnly;
+  private final boolean awaitsStore;
   private final List<Exhausted> exhausted = new ArrayList<>();
   private final FetchAnswer answer = new FetchAnswer();
   private final List<FetchPosition> served = new ArrayList<>();
@@ -66,9 +69,11 @@ final class FetchPass {
 
   /**
    * @param changesOnly whether to leave out partitions of which the client knows everything
+   * @param awaitsStore whether an answer without records waits for those from the store
    * @param waiter called when old records that the answer lacks have been loaded
    */
-  FetchPass(FetchParams params, boolean changesOnly, ReadAhead.Waiter waiter) {
+  FetchPass(FetchParams params, boolean changesOnly, boolean awaitsStore, ReadAhead.Waiter waiter) {
+    this.awaitsStore = awaitsStore;
     this.params = params;
     this.records = new FetchedRecords(params, waiter);
     this.changesOnly = changesOnly;
@@ -96,7 +101,8 @@ final class FetchPass {
             && bytes < DELAYED_BYTES_MAX
             && !records.areAwaited();
     boolean enough = now || records.areFull() || (bytes >= params.minBytes() && !mayBeDelayed);
-    if (urgent || existing == 0 || (enough && !records.areLoading())) {
+    boolean isLoading = records.areLoading() || awaitsStore && records.heldBy() != null;
+    if (urgent || existing == 0 || (enough && !isLoading)) {
       if (bytes > 0 && !params.context().quota().takeFetched(bytes, nowMs())) {
         tellMeters(false);
         return holdBack();
@@ -193,6 +199,11 @@ final class FetchPass {
     return mayBeDelayed;
   }
 
+  /** The cache that it waits for, if it has no records at all; else null. */
+  TierCache heldBy() {
+    return records.heldBy();
+  }
+
   private void read(FetchPosition position) {
     replica = null;
     if (params.mayRead() != FetchParams.ANY_TOPIC && isForbidden(position)) {
@@ -254,6 +265,10 @@ final class FetchPass {
       answer.moved().add(position, handle, view, moved);
       return;
     }
+    if (!view.leading() && WholeLog.isStored(view, offset)) {
+      fail(position, Errors.NOT_LEADER_OR_FOLLOWER); // only the leader reads the store
+      return;
+    }
     if (redirects(position, handle, view)) {
       return;
     }
@@ -261,7 +276,7 @@ final class FetchPass {
     if (changesOnly && offset >= end && params.client().rack().isEmpty()) {
       exhausted.add(new Exhausted(position, handle, view));
     }
-    LogSlice slice = records.read(position, view, end);
+    LogSlice slice = records.read(position, handle, view, end);
     long tieredEnd = params.client().tieredEnd(view);
     if (slice == null
         && changesOnly
@@ -272,7 +287,7 @@ final class FetchPass {
         params.client().servesConsumers() && position.isHighWatermarkOld(view.highWatermark());
     PartitionData data = empty(position, view);
     if (params.client().committedOnly()) {
-      data.setAbortedTransactions(aborted(view, offset, slice));
+      data.setAbortedTransactions(aborted(slice));
     }
     if (slice != null) {
       data.setRecords(new RecordsSlice(slice));
@@ -284,7 +299,9 @@ final class FetchPass {
 
   /** Sends a consumer to the follower in its rack, if there is one. */
   private boolean redirects(FetchPosition position, PartitionHandle handle, PartitionView view) {
-    if (params.client().rack().isEmpty() || !view.leading()) {
+    if (params.client().rack().isEmpty()
+        || !view.leading()
+        || NearestReplica.mayLack(view, position.fetchOffset())) {
       return false;
     }
     OptionalInt nearer =
@@ -459,23 +476,20 @@ final class FetchPass {
   }
 
   /** The aborted transactions of which the slice may have records. */
-  private static List<FetchResponseData.AbortedTransaction> aborted(
-      PartitionView view, long from, LogSlice slice) throws IOException {
+  private List<FetchResponseData.AbortedTransaction> aborted(LogSlice slice) {
     List<FetchResponseData.AbortedTransaction> list = new ArrayList<>(0);
     if (slice == null) {
       return list;
     }
-    try {
-      for (AbortedTransaction aborted : view.log().abortedTransactions(from, slice.nextOffset())) {
+    for (AbortedTransaction aborted : records.aborted()) {
+      // A slice that is decrypted may have become shorter.
+      if (aborted.firstOffset() < slice.nextOffset()) {
         list.add(
             new FetchResponseData.AbortedTransaction()
                 .setProducerId(aborted.producerId())
                 .setFirstOffset(aborted.firstOffset()));
       }
-      return list;
-    } catch (IOException | RuntimeException e) {
-      slice.close();
-      throw e;
     }
+    return list;
   }
 }

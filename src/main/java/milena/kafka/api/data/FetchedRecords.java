@@ -3,14 +3,19 @@ package milena.kafka.api.data;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.WholeLog;
+import milena.broker.tier.cache.NotLoadedException;
+import milena.broker.tier.cache.TierCache;
 import milena.common.MessageLimits;
 import milena.log.LogSlice;
+import milena.log.LogView.AbortedTransaction;
 import milena.record.RecordBatch;
 
 /**
  * Reads records within the bounds of one fetch. Old records are read only after {@link ReadAhead}
- * has loaded them into the page cache.
+ * has loaded them into the page cache, and those in the store when the node's cache has them.
  */
 final class FetchedRecords {
   /**
@@ -33,6 +38,9 @@ final class FetchedRecords {
   private boolean full;
   private boolean loading;
   private boolean awaited;
+  private boolean stored;
+  private TierCache held; // of which this fetch lacks records; null if it lacks none
+  private List<AbortedTransaction> aborted = List.of();
 
   /**
    * @param waiter called when old records that this fetch lacks have been loaded
@@ -51,9 +59,22 @@ final class FetchedRecords {
     return encryptedBytes;
   }
 
-  /** Whether no more records can be decrypted for this response, so waiting would add none. */
+  /**
+   * Whether waiting would add no records: no more can be decrypted for this response, or a piece
+   * from the store has ended them.
+   */
   boolean areFull() {
-    return full;
+    return full || stored;
+  }
+
+  /** The cache in which it waits for records, if it has no others; else null. */
+  TierCache heldBy() {
+    return bytes == 0 ? held : null;
+  }
+
+  /** The aborted transactions of which the last slice may have records, if the client cares. */
+  List<AbortedTransaction> aborted() {
+    return aborted;
   }
 
   /** Whether all records of the fetch are still being loaded. */
@@ -67,7 +88,19 @@ final class FetchedRecords {
   }
 
   /** Reads at one position; null when there is nothing to send now. */
-  LogSlice read(FetchPosition position, PartitionView view, long end) throws IOException {
+  LogSlice read(FetchPosition position, PartitionHandle handle, PartitionView view, long end)
+      throws IOException {
+    try {
+      return read(position, new WholeLog(handle, view), end);
+    } catch (NotLoadedException e) {
+      held = handle.cache().orElseThrow();
+      params.partitions().readers().waitsForStore(view.id(), params.context(), FetchPass.nowMs());
+      return null;
+    }
+  }
+
+  private LogSlice read(FetchPosition position, WholeLog log, long end) throws IOException {
+    PartitionView view = log.view();
     long offset = position.fetchOffset();
     long left = Math.max(0, params.maxBytes() - bytes);
     int room = (int) Math.min(Math.min(position.maxBytes(), PARTITION_BYTES_MAX), left);
@@ -78,7 +111,8 @@ final class FetchedRecords {
       return null;
     }
     ReadAhead.Piece piece = null;
-    if (!isRecent(view, offset)) {
+    boolean isStored = WholeLog.isStored(view, offset);
+    if (!isStored && !isRecent(view, offset)) {
       piece = new ReadAhead.Piece(view, offset, end, position.maxBytes());
       if (loading && loadingBytes >= left) {
         return null; // the response is full without it
@@ -91,14 +125,18 @@ final class FetchedRecords {
       }
       room = Math.min(room, piece.bytes());
     }
-    LogSlice slice = view.log().read(offset, end, room, bytes == 0);
+    LogSlice slice = log.read(offset, end, room, bytes == 0);
+    if (params.client().committedOnly() && slice.sizeInBytes() > 0) {
+      findAborted(log, offset, slice);
+    }
     if (slice.isEncrypted() && !params.client().isFollower()) {
-      slice = toDecrypt(slice, view, offset, end);
+      slice = toDecrypt(slice, log, offset, end);
     }
     if (slice.sizeInBytes() == 0) {
       slice.close();
       return null;
     }
+    stored |= isStored;
     if (piece != null) {
       old.add(new Old(piece, slice.nextOffset()));
     }
@@ -108,8 +146,18 @@ final class FetchedRecords {
     return slice;
   }
 
+  /** Closes the slice on failure. */
+  private void findAborted(WholeLog log, long offset, LogSlice slice) throws IOException {
+    try {
+      aborted = log.abortedTransactions(offset, slice.nextOffset());
+    } catch (IOException | RuntimeException e) {
+      slice.close();
+      throw e;
+    }
+  }
+
   /** As much of the slice as may be decrypted for this response; takes the slice over. */
-  private LogSlice toDecrypt(LogSlice slice, PartitionView view, long offset, long end)
+  private LogSlice toDecrypt(LogSlice slice, WholeLog log, long offset, long end)
       throws IOException {
     try {
       slice.requireKey();
@@ -118,12 +166,12 @@ final class FetchedRecords {
       throw e;
     }
     int room = (int) Math.max(0, DecryptedBytes.max(params.context()) - encryptedBytes);
-    full = slice.sizeInBytes() >= room;
     LogSlice taken = slice;
     if (slice.sizeInBytes() > room) {
       slice.close();
-      taken = view.log().read(offset, end, room, encryptedBytes == 0);
+      taken = log.read(offset, end, room, encryptedBytes == 0);
     }
+    full = slice.sizeInBytes() >= room;
     encryptedBytes += taken.sizeInBytes();
     return taken;
   }

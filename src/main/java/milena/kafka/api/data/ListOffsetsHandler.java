@@ -7,8 +7,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.WholeLog;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
@@ -27,8 +29,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * ListOffsets: finds the first and last offsets of partitions, and offsets by timestamp. Only a
- * timestamp needs the disk, which another thread reads. Milena's own tools also ask how a consumer
- * does ({@link ReaderQuestion}).
+ * timestamp needs the disk, which another thread reads; none waits for the store. Milena's own
+ * tools also ask how a consumer does ({@link ReaderQuestion}).
  *
  * @param blocking runs blocking reads
  */
@@ -39,7 +41,7 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
   public CompletionStage<ListOffsetsResponseData> handle(
       RequestContext context, ListOffsetsRequestData request) {
     ListOffsetsResponseData response = new ListOffsetsResponseData();
-    List<Runnable> lookups = new ArrayList<>();
+    List<Supplier<CompletableFuture<Void>>> lookups = new ArrayList<>();
     Set<TopicPartition> seen = new HashSet<>();
     ClusterImage image = partitions.image();
     for (ListOffsetsTopic topic : request.topics()) {
@@ -61,11 +63,10 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
       return CompletableFuture.completedFuture(response);
     }
     return CompletableFuture.supplyAsync(
-        () -> {
-          lookups.forEach(Runnable::run);
-          return response;
-        },
-        blocking);
+            () -> lookups.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new),
+            blocking)
+        .thenCompose(CompletableFuture::allOf)
+        .thenApply(done -> response);
   }
 
   private Errors answer(
@@ -74,7 +75,7 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
       TopicImage topic,
       ListOffsetsPartition wanted,
       ListOffsetsPartitionResponse answer,
-      List<Runnable> lookups) {
+      List<Supplier<CompletableFuture<Void>>> lookups) {
     if (context.apiVersion() < versionOf(wanted.timestamp())) {
       return Errors.UNSUPPORTED_VERSION;
     }
@@ -98,14 +99,16 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
             context.apiVersion() >= 4,
             answer);
     if (!lookup.fromView()) {
-      lookups.add(lookup::run);
+      lookups.add(() -> lookup.run(request.timeoutMs(), blocking));
     }
-    ReaderQuestion.in(wanted)
-        .ifPresent(
-            question ->
-                lookups.add(
-                    () -> question.answer(view, lookup.end(), partitions.readers()).addTo(answer)));
+    ReaderQuestion.in(wanted).ifPresent(question -> lookups.add(() -> answer(question, lookup)));
     return Errors.forCode(answer.errorCode());
+  }
+
+  private CompletableFuture<Void> answer(ReaderQuestion question, OffsetLookup lookup) {
+    WholeLog log = new WholeLog(lookup.handle(), lookup.view());
+    question.answer(log, lookup.end(), partitions.readers()).addTo(lookup.answer());
+    return CompletableFuture.completedFuture(null);
   }
 
   /** The end of the records that the client may read. */

@@ -2,6 +2,7 @@ package milena.kafka.api.data;
 
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
+import milena.broker.partition.PartitionView;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -43,6 +44,17 @@ final class NearestReplica {
                   && broker.listeners().containsKey(listener);
             })
         .findFirst();
+  }
+
+  /**
+   * Whether followers may have left this record to the store, from which only the leader reads.
+   * That can be any record while the leader doesn't know where the store's part ends.
+   */
+  static boolean mayLack(PartitionView leader, long offset) {
+    long tieredEnd = leader.stored().tieredEnd();
+    long localStart = leader.log().localStartOffset();
+    return offset < tieredEnd
+        || localStart > leader.log().logStartOffset() && localStart > tieredEnd;
   }
 
   private static boolean isIn(BrokerImage broker, String rack) {

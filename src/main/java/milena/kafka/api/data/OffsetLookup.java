@@ -2,8 +2,14 @@ package milena.kafka.api.data;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.PatientRead;
+import milena.broker.reading.TimeSearch;
+import milena.broker.tier.cache.NotLoadedException;
 import milena.log.LogView.TimestampAndOffset;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.record.OversizedRecordException;
@@ -38,40 +44,68 @@ record OffsetLookup(
       } else {
         answer.setErrorCode(endError.code());
       }
-    } else if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
-        || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
-      long start = view.log().logStartOffset();
-      answer(NONE, start, view.log().epochOfOffset(start));
-    } else if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP
-        || timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
-      // There is no tiered storage.
-      answer(NONE, NONE, -1);
+    } else if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+      answer(view.log().logStartOffset());
+    } else if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+      answer(view.log().localStartOffset());
+    } else if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+      long tieredEnd = view.stored().tieredEnd();
+      answer(tieredEnd > view.log().logStartOffset() ? tieredEnd - 1 : NONE);
+    } else if (timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+      long pending = Math.max(view.stored().tieredEnd(), view.log().logStartOffset());
+      answer(view.stored().isListed() ? pending : NONE);
     } else {
       return false;
     }
     return true;
   }
 
-  /** Answers from the log's files; blocks. */
-  void run() {
-    try {
-      Optional<TimestampAndOffset> found =
-          timestamp == ListOffsetsRequest.MAX_TIMESTAMP
-              ? view.log().offsetOfMaxTimestamp()
-              : view.log().offsetForTimestamp(timestamp);
-      found
-          .filter(place -> place.offset() < end)
-          .ifPresentOrElse(
-              place -> answer(place.timestampMs(), place.offset(), place.leaderEpoch()),
-              () -> answer.setErrorCode(endError.code()));
-    } catch (OffsetOutOfLogException e) {
-      // The segment was deleted during the lookup. The client retries this error.
-      answer.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
-    } catch (OversizedRecordException e) {
-      answer.setErrorCode(Errors.INVALID_RECORD.code());
-    } catch (IOException e) {
-      answer.setErrorCode(readErrors.of(handle, view, e).code());
+  /**
+   * Answers from the log's files, which blocks, or later from the store.
+   *
+   * @param timeoutMs how long the client waits for the store; 0 if it doesn't say
+   * @param blocking goes on when the store has delivered
+   */
+  CompletableFuture<Void> run(int timeoutMs, Executor blocking) {
+    PatientRead.Attempt<Optional<TimestampAndOffset>> search =
+        timestamp == ListOffsetsRequest.MAX_TIMESTAMP
+            ? TimeSearch::newest
+            : new TimeSearch(timestamp);
+    long limitMs =
+        timeoutMs > 0
+            ? timeoutMs
+            : handle.cache().map(cache -> cache.limits().searchTimeoutMs()).orElse(0L);
+    return PatientRead.start(handle, search, limitMs, blocking).handle(this::searched);
+  }
+
+  private Void searched(Optional<TimestampAndOffset> found, Throwable failure) {
+    if (failure != null) {
+      answer.setErrorCode(errorOf(failure).code());
+    } else if (found.isPresent() && found.get().offset() < end) {
+      answer(found.get().timestampMs(), found.get().offset(), found.get().leaderEpoch());
+    } else {
+      answer.setErrorCode(endError.code());
     }
+    return null;
+  }
+
+  private Errors errorOf(Throwable failure) {
+    if (failure instanceof NotLoadedException) {
+      handle.cache().orElseThrow().meters().searchExpired();
+      return Errors.REQUEST_TIMED_OUT;
+    } else if (failure instanceof OffsetOutOfLogException) {
+      // The segment was deleted during the lookup. The client retries this error.
+      return Errors.LEADER_NOT_AVAILABLE;
+    } else if (failure instanceof OversizedRecordException) {
+      return Errors.INVALID_RECORD;
+    } else if (failure instanceof IOException unreadable) {
+      return readErrors.of(handle, view, unreadable);
+    }
+    throw new CompletionException(failure);
+  }
+
+  private void answer(long offset) {
+    answer(NONE, offset, offset == NONE ? -1 : view.log().epochOfOffset(offset));
   }
 
   private void answer(long timestampMs, long offset, int leaderEpoch) {

@@ -15,7 +15,8 @@ final class ReaderMeter {
   private final RecentRate writes;
   private final RecentRate fetches;
   private final RecentRate pauses;
-  private final RecentRate diskWaits;
+  private final Waits disk;
+  private final Waits store;
   private volatile long askedMs;
 
   private long bytesRead;
@@ -27,13 +28,11 @@ final class ReaderMeter {
   private long nextOffset = NEVER;
 
   private long pausedMs;
-  private long diskMs;
 
   /** The quota of the last answer, which asks the client to pause. */
   private RequestQuota quota = RequestQuota.NONE;
 
   private long answeredMs;
-  private long waitsForDiskMs = NEVER;
 
   ReaderMeter(long nowMs) {
     this.sinceMs = nowMs;
@@ -41,7 +40,8 @@ final class ReaderMeter {
     this.writes = new RecentRate(0, nowMs);
     this.fetches = new RecentRate(0, nowMs);
     this.pauses = new RecentRate(0, nowMs);
-    this.diskWaits = new RecentRate(0, nowMs);
+    this.disk = new Waits(nowMs);
+    this.store = new Waits(nowMs);
   }
 
   long askedMs() {
@@ -54,9 +54,12 @@ final class ReaderMeter {
 
   /** The records that the client wants next are being read from the disk. */
   synchronized void waitsForDisk(long nowMs) {
-    if (waitsForDiskMs == NEVER) {
-      waitsForDiskMs = nowMs;
-    }
+    disk.begin(nowMs);
+  }
+
+  /** They have to come from the store. */
+  synchronized void waitsForStore(long nowMs) {
+    store.begin(nowMs);
   }
 
   /**
@@ -68,8 +71,8 @@ final class ReaderMeter {
    */
   synchronized void answered(long bytes, long next, RequestQuota by, long nowMs) {
     pausedMs += pausedSince(nowMs);
-    diskMs += waitedSince(nowMs);
-    waitsForDiskMs = NEVER;
+    disk.end(nowMs);
+    store.end(nowMs);
     quota = by;
     answeredMs = nowMs;
     bytesRead += bytes;
@@ -81,10 +84,6 @@ final class ReaderMeter {
 
   private long pausedSince(long nowMs) {
     return Math.min(quota.pauseMs(), nowMs - answeredMs);
-  }
-
-  private long waitedSince(long nowMs) {
-    return waitsForDiskMs == NEVER ? 0 : nowMs - waitsForDiskMs;
   }
 
   /** The share of the records between two offsets that the client has got already, in percent. */
@@ -110,8 +109,9 @@ final class ReaderMeter {
         (long) writes.perSecond(bytesWritten, nowMs),
         roundMs(fetches.perSecond(answers, nowMs)),
         percent(pauses.perSecond(pausedMs + pausedSince(nowMs), nowMs)),
-        percent(diskWaits.perSecond(diskMs + waitedSince(nowMs), nowMs)),
-        inHandPercent);
+        disk.percentOfTime(nowMs),
+        inHandPercent,
+        store.percentOfTime(nowMs));
   }
 
   private static long roundMs(double perSecond) {
@@ -120,5 +120,35 @@ final class ReaderMeter {
 
   private static long percent(double msPerSecond) {
     return Math.min(100, Math.round(msPerSecond / 10));
+  }
+
+  /** The waits for one cause. Each lasts until the client gets records. */
+  private static final class Waits {
+    private final RecentRate rate;
+    private long endedMs;
+    private long sinceMs = NEVER;
+
+    Waits(long nowMs) {
+      this.rate = new RecentRate(0, nowMs);
+    }
+
+    void begin(long nowMs) {
+      if (sinceMs == NEVER) {
+        sinceMs = nowMs;
+      }
+    }
+
+    void end(long nowMs) {
+      endedMs = totalMs(nowMs);
+      sinceMs = NEVER;
+    }
+
+    long percentOfTime(long nowMs) {
+      return percent(rate.perSecond(totalMs(nowMs), nowMs));
+    }
+
+    private long totalMs(long nowMs) {
+      return endedMs + (sinceMs == NEVER ? 0 : nowMs - sinceMs);
+    }
   }
 }

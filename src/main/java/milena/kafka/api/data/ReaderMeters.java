@@ -53,6 +53,14 @@ public final class ReaderMeters {
     }
   }
 
+  /** The fetch of this client waits until a partition's records have come from the store. */
+  void waitsForStore(TopicIdPartition partition, RequestContext client, long nowMs) {
+    ReaderMeter meter = find(partition, client, nowMs);
+    if (meter != null) {
+      meter.waitsForStore(nowMs);
+    }
+  }
+
   /**
    * The fetch of this client has found records in a partition.
    *

@@ -19,6 +19,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * @param pausedPercent the share of time for which a quota lets it pause
  * @param diskPercent the share of time for which it waits for the leader's disk
  * @param inHandPercent the share of the records after its position that it has got already
+ * @param storePercent the share of time for which it waits for the tiered store
  */
 public record ReaderPace(
     long leader,
@@ -29,25 +30,30 @@ public record ReaderPace(
     long roundMs,
     long pausedPercent,
     long diskPercent,
-    long inHandPercent) {
+    long inHandPercent,
+    long storePercent) {
   static final long NO_RECORD = -1;
-  private static final int FIELDS = 9;
+  private static final int FIELDS = 10;
+
+  /** Leaders of earlier releases send only the first fields. */
+  private static final int FIELDS_MIN = 9;
 
   /** The answer if no consumer is measured. */
   public static ReaderPace unmeasured(int leader, long recordMs) {
-    return new ReaderPace(leader, recordMs, 0, 0, 0, 0, 0, 0, 0);
+    return new ReaderPace(leader, recordMs, 0, 0, 0, 0, 0, 0, 0, 0);
   }
 
   /** The answer to a question; empty if the leader doesn't know questions of this kind. */
   public static Optional<ReaderPace> in(ListOffsetsPartitionResponse answer) {
     return ReaderQuestion.tag(answer.unknownTaggedFields())
-        .filter(bytes -> bytes.remaining() >= FIELDS * Long.BYTES)
+        .filter(bytes -> bytes.remaining() >= FIELDS_MIN * Long.BYTES)
         .map(
             bytes -> {
               long[] each = new long[FIELDS];
-              bytes.asLongBuffer().get(each);
+              bytes.asLongBuffer().get(each, 0, Math.min(FIELDS, bytes.remaining() / Long.BYTES));
               return new ReaderPace(
-                  each[0], each[1], each[2], each[3], each[4], each[5], each[6], each[7], each[8]);
+                  each[0], each[1], each[2], each[3], each[4], each[5], each[6], each[7], each[8],
+                  each[9]);
             });
   }
 
@@ -63,7 +69,8 @@ public record ReaderPace(
             roundMs,
             pausedPercent,
             diskPercent,
-            inHandPercent)
+            inHandPercent,
+            storePercent)
         .forEach(bytes::putLong);
     answer.unknownTaggedFields().add(new RawTaggedField(ReaderQuestion.TAG, bytes.array()));
   }

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.WholeLog;
 import milena.log.LogView.TimestampAndOffset;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -58,13 +59,14 @@ public record ReaderQuestion(long position, String clientId, String host) {
    *
    * @param end of the records that the consumer may read
    */
-  ReaderPace answer(PartitionView view, long end, ReaderMeters readers) {
+  ReaderPace answer(WholeLog log, long end, ReaderMeters readers) {
+    PartitionView view = log.view();
     long nowMs = FetchPass.nowMs();
     ReaderMeter meter =
         clientId == null
             ? null
             : readers.ask(new ReaderMeters.Reader(view.id(), clientId, host), nowMs);
-    long recordMs = recordMs(view, end);
+    long recordMs = recordMs(log, end);
     return meter == null
         ? ReaderPace.unmeasured(view.leaderId(), recordMs)
         : meter.pace(
@@ -75,10 +77,9 @@ public record ReaderQuestion(long position, String clientId, String host) {
             nowMs);
   }
 
-  private long recordMs(PartitionView view, long end) {
+  private long recordMs(WholeLog log, long end) {
     try {
-      return view.log()
-          .firstFrom(position)
+      return log.estimateFirstFrom(position)
           .filter(record -> record.offset() < end)
           .map(TimestampAndOffset::timestampMs)
           .orElse(ReaderPace.NO_RECORD);

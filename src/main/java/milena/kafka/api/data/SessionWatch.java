@@ -51,6 +51,11 @@ final class SessionWatch implements PartitionHandle.Watcher {
   }
 
   @Override
+  public void loaded() {
+    published(handle.view());
+  }
+
+  @Override
   public boolean awaitsCommits() {
     return !session.client().isFollower();
   }

@@ -30,7 +30,7 @@ public class ReaderMetersTest extends JUnitSuite {
       meter.answered(2_000, 110 + second, RequestQuota.NONE, NOW + second * 1000L);
     }
     assertEquals(
-        new ReaderPace(1, 5, 10_000, 2_000, 5_000, 1_000, 0, 0, 20), after(10_000, 1_050_000));
+        new ReaderPace(1, 5, 10_000, 2_000, 5_000, 1_000, 0, 0, 20, 0), after(10_000, 1_050_000));
   }
 
   @Test

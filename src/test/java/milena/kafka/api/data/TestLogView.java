@@ -8,6 +8,7 @@ import milena.log.LogSlice;
 import milena.log.LogView;
 import milena.log.TieredHistory;
 import milena.log.segment.LeaderEpochs;
+import milena.log.segment.LogCipher;
 import milena.record.VerificationGuard;
 
 /** A log that has a length and a size, and nothing to read. */
@@ -70,6 +71,16 @@ public record TestLogView(long logEndOffset, long sizeInBytes) implements LogVie
   @Override
   public Optional<TimestampAndOffset> offsetOfMaxTimestamp() {
     return Optional.empty();
+  }
+
+  @Override
+  public Optional<TimestampAndOffset> search(LogSlice stored, long from, long timestampMs) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public LogCipher cipher() {
+    throw new UnsupportedOperationException();
   }
 
   @Override

@@ -159,7 +159,7 @@ final class ShareFetchSources implements AutoCloseable {
       try (LogSlice slice = view.log().read(leader.view().nextOffset(), end(view), max, true)) {
         return slice.sizeInBytes();
       } catch (IOException e) {
-        return max; // the leader meets the same failure, and reports it
+        return max; // they are in the store, or the leader meets the same failure and reports it
       }
     }
 
@@ -168,6 +168,11 @@ final class ShareFetchSources implements AutoCloseable {
       if (isReady(view)) {
         wake.run();
       }
+    }
+
+    @Override
+    public void loaded() {
+      published(replica.view());
     }
 
     @Override

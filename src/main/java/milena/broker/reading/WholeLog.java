@@ -1,0 +1,127 @@
+package milena.broker.reading;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import milena.broker.partition.PartitionHandle;
+import milena.broker.partition.PartitionView;
+import milena.broker.tier.cache.NotLoadedException;
+import milena.broker.tier.cache.StoredLog;
+import milena.broker.tier.cache.TierCache;
+import milena.log.LogSlice;
+import milena.log.LogView;
+import milena.log.LogView.AbortedTransaction;
+import milena.log.LogView.TimestampAndOffset;
+import milena.log.segment.OffsetOutOfLogException;
+import milena.tier.SegmentChain.Link;
+import milena.tier.SegmentTrailer;
+import milena.tier.TieredPartition;
+
+/**
+ * A partition's records in both tiers, as one view of its leader shows them. The methods are those
+ * of {@link LogView}. Each may throw {@link NotLoadedException} below the local start: while a
+ * piece is on its way, and while the store is unlisted, fails or has a gap there.
+ */
+public record WholeLog(PartitionHandle replica, PartitionView view) {
+
+  /** Whether the record at this offset has left the replica's disk for the store. */
+  public static boolean isStored(PartitionView view, long offset) {
+    return offset < view.log().localStartOffset() && offset >= view.log().logStartOffset();
+  }
+
+  /** As {@link LogView#read}. A slice has records of one tier. */
+  public LogSlice read(long from, long upTo, int maxBytes, boolean atLeastOneBatch)
+      throws IOException {
+    if (isStored(view, from)) {
+      return from < upTo
+          ? cache().read(stored(), holding(from), from, upTo, maxBytes, atLeastOneBatch)
+          : LogSlice.empty(from);
+    }
+    try {
+      return view.log().read(from, upTo, maxBytes, atLeastOneBatch);
+    } catch (OffsetOutOfLogException e) {
+      throw unlessMoved(e, from);
+    }
+  }
+
+  /** Local retention may have removed a segment since the view. The next view has it stored. */
+  IOException unlessMoved(OffsetOutOfLogException gone, long offset) {
+    boolean isMoved =
+        isStored(replica.view(), offset)
+            || offset >= view.log().logStartOffset() && view.stored().holding(offset).isPresent();
+    return isMoved ? new NotLoadedException() : gone;
+  }
+
+  /**
+   * As {@link LogView#abortedTransactions}.
+   *
+   * @param upTo the end of the slice that was read at {@code from}
+   */
+  public List<AbortedTransaction> abortedTransactions(long from, long upTo) throws IOException {
+    if (!isStored(view, from)) {
+      return view.log().abortedTransactions(from, upTo);
+    }
+    Link link = holding(from);
+    if (!link.segment().hasAborted()) {
+      return List.of();
+    }
+    SegmentTrailer trailer = cache().trailer(stored(), link, view.log().localStartOffset());
+    List<AbortedTransaction> later =
+        trailer.abortedUpTo() < view.log().logEndOffset()
+            ? view.log().abortedTransactions(from, upTo)
+            : List.of();
+    return Stream.concat(trailer.aborted().stream(), later.stream())
+        .filter(each -> each.firstOffset() < upTo && each.lastOffset() >= from)
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * The timestamp of the first record at or past an offset, as {@link LogView#firstFrom} finds it.
+   * For the store it is an estimate, which costs no request: monitoring asks often, and must not
+   * wait.
+   */
+  public Optional<TimestampAndOffset> estimateFirstFrom(long offset) throws IOException {
+    long from = Math.max(offset, view.log().logStartOffset());
+    if (!isStored(view, from)) {
+      return view.log().firstFrom(from);
+    }
+    Link link = holding(from);
+    if (link.segment().logBytes() == 0) {
+      return estimateFirstFrom(link.to());
+    }
+    long lastMs = link.segment().newestMs();
+    long firstMs =
+        view.stored()
+            .holding(link.from() - 1)
+            .map(last -> last.segment().newestMs())
+            .orElse(lastMs);
+    double rest = (double) (link.to() - 1 - from) / (link.to() - link.from());
+    return Optional.of(
+        new TimestampAndOffset(lastMs - (long) (rest * (lastMs - firstMs)), from, -1));
+  }
+
+  Link holding(long offset) throws IOException {
+    cache(); // nobody should wait for a store that this broker lacks
+    return view.stored().holding(offset).orElseThrow(NotLoadedException::new);
+  }
+
+  /**
+   * The node's cache, which is there after any {@link NotLoadedException}.
+   *
+   * @throws IOException if the node has no store
+   */
+  TierCache cache() throws IOException {
+    return replica
+        .cache()
+        .orElseThrow(
+            () -> new IOException("its old records are tiered, and this broker has no store"));
+  }
+
+  StoredLog stored() {
+    TieredPartition partition =
+        new TieredPartition(view.name().topic(), view.id().topicId(), view.id().partition());
+    return new StoredLog(partition, view.stored(), view.log(), replica::loaded);
+  }
+}

@@ -1,0 +1,64 @@
+package milena.broker.tier.cache;
+
+import milena.common.config.TierConfig;
+import milena.replication.MovingRate;
+
+/**
+ * Decides whether a load may begin. A load that may not is forgotten, since its reader asks again.
+ * So however fast clients ask, a store that fails gets ten requests a second or so.
+ *
+ * <p>Times are milliseconds of a monotonic clock. The cache's lock guards it.
+ */
+final class LoadGate {
+  /** The pause after a segment's first failure. It doubles with each further one. */
+  static final long PAUSE_MS = 100;
+
+  static final int DOUBLINGS_MAX = 5;
+
+  /** After so many failures in a row, of any segments, loads begin one after each pause. */
+  static final int FAILURES_OF_OUTAGE = 10;
+
+  private final MovingRate rate = new MovingRate(11, 1_000);
+  private final ReadMeters meters;
+  private int loads;
+  private int failures;
+  private long begunMs;
+
+  LoadGate(ReadMeters meters) {
+    this.meters = meters;
+  }
+
+  /**
+   * Counts the load if it may begin; {@link #ended} must follow then.
+   *
+   * @param bytes that count for the quota
+   * @param isAhead whether nobody waits for it yet. Such loads leave half of the queue to others
+   */
+  boolean admit(
+      CachedSegment segment, int bytes, boolean isAhead, TierConfig.Reading limits, long nowMs) {
+    long pauseMs = PAUSE_MS << Math.min(DOUBLINGS_MAX, segment.failures - 1);
+    if (loads - limits.threads() >= limits.maxPending() / (isAhead ? 2 : 1)
+        || segment.failures > 0 && nowMs - segment.failedMs < pauseMs
+        || failures >= FAILURES_OF_OUTAGE && nowMs - begunMs < PAUSE_MS) {
+      return false;
+    }
+    long throttleMs = bytes == 0 ? 0 : rate.msUntil(limits.bytesPerSecond(), nowMs);
+    if (throttleMs > 0) {
+      meters.throttled(throttleMs);
+      return false;
+    }
+    rate.moved(bytes, nowMs);
+    begunMs = nowMs;
+    loads++;
+    segment.loads++;
+    return true;
+  }
+
+  void ended(CachedSegment segment, boolean hasFailed, long nowMs) {
+    loads--;
+    segment.loads--;
+    failures = hasFailed ? failures + 1 : 0;
+    segment.failures = hasFailed ? segment.failures + 1 : 0;
+    segment.failedMs = nowMs;
+  }
+}

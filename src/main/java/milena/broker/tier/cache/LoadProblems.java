@@ -1,0 +1,64 @@
+package milena.broker.tier.cache;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import milena.broker.tier.store.StoreException;
+import milena.common.Problem;
+import milena.common.Problems;
+import milena.log.segment.DamagedLogException;
+
+/**
+ * Tells the operator of wrong bytes from the store, and of a disk that doesn't take them. The store
+ * reports its other failures itself. Thread-safe.
+ */
+final class LoadProblems {
+  private static final String KEY = "tier cache";
+
+  /** A problem ends when no reader has met it for so long. */
+  private static final long STANDS_SECONDS = 60;
+
+  private final Problems problems;
+  private CachedSegment.Key failed;
+  private long reports;
+
+  LoadProblems(Problems problems) {
+    this.problems = problems;
+  }
+
+  synchronized void failed(CachedSegment.Key key, Throwable cause) {
+    if (cause instanceof StoreException) {
+      return;
+    }
+    String text =
+        cause instanceof DamagedLogException
+            ? ("The store's copy of offsets %d to %d of %s is wrong: %s. Its readers wait. Put the"
+                    + " right object back, or delete the records up to there.")
+                .formatted(
+                    key.segment().baseOffset(),
+                    key.segment().nextOffset() - 1,
+                    key.partition(),
+                    cause.getMessage())
+            : ("Broker %d can't cache records from the store: %s. Readers of old records wait. See"
+                    + " whether its first log directory is full.")
+                .formatted(problems.nodeId(), cause);
+    problems.update(KEY, new Problem(Problem.Kind.TIERED_STORE, problems.nodeId(), text));
+    failed = key;
+    long report = ++reports;
+    CompletableFuture.delayedExecutor(STANDS_SECONDS, TimeUnit.SECONDS, Runnable::run)
+        .execute(() -> expire(report));
+  }
+
+  synchronized void loaded(CachedSegment.Key key) {
+    if (key.equals(failed)) {
+      failed = null;
+      problems.end(KEY, "Records of " + key.partition() + " come from the store again.");
+    }
+  }
+
+  private synchronized void expire(long report) {
+    if (report == reports) {
+      failed = null;
+      problems.end(KEY, null);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package milena.broker.tier.cache;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import milena.log.LogSlice;
+import milena.log.segment.BatchHeaders;
+import milena.tier.SegmentPieces.Range;
+
+/**
+ * Whole batches of a stored segment in a file of their own. The file is open while somebody uses
+ * it, so slices outlive its deletion. It is never written twice, since sockets may still refer to
+ * its pages.
+ */
+final class Piece {
+  final CachedSegment segment;
+  final Range range;
+
+  /** Guarded by the cache's lock. */
+  boolean isLoading = true;
+
+  /** Null until its load begins. */
+  volatile Path path;
+
+  /** Null until it has been loaded and checked. */
+  volatile PieceIndex index;
+
+  private FileChannel channel;
+  private int users;
+
+  Piece(CachedSegment segment, Range range) {
+    this.segment = segment;
+    this.range = range;
+  }
+
+  /** Opens the file for one use, which {@link #release} ends. */
+  synchronized FileChannel retain() throws IOException {
+    // An interrupt of one reader closes the channel for all.
+    if (channel == null || !channel.isOpen()) {
+      channel = FileChannel.open(path);
+    }
+    users++;
+    return channel;
+  }
+
+  synchronized void release() {
+    if (--users == 0) {
+      try {
+        channel.close();
+      } catch (IOException nothingToLose) {
+        // It was only read.
+      }
+      channel = null;
+    }
+  }
+
+  /**
+   * Finds whole batches as {@link milena.log.LogView#read} does.
+   *
+   * @return null if the piece has no batch between the two offsets
+   */
+  LogSlice slice(long from, long upTo, int maxBytes, boolean atLeastOne) throws IOException {
+    FileChannel file = retain();
+    try {
+      int limit = range.bytes();
+      BatchHeaders headers = BatchHeaders.forLookup(file, index.floorPosition(from, limit), limit);
+      do {
+        if (!next(headers)) {
+          return null;
+        }
+      } while (headers.header().lastOffset() < from);
+      if (headers.header().baseOffset() >= upTo) {
+        return null;
+      }
+      int start = headers.position();
+      int room = atLeastOne ? Math.max(maxBytes, headers.header().sizeInBytes()) : maxBytes;
+      int maxPosition = (int) Math.min(limit, (long) start + room);
+      int near = index.floorPosition(upTo - 1, maxPosition);
+      if (near > start) {
+        headers = BatchHeaders.forLookup(file, near, limit);
+        next(headers);
+      }
+      while (headers.header().nextOffset() <= upTo
+          && headers.position() + headers.header().sizeInBytes() <= maxPosition) {
+        if (!next(headers)) {
+          return slice(start, limit, index.nextOffset());
+        }
+      }
+      long next = Math.max(from, Math.min(upTo, headers.header().baseOffset()));
+      return slice(start, headers.position(), next);
+    } finally {
+      release();
+    }
+  }
+
+  private boolean next(BatchHeaders headers) throws IOException {
+    if (headers.next()) {
+      return true;
+    }
+    if (headers.position() < range.bytes()) {
+      throw new IOException(path + " has been changed");
+    }
+    return false;
+  }
+
+  /** The bytes between two positions of the file. */
+  LogSlice slice(int start, int stop, long nextOffset) throws IOException {
+    return new Slice(this, retain(), start, stop - start, nextOffset, new AtomicBoolean());
+  }
+
+  private record Slice(
+      Piece piece,
+      FileChannel channel,
+      long position,
+      int sizeInBytes,
+      long nextOffset,
+      AtomicBoolean closed)
+      implements LogSlice {
+    /** The cache hands out only what has been read a moment ago. */
+    @Override
+    public void load() {}
+
+    @Override
+    public void close() {
+      if (closed.compareAndSet(false, true)) {
+        piece.release();
+      }
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package milena.broker.tier.cache;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import milena.metrics.Distribution;
+import milena.metrics.Family;
+import milena.metrics.Family.Kind;
+import milena.metrics.Recent;
+import milena.metrics.RecentRate;
+import milena.metrics.Samples;
+
+/** Measures the reads from the store, under Kafka's names. Thread-safe. */
+public final class ReadMeters {
+  private static final String POOL = "RemoteStorageThreadPool";
+  private static final String GROUP = "kafka.log.remote";
+
+  private static final Family QUEUE =
+      Family.gauge(
+          GROUP,
+          POOL,
+          "RemoteLogReaderTaskQueueSize",
+          "Reads from the store that wait for a thread.");
+  private static final Family IDLE =
+      Family.gauge(
+          GROUP,
+          POOL,
+          "RemoteLogReaderAvgIdlePercent",
+          "Share of time without work, 0 to 1; of the threads that read from the store.");
+  private static final Family LOADS =
+      Family.summary(
+          GROUP,
+          "RemoteLogManager",
+          "RemoteLogReaderFetchRateAndTimeMs",
+          "Milliseconds of a read from the store.");
+  private static final Family FETCHES_EXPIRED =
+      Family.counter(
+          "kafka.server",
+          "DelayedRemoteFetchMetrics",
+          "ExpiresPerSec",
+          "Fetches that have waited for the store in vain.");
+  private static final Family SEARCHES_EXPIRED =
+      Family.counter(
+          "kafka.server",
+          "DelayedRemoteListOffsetsMetrics",
+          "ExpiresPerSec",
+          "Searches by time that have waited for the store in vain.");
+  private static final Family THROTTLE_AVG = throttleTime("avg", "Mean");
+  private static final Family THROTTLE_MAX = throttleTime("max", "Longest");
+  private static final Family CACHE =
+      Family.own(Kind.GAUGE, "milena_tier_cache_bytes", "Records from the store on this disk.");
+
+  private final LongSupplier clockMs;
+  private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger running = new AtomicInteger();
+  private final LongAdder busyMicros = new LongAdder();
+  private final RecentRate busy;
+  private final Distribution loadMicros = new Distribution();
+  private final Recent loads = new Recent(1000, loadMicros);
+  private final Distribution throttleMs = new Distribution();
+  private final Recent throttles = new Recent(1, throttleMs);
+  private final LongAdder fetchesExpired = new LongAdder();
+  private final LongAdder searchesExpired = new LongAdder();
+
+  ReadMeters(LongSupplier clockMs) {
+    this.clockMs = clockMs;
+    this.busy = new RecentRate(0, clockMs.getAsLong());
+  }
+
+  private static Family throttleTime(String kind, String word) {
+    return Family.attribute(
+        Kind.GAUGE,
+        "kafka_server_remotelogmanager_remote_fetch_throttle_time_" + kind,
+        "kafka.server",
+        "RemoteLogManager",
+        "remote-fetch-throttle-time-" + kind,
+        word + " wait in milliseconds that the quota has asked of a read from the store.");
+  }
+
+  public void fetchExpired() {
+    fetchesExpired.increment();
+  }
+
+  public void searchExpired() {
+    searchesExpired.increment();
+  }
+
+  void throttled(long waitMs) {
+    throttleMs.record(waitMs);
+  }
+
+  /** The same load, which counts as waiting until it runs. */
+  Runnable measured(Runnable load) {
+    waiting.incrementAndGet();
+    return () -> {
+      waiting.decrementAndGet();
+      running.incrementAndGet();
+      long beganNanos = System.nanoTime();
+      try {
+        load.run();
+      } finally {
+        long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - beganNanos);
+        loadMicros.record(micros);
+        busyMicros.add(micros);
+        running.decrementAndGet();
+      }
+    };
+  }
+
+  void read(Samples samples, int threads, long cacheBytes) {
+    long nowMs = clockMs.getAsLong();
+    // A load counts when it ends, so those that hang would look like idleness.
+    double busyThreads = Math.max(running.get(), busy.perSecond(busyMicros.sum(), nowMs) / 1e6);
+    Recent.Values throttled = throttles.read(nowMs);
+    samples.add(QUEUE, waiting.get());
+    samples.add(IDLE, Math.max(0, 1 - busyThreads / threads));
+    samples.add(LOADS, loads);
+    samples.add(FETCHES_EXPIRED, fetchesExpired.sum());
+    samples.add(SEARCHES_EXPIRED, searchesExpired.sum());
+    samples.add(THROTTLE_AVG, throttled.mean());
+    samples.add(THROTTLE_MAX, throttled.quantile(1));
+    samples.add(CACHE, cacheBytes);
+  }
+}

@@ -1,0 +1,215 @@
+package milena.broker.tier.cache;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import milena.broker.tier.store.SegmentStore;
+import milena.common.Problems;
+import milena.common.config.TierConfig;
+import milena.log.LogSlice;
+import milena.metrics.Metrics;
+import milena.metrics.Samples;
+import milena.tier.SegmentChain.Link;
+import milena.tier.SegmentPieces;
+import milena.tier.SegmentPieces.Range;
+import milena.tier.SegmentTrailer;
+
+/**
+ * A node's pieces of stored segments, as files that the kernel sends. A reader's first piece has a
+ * MiB. Each further one is twice as large, up to 16 MiB, and is loaded while the last is sent.
+ * Batches lie here as they do in the store, so encrypted ones stay encrypted.
+ *
+ * <p>Thread-safe. No call waits for the store: it throws {@link NotLoadedException}, whether the
+ * store is just busy or has failed.
+ */
+public final class TierCache implements Metrics.Source {
+  /**
+   * What the cache needs of its node.
+   *
+   * @param limits the settings in force
+   * @param directories the log directories that are online
+   * @param threads run the loads, which block. The cache bounds how many wait for them
+   * @param clockMs a monotonic clock
+   */
+  public record Setup(
+      SegmentStore store,
+      Supplier<TierConfig.Reading> limits,
+      Supplier<List<Path>> directories,
+      Executor threads,
+      LongSupplier clockMs,
+      Problems problems) {}
+
+  /**
+   * A piece that somebody wants.
+   *
+   * @param mark finds its place once the trailer is there
+   * @param aheadBytes its size if nobody waits for it yet, else 0
+   */
+  private record Wish(
+      StoredLog log, Link link, ToIntFunction<SegmentPieces<?>> mark, int aheadBytes) {}
+
+  private interface Cut {
+    LogSlice make() throws IOException;
+  }
+
+  private final Setup setup;
+  private final ReadMeters meters;
+  private final CacheContents contents; // also the lock
+  private final Loads loads;
+
+  /** Has the files of an earlier run deleted. */
+  public TierCache(Setup setup) {
+    this.setup = setup;
+    this.meters = new ReadMeters(setup.clockMs());
+    this.contents = new CacheContents(limits().cacheBytes());
+    this.loads = new Loads(setup, contents, meters);
+  }
+
+  /** The settings in force. */
+  public TierConfig.Reading limits() {
+    return setup.limits().get();
+  }
+
+  public ReadMeters meters() {
+    return meters;
+  }
+
+  /**
+   * Returns whole batches from one piece, as {@link milena.log.LogView#read} does from one segment,
+   * and loads what follows them. Offsets without records at the link's end, such as all of a
+   * bridge, come as one empty batch, which moves readers past them.
+   *
+   * @param link serves {@code from}
+   */
+  public LogSlice read(
+      StoredLog log, Link link, long from, long upTo, int maxBytes, boolean atLeastOne)
+      throws NotLoadedException {
+    long end = Math.min(upTo, link.to());
+    LogSlice slice = null;
+    if (link.segment().logBytes() > 0) {
+      Piece piece = require(new Wish(log, link, pieces -> pieces.markOf(from), 0));
+      slice = cut(log, piece, () -> piece.slice(from, end, maxBytes, atLeastOne));
+      readOn(log, link, piece, slice == null ? end : slice.nextOffset());
+    }
+    return slice == null
+        ? LogSlice.emptyBatchAt(end - 1, log.local().epochOfOffset(end - 1))
+        : slice;
+  }
+
+  /**
+   * The batches between one mark of a segment's trailer and the next, for a search. The slice has
+   * no next offset.
+   */
+  public LogSlice afterMark(StoredLog log, Link link, int mark) throws NotLoadedException {
+    Piece piece = require(new Wish(log, link, pieces -> mark, 0));
+    SegmentPieces<Piece> pieces = piece.segment.pieces;
+    int start = pieces.positionOf(mark) - piece.range.position();
+    int stop = pieces.positionOf(mark + 1) - piece.range.position();
+    return cut(log, piece, () -> piece.slice(start, stop, -1));
+  }
+
+  /**
+   * The trailer of a segment that is no bridge.
+   *
+   * @param abortedUpTo it must list the aborted transactions whose markers lie below this offset
+   */
+  public SegmentTrailer trailer(StoredLog log, Link link, long abortedUpTo)
+      throws NotLoadedException {
+    synchronized (contents) {
+      CachedSegment segment = segmentOf(log, link);
+      if (segment.trailer != null && segment.trailer.abortedUpTo() >= abortedUpTo) {
+        return segment.trailer;
+      }
+      loads.trailer(log, segment, abortedUpTo, false, () -> {});
+      throw new NotLoadedException();
+    }
+  }
+
+  private CachedSegment segmentOf(StoredLog log, Link link) {
+    return contents.segment(new CachedSegment.Key(log.partition(), link.segment()));
+  }
+
+  private Piece require(Wish wish) throws NotLoadedException {
+    synchronized (contents) {
+      Piece piece = find(wish);
+      if (piece == null) {
+        throw new NotLoadedException();
+      }
+      return piece;
+    }
+  }
+
+  /** The piece if it can be sent now. Otherwise null, and the next step towards it has begun. */
+  private Piece find(Wish wish) {
+    boolean isAhead = wish.aheadBytes > 0;
+    CachedSegment segment = segmentOf(wish.log, wish.link);
+    if (segment.pieces == null) {
+      loads.trailer(wish.log, segment, 0, isAhead, () -> find(wish));
+      return null;
+    }
+    int mark = wish.mark.applyAsInt(segment.pieces);
+    Piece piece = segment.pieces.at(mark);
+    long nowMs = setup.clockMs().getAsLong();
+    if (piece == null) {
+      Range range = segment.pieces.range(mark, wish.aheadBytes, wish.link.to());
+      loads.piece(wish.log, segment, range, isAhead);
+    } else if (!piece.isLoading && contents.plan.isCold(piece, nowMs)) {
+      loads.warm(wish.log, piece, isAhead);
+    } else if (!piece.isLoading) {
+      contents.plan.used(piece, nowMs);
+      return piece;
+    }
+    return null;
+  }
+
+  /** A piece whose file is gone or fails is loaded again. */
+  private LogSlice cut(StoredLog log, Piece piece, Cut cut) throws NotLoadedException {
+    try {
+      LogSlice slice = cut.make();
+      return slice != null && piece.index.isEncrypted()
+          ? slice.encrypted(log.local().cipher())
+          : slice;
+    } catch (IOException e) {
+      synchronized (contents) {
+        if (!piece.isLoading) {
+          contents.drop(piece);
+        }
+      }
+      throw new NotLoadedException();
+    }
+  }
+
+  /** A reader has come up to an offset in this piece, so it will soon want the next piece. */
+  private void readOn(StoredLog log, Link link, Piece piece, long offset) {
+    boolean isLast = piece.range.position() + piece.range.bytes() == link.segment().logBytes();
+    long end = Math.min(link.to(), piece.index.nextOffset());
+    long next = isLast ? link.to() : end;
+    Link following = log.chain().holding(next).orElse(null);
+    synchronized (contents) {
+      if (offset >= end) {
+        contents.plan.passed(piece);
+      }
+      int bytes = contents.plan.aheadBytes(piece.range.bytes(), setup.clockMs().getAsLong());
+      if (bytes > 0
+          && next < log.local().localStartOffset()
+          && following != null
+          && following.segment().logBytes() > 0) {
+        int paced = (int) Math.min(bytes, limits().bytesPerSecond());
+        find(new Wish(log, following, pieces -> pieces.markOf(next), paced));
+      }
+    }
+  }
+
+  @Override
+  public void read(Samples samples) {
+    long bytes;
+    synchronized (contents) {
+      bytes = contents.plan.bytes();
+    }
+    meters.read(samples, limits().threads(), bytes);
+  }
+}

@@ -1,0 +1,194 @@
+package milena.tier;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides which pieces of stored segments stay in a node's cache, and how much is loaded ahead.
+ *
+ * <p>Most old records are read once. So a piece goes soon after a reader has passed its end: the
+ * kernel then never writes it to the disk, and the next piece gets its memory. Only a piece that is
+ * wanted a second time stays until the cache is full.
+ *
+ * <p>Loading ahead stops when half of the cache is in use, so that it never drives out a piece that
+ * another reader still needs. Times are milliseconds of a monotonic clock.
+ *
+ * @param <P> a piece
+ */
+public final class CachePlan<P> {
+  public static final int PIECE_BYTES_MAX = 16 << 20;
+
+  /** Further pieces drive out the oldest, however small they are. */
+  static final int PIECES_MAX = 4096;
+
+  /** Readers that are less far apart share one download. */
+  static final long PASSED_BYTES_MAX = 128 << 20;
+
+  /** After this time, a piece has no reader any more, and may have left the page cache. */
+  static final long IDLE_MS = 30_000;
+
+  /** A new piece stays so long for its reader, even beyond the limit. */
+  static final long ARRIVED_MS = 1_000;
+
+  /** Pieces in one state, the least recently used first. */
+  private final class Shelf {
+    private final Set<Entry> entries = new LinkedHashSet<>();
+    private long bytes;
+
+    Entry oldest() {
+      return entries.isEmpty() ? null : entries.iterator().next();
+    }
+  }
+
+  private final class Entry {
+    private final P piece;
+    private final int bytes;
+    private final boolean isWantedAgain;
+    private Shelf shelf;
+    private long usedMs;
+
+    Entry(P piece, int bytes, boolean isWantedAgain) {
+      this.piece = piece;
+      this.bytes = bytes;
+      this.isWantedAgain = isWantedAgain;
+    }
+
+    /** Null takes it off its shelf. */
+    void moveTo(Shelf next) {
+      if (shelf != null) {
+        shelf.entries.remove(this);
+        shelf.bytes -= bytes;
+      }
+      shelf = next;
+      if (next != null) {
+        next.entries.add(this);
+        next.bytes += bytes;
+      }
+    }
+
+    void retire() {
+      moveTo(isWantedAgain ? kept : passed);
+    }
+  }
+
+  private final Map<P, Entry> entries = new HashMap<>();
+  private final Shelf loading = new Shelf();
+  private final Shelf arrived = new Shelf();
+  private final Shelf inUse = new Shelf();
+  private final Shelf passed = new Shelf();
+  private final Shelf kept = new Shelf();
+  private final long configuredBytes;
+  private long limitBytes;
+  private long loadedBytes;
+
+  public CachePlan(long limitBytes) {
+    this.configuredBytes = limitBytes;
+    this.limitBytes = limitBytes;
+  }
+
+  /** The size of all pieces, including those that are being loaded. */
+  public long bytes() {
+    return loading.bytes + arrived.bytes + inUse.bytes + passed.bytes + kept.bytes;
+  }
+
+  /** The cache shares its disk with logs, and leaves them half of what they could have. */
+  public void diskHas(long freeBytes) {
+    limitBytes = Math.min(configuredBytes, freeBytes / 2 + (bytes() - loading.bytes) / 2);
+  }
+
+  /**
+   * Adds a piece that is being loaded.
+   *
+   * @param lastLoad what this method returned when its first bytes were last loaded; 0 for never
+   * @return a positive number for this load
+   */
+  public long add(P piece, int bytes, long lastLoad) {
+    // A reader that goes round and round through more than the cache holds gains nothing from it.
+    boolean isWantedAgain = lastLoad > 0 && loadedBytes - lastLoad < limitBytes;
+    entries.put(piece, new Entry(piece, bytes, isWantedAgain));
+    loading(piece);
+    loadedBytes += bytes;
+    return loadedBytes;
+  }
+
+  /** The piece stays until it has {@link #arrived} or is removed. */
+  public void loading(P piece) {
+    entries.get(piece).moveTo(loading);
+  }
+
+  /** The piece has been loaded. */
+  public void arrived(P piece, long nowMs) {
+    used(piece, nowMs);
+    entries.get(piece).moveTo(arrived);
+  }
+
+  /** A reader is in the piece, or about to be. */
+  public void used(P piece, long nowMs) {
+    Entry entry = entries.get(piece);
+    entry.usedMs = nowMs;
+    entry.moveTo(inUse);
+  }
+
+  /** A reader has reached the piece's end. Ignores one that is removed or loading meanwhile. */
+  public void passed(P piece) {
+    Entry entry = entries.get(piece);
+    if (entry != null && entry.shelf == inUse) {
+      entry.retire();
+    }
+  }
+
+  /** Whether a thread that must not wait for the disk has to keep away from it. */
+  public boolean isCold(P piece, long nowMs) {
+    return nowMs - entries.get(piece).usedMs >= IDLE_MS;
+  }
+
+  /** Returns whether it was there. */
+  public boolean remove(P piece) {
+    Entry entry = entries.remove(piece);
+    if (entry != null) {
+      entry.moveTo(null);
+    }
+    return entry != null;
+  }
+
+  /** How much to load for a reader after a piece of this size; 0 for nothing until it asks. */
+  public int aheadBytes(int lastBytes, long nowMs) {
+    retireIdle(nowMs);
+    long room = (limitBytes / 2 - loading.bytes - arrived.bytes - inUse.bytes) / 2;
+    boolean isCrowded =
+        entries.size() - passed.entries.size() - kept.entries.size() >= PIECES_MAX / 2;
+    return room < SegmentTrailer.MARK_BYTES || isCrowded
+        ? 0
+        : (int) Math.min(room, Math.min(2L * lastBytes, PIECE_BYTES_MAX));
+  }
+
+  /** Removes and returns the pieces that must go. Those that readers wait for stay. */
+  public List<P> evict(long nowMs) {
+    retireIdle(nowMs);
+    List<P> evicted = new ArrayList<>();
+    for (Shelf shelf : List.of(passed, kept, inUse)) {
+      while (shelf.oldest() != null
+          && (bytes() > limitBytes
+              || entries.size() > PIECES_MAX
+              || passed.bytes > PASSED_BYTES_MAX)) {
+        P piece = shelf.oldest().piece;
+        remove(piece);
+        evicted.add(piece);
+      }
+    }
+    return evicted;
+  }
+
+  private void retireIdle(long nowMs) {
+    while (arrived.oldest() != null && nowMs - arrived.oldest().usedMs >= ARRIVED_MS) {
+      arrived.oldest().moveTo(inUse);
+    }
+    while (inUse.oldest() != null && nowMs - inUse.oldest().usedMs >= IDLE_MS) {
+      inUse.oldest().retire();
+    }
+  }
+}
