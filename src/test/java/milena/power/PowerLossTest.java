@@ -18,6 +18,7 @@ import milena.broker.raft.VoterStory;
 import milena.broker.tier.store.FolderStory;
 import milena.cli.NodeStory;
 import milena.log.LogStory;
+import milena.log.TieredStory;
 import milena.log.disk.DurableFiles;
 import milena.power.Outage.Loss;
 import milena.testing.SeedRule;
@@ -41,6 +42,7 @@ public class PowerLossTest extends JUnitSuite {
   private static final Story COMPACTION = LogStory::withCompaction;
   private static final Story FORMER_LEADER = LogStory::ofAFormerLeader;
   private static final Story COPY = LogStory::ofACopy;
+  private static final Story TIERED = TieredStory::run;
   private static final Story ALONE = VoterStory::alone;
   private static final Story LEADING = VoterStory::leading;
   private static final Story FOLLOWING = VoterStory::following;
@@ -89,6 +91,11 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
+  public void aTieredLogKeepsItsStartEpochsAndProducers() throws Exception {
+    check(steps(TIERED, 0), 200 * EFFORT);
+  }
+
+  @Test
   public void aVoterKeepsEntriesAndVotes() throws Exception {
     check(steps(ALONE, 0), 15 * EFFORT);
     check(steps(LEADING, 0), 5 * EFFORT);
@@ -116,7 +123,7 @@ public class PowerLossTest extends JUnitSuite {
       for (Story story : List.of(FORMER_LEADER, RETENTION, COMPACTION, COPY)) {
         prove(unproven, steps(story, round), round);
       }
-      for (Story story : List.of(IMPORTED, LEADING, FOLLOWING, SERVED, STORED)) {
+      for (Story story : List.of(TIERED, IMPORTED, LEADING, FOLLOWING, SERVED, STORED)) {
         prove(unproven, steps(story, 0), round);
       }
     }

@@ -40,6 +40,8 @@ import milena.common.config.ConfigLayers;
 import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig;
 import milena.common.config.ThrottledReplicas;
+import milena.log.TieredHistory;
+import milena.log.segment.LeaderEpochs;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
@@ -300,6 +302,32 @@ public class ReplicaFetcherTest extends JUnitSuite {
     assertEquals(List.of(1), second.request.forgottenTopicsData().get(0).partitions());
   }
 
+  @Test
+  public void asksAgainUntilItHasTheHistoryOfTieredRecords() throws Exception {
+    follow(0, 0);
+    Asked first = settled("0@0");
+    assertTrue(TierFields.skipsCopied(first.request.topics().get(0).partitions().get(0)));
+    first.answer(moved(null));
+    settled("0@0").answer(moved(new byte[3]));
+    TieredHistory history = new TieredHistory(0, 100, LeaderEpochs.EMPTY.with(1, 0), List.of());
+    settled("0@0").answer(moved(history.toBytes()));
+    assertEquals(history, replica.expectMessageClass(Fetched.class).answer().moved());
+
+    tell(new Position(id(0), LEADER_EPOCH, 100, 1, 0));
+    PartitionData told = data(0, 250);
+    TierFields.putTieredEnd(told, 200);
+    settled("0@100").answer(told);
+    assertEquals(200, replica.expectMessageClass(Fetched.class).answer().tieredEnd());
+  }
+
+  private static PartitionData moved(byte[] history) {
+    PartitionData data = data(0, 250).setErrorCode(Errors.OFFSET_MOVED_TO_TIERED_STORAGE.code());
+    if (history != null) {
+      TierFields.putHistory(data, history);
+    }
+    return data;
+  }
+
   private void tell(FetcherCommand command) {
     fetcher.tell(command);
   }
@@ -410,7 +438,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   private final class Link implements FetcherConnection {
     @Override
     public CompletionStage<Answer> fetch(FetchRequestData request) {
-      Asked next = new Asked(request.duplicate());
+      Asked next = new Asked(request);
       asked.add(next);
       return next.answer;
     }

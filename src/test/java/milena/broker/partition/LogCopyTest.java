@@ -10,6 +10,7 @@ import java.util.Arrays;
 import milena.common.config.LogConfig;
 import milena.log.LogSlice;
 import milena.log.PartitionLog;
+import milena.log.TieredLog;
 import milena.record.AppendOrigin;
 import milena.record.RecordBatches;
 import org.apache.kafka.common.TopicPartition;
@@ -114,6 +115,23 @@ public class LogCopyTest extends JUnitSuite {
     append(1, "A", "B", "C");
     source.raiseLogStart(2);
     assertSame();
+  }
+
+  @Test
+  public void beginsBehindTheStoreWhereTheSourceDoes() throws IOException {
+    try (TieredLog tiered = new TieredLog(folder.newFolder().toPath())) {
+      source.close();
+      source = tiered.fill(30, 1).fill(250, 2).retain(200).log;
+      catchUp();
+      assertEquals("0 200 250", TieredLog.extent(copy.log().view()));
+      assertEquals(source.view().epochs(), copy.log().view().epochs());
+      assertEquals(25, copy.log().view().activeProducers().size());
+
+      source.truncateFullyAndStartAt(0);
+      tiered.fill(30, 1).fill(250, 2);
+      catchUp();
+      assertEquals("0 0 250", TieredLog.extent(copy.log().view()));
+    }
   }
 
   private void append(int epoch, String... values) throws IOException {
