@@ -2,10 +2,13 @@ package milena.cli;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
@@ -17,22 +20,33 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes a new cluster from a backup. */
+/** Makes a new cluster from a backup or a tiered store. */
 @Command(
     name = "restore",
     description = {
-      "Makes a new cluster from a directory that 'milena backup' has written, in the empty log",
-      "directories of a node that is not running. Offsets and ids are those of the old cluster."
+      "Makes a new cluster in the empty log directories of a node that is not running, from a",
+      "directory that 'milena backup' has written or from the tiered store of a lost cluster.",
+      "Offsets and ids are those of the old cluster. A store belongs to the new cluster then: the",
+      "old one can no longer use it."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Example:",
-      "  milena restore /backup/monday --config server.properties --brokers 1,2,3"
+      "Examples:",
+      "  milena restore /backup/monday --config server.properties --brokers 1,2,3",
+      "  milena restore s3://shop/milena --config server.properties --brokers 1,2,3"
     })
 final class RestoreCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "DIRECTORY", description = "The backup.")
-  private Path backup;
+  @Parameters(
+      paramLabel = "SOURCE",
+      description = "The backup, or the node's milena.tier.store: a folder or s3://BUCKET/PREFIX.")
+  private String source;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "ID",
+      description = "The cluster to restore, if the store has several.")
+  private Optional<String> cluster = Optional.empty();
 
   @Option(
       names = "--config",
@@ -63,17 +77,20 @@ final class RestoreCommand implements Callable<Integer> {
   public Integer call() {
     // What is news on a running node is none here.
     ((Logger) LoggerFactory.getLogger("milena")).setLevel(Level.WARN);
-    ClusterImage image = Restore.run(backup, file, settings, brokers);
-    spec.commandLine()
-        .getOut()
-        .printf(
-            "Restored %d topics of the cluster %s. Start this node with 'milena start --config"
-                + " %s'.%n",
-            image.topics().size(), image.clusterId().orElseThrow(), file);
+    PrintWriter out = spec.commandLine().getOut();
+    boolean isBackup = Files.exists(Path.of(source, Restore.IMAGE));
+    ClusterImage image =
+        isBackup
+            ? Restore.run(Path.of(source), file, settings, brokers)
+            : Restore.fromStore(source, cluster, file, settings, brokers, out::println);
+    out.printf(
+        "Restored %d topics of the cluster %s. Start this node with 'milena start --config"
+            + " %s'.%n",
+        image.topics().size(), image.clusterId().orElseThrow(), file);
     if (AnnouncedKeys.isInUse(image)) {
-      spec.commandLine()
-          .getOut()
-          .println("All brokers need a key file with the keys of the backup and of its topics.");
+      out.printf(
+          "All brokers need a key file with the keys of %s topics.%n",
+          isBackup ? "the backup and of its" : "the");
     }
     return 0;
   }

@@ -3,55 +3,70 @@ package milena.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.RaftSettings;
+import milena.broker.tier.store.ObjectStore;
+import milena.broker.tier.store.StoreException;
 import milena.broker.tier.upkeep.StoredImage;
+import milena.common.ClientText;
 import milena.common.FileErrors;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.TierConfig;
+import milena.common.config.TierStore;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
-import milena.log.disk.LogDirectory.Checkpoint;
-import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
-import milena.metadata.PartitionImage;
+import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.format.ImageCodec;
 import milena.node.logging.LogbackLevels;
+import milena.node.restore.Placement;
+import milena.node.restore.Rebuild;
+import milena.node.restore.StoredCluster;
+import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
 import milena.node.storage.Directories;
 import milena.node.storage.EncryptedDisks;
+import milena.node.tier.NodeStore;
 import milena.tier.upkeep.Owner;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 
 /**
- * Founds a cluster from a backup, in the empty log directories of a node that is not running. The
- * node gets all records; the other brokers copy theirs from it when they start.
+ * Founds a cluster from a backup or a tiered store, in the empty log directories of a node that is
+ * not running. The node gets all logs; the other brokers copy theirs from it when they start. The
+ * metadata log appears last and at once, so a restore that was cut off can be repeated.
  */
 public final class Restore {
   /** The file with the metadata in a backup, whose partitions are those of a log directory. */
   public static final String IMAGE = "cluster.image";
 
-  private final LogDirectory backup;
-  private final List<Integer> brokers;
-  private final BrokerConfig config;
-  private final Directories directories;
-  private final List<Map<TopicPartition, Long>> starts = new ArrayList<>();
-  private int placed;
+  /** A folder in the metadata directory, for as long as a restore has begun and not ended. */
+  private static final String UNFINISHED = "restore.unfinished";
 
-  private Restore(
-      LogDirectory backup, List<Integer> brokers, BrokerConfig config, Directories directories) {
-    this.backup = backup;
-    this.brokers = brokers;
-    this.config = config;
-    this.directories = directories;
+  private final Settings settings;
+  private final BrokerConfig config;
+  private final List<Integer> brokers;
+  private final Path unfinished;
+
+  private Restore(Path configFile, Map<String, String> overrides, List<Integer> given) {
+    LogbackLevels.quietRatis();
+    this.settings = CannotStart.around(() -> Settings.read(configFile, overrides));
+    this.config = CannotStart.around(() -> settings.parse().config());
+    CannotStart.around(() -> EncryptedDisks.check(config, settings.config()));
+    this.brokers = given.isEmpty() ? List.of(config.nodeId()) : given.stream().distinct().toList();
+    if (!config.isBroker() || !config.isController() || !brokers.contains(config.nodeId())) {
+      throw new CannotStart(
+          "A cluster is restored on a node that is broker and controller, and among --brokers.");
+    }
+    this.unfinished = config.directories().metadata().resolve(UNFINISHED);
   }
 
   /**
@@ -63,22 +78,42 @@ public final class Restore {
    */
   public static ClusterImage run(
       Path backup, Path configFile, Map<String, String> overrides, List<Integer> brokers) {
-    LogbackLevels.quietRatis();
-    Settings settings = CannotStart.around(() -> Settings.read(configFile, overrides));
-    BrokerConfig config = CannotStart.around(() -> settings.parse().config());
-    CannotStart.around(() -> EncryptedDisks.check(config, settings.config()));
-    List<Integer> all =
-        brokers.isEmpty() ? List.of(config.nodeId()) : brokers.stream().distinct().toList();
-    if (!config.isBroker() || !config.isController() || !all.contains(config.nodeId())) {
-      throw new CannotStart(
-          "A backup is restored on a node that is broker and controller, and among --brokers.");
-    }
+    return new Restore(configFile, overrides, brokers).fromBackup(backup);
+  }
+
+  /**
+   * Restores a cluster from its tiered store, which belongs to the new cluster from then on. The
+   * other arguments and the result are those of {@link #run}.
+   *
+   * @param store a folder, or s3://BUCKET/PREFIX. The node's settings must name it, too
+   * @param clusterId needed if the store has several clusters
+   * @param report gets the lines that say what came back and what is lost
+   */
+  public static ClusterImage fromStore(
+      String store,
+      Optional<String> clusterId,
+      Path configFile,
+      Map<String, String> overrides,
+      List<Integer> brokers,
+      Consumer<String> report) {
+    return new Restore(configFile, overrides, brokers).fromStore(store, clusterId, report);
+  }
+
+  private ClusterImage fromBackup(Path backup) {
     if (Files.notExists(backup.resolve(IMAGE))) {
       throw new CannotStart(backup + " is no backup: it has no " + IMAGE + ".");
     }
     try (LogDirectory source = LogDirectory.open(backup);
         Directories directories = Directories.of(config)) {
-      return new Restore(source, all, config, directories).run();
+      if (!source.wasStoppedCleanly()) {
+        throw new CannotStart(source.path() + " is not complete: repeat 'milena backup'.");
+      }
+      // The old cluster's tiered store has other records than the backup, and stays the old one's.
+      ClusterImage image =
+          image(backup).apply(StoredImage.ownedBy(new Owner(0, System.currentTimeMillis())));
+      begin(directories, image);
+      found(directories, image, source);
+      return image;
     } catch (StartFailure e) {
       throw CannotStart.because(e);
     } catch (LogDirectory.InUseException e) {
@@ -88,32 +123,80 @@ public final class Restore {
     }
   }
 
-  private ClusterImage run() throws IOException {
-    if (!backup.wasStoppedCleanly()) {
-      throw new CannotStart(backup.path() + " is not complete: repeat 'milena backup'.");
+  private ClusterImage fromStore(String name, Optional<String> clusterId, Consumer<String> report) {
+    TierStore store = ownStore(name);
+    long nowMs = System.currentTimeMillis();
+    try (ObjectStore objects = NodeStore.objectsOf(store);
+        Directories directories = Directories.of(config)) {
+      List<ScramKeysSet> users = NodeConfig.of(config, settings.config()).initialUsers();
+      StoredCluster cluster = StoredCluster.find(objects, clusterId, nowMs);
+      begin(directories, cluster.image());
+      try (LogDirectory logs = LogDirectory.open(unfinished.resolve("logs"))) {
+        Rebuild.Result rebuilt = new Rebuild(cluster, logs, nowMs).run(config.groups().offsets());
+        found(directories, rebuilt.image().applyAll(users), logs);
+        rebuilt.report().forEach(report);
+        return rebuilt.image();
+      }
+    } catch (StartFailure e) {
+      throw new CannotStart(settings.withoutSecrets(e.getMessage()), e);
+    } catch (StoreException e) {
+      throw new CannotStart(
+          "The store %s has failed: %s. Mend it, or move a damaged object away, and repeat the command."
+              .formatted(store, ClientText.escaped(e.getMessage())),
+          e);
+    } catch (IOException e) {
+      throw new CannotStart("The cluster can't be restored: " + FileErrors.reason(e) + ".", e);
     }
-    Path metadata = config.directories().metadata();
-    if (directories.holdPartitions() || Files.exists(metadata.resolve(RaftSettings.DIRECTORY))) {
+  }
+
+  /** The records stay in the store, so it must be the new cluster's. */
+  private TierStore ownStore(String name) {
+    TierStore own = config.tier().store().orElse(null);
+    boolean isSame =
+        own instanceof TierStore.Folder folder
+            ? folder.path().equals(Path.of(name).toAbsolutePath().normalize())
+            : own instanceof TierStore.Bucket && name.replaceFirst("/$", "").equals(own.toString());
+    if (!isSame) {
+      throw new CannotStart(
+          "That is neither a backup, which has a file %s, nor the store of this node: %s is %s."
+              .formatted(IMAGE, TierConfig.STORE, own == null ? "not set" : own));
+    }
+    return own;
+  }
+
+  /** Requires empty directories, or empties those of a restore that was cut off. */
+  private void begin(Directories directories, ClusterImage image) throws IOException {
+    if (Files.exists(unfinished.resolveSibling(RaftSettings.DIRECTORY))
+        || directories.holdPartitions() && Files.notExists(unfinished)) {
       throw new CannotStart("The log directories of this node are not empty: name new ones.");
     }
-    ClusterImage image = image(backup.path());
     directories.join(image.clusterId().orElseThrow());
-    directories.all().forEach(each -> starts.add(new HashMap<>()));
-    Map<TopicPartition, Long> allStarts = backup.readCheckpoint(Checkpoint.LOG_START);
+    for (LogDirectory directory : directories.all()) {
+      for (LogDirectory.PartitionDirectory left : directory.partitions()) {
+        directory.erase(left.path());
+      }
+    }
+    Utils.delete(unfinished.toFile());
+    Files.createDirectory(unfinished);
+  }
+
+  /** Copies the logs, and writes the metadata log. */
+  private void found(Directories directories, ClusterImage image, LogDirectory logs)
+      throws IOException {
+    Placement placement = new Placement(config.nodeId(), brokers, directories, logs);
     List<MetadataEvent> events = new ArrayList<>();
     for (MetadataEvent event : ImageCodec.events(image)) {
-      events.add(event instanceof TopicCreated topic ? restored(topic, allStarts) : event);
+      events.add(event instanceof TopicCreated topic ? placement.place(topic) : event);
     }
-    // The old cluster's tiered store has other records than the backup, and stays the old one's.
-    events.add(StoredImage.ownedBy(new Owner(0, System.currentTimeMillis())));
-    for (int i = 0; i < starts.size(); i++) {
-      LogDirectory directory = directories.all().get(i);
-      directory.writeCheckpoint(Checkpoint.LOG_START, starts.get(i));
-      directory.markCleanShutdown(-1);
-    }
+    placement.finish();
     FoundingLog.write(
-        new RaftSettings(config.nodeId(), List.of(config.nodeId()), metadata), events);
-    return image;
+        new RaftSettings(config.nodeId(), List.of(config.nodeId()), unfinished), events);
+    Files.move(
+        unfinished.resolve(RaftSettings.DIRECTORY),
+        unfinished.resolveSibling(RaftSettings.DIRECTORY),
+        StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.forceDirectory(unfinished.getParent());
+    Utils.delete(unfinished.toFile());
   }
 
   /**
@@ -126,51 +209,6 @@ public final class Restore {
       return ImageCodec.decode(Files.readAllBytes(backup.resolve(IMAGE)));
     } catch (IllegalArgumentException e) {
       throw new IOException(backup.resolve(IMAGE) + " is damaged: " + e.getMessage(), e);
-    }
-  }
-
-  /** Copies a topic's partitions, each to the next directory. */
-  private TopicCreated restored(TopicCreated topic, Map<TopicPartition, Long> allStarts)
-      throws IOException {
-    List<PartitionImage> partitions = new ArrayList<>();
-    for (PartitionImage partition : topic.partitions()) {
-      TopicPartition name = new TopicPartition(topic.name(), partitions.size());
-      int place = placed++ % directories.all().size();
-      copy(backup.partitionPath(name), directories.all().get(place).partitionPath(name));
-      if (allStarts.containsKey(name)) {
-        starts.get(place).put(name, allStarts.get(name));
-      }
-      partitions.add(restored(partition, name.partition(), directories.ids().get(place)));
-    }
-    return new TopicCreated(topic.topicId(), topic.name(), partitions);
-  }
-
-  /** As many replicas as before, if there are as many brokers; only this node's is in sync. */
-  private PartitionImage restored(PartitionImage partition, int index, Uuid directory) {
-    int own = config.nodeId();
-    List<Integer> replicas = new ArrayList<>(brokers);
-    Collections.rotate(replicas, -index);
-    int count = Math.min(partition.replicas().size(), replicas.size());
-    while (replicas.size() > count) {
-      replicas.remove(replicas.get(count) == own ? count - 1 : count);
-    }
-    return new PartitionImage(
-        replicas,
-        replicas.stream().map(broker -> broker == own ? directory : Uuid.ZERO_UUID).toList(),
-        List.of(own),
-        List.of(),
-        PartitionImage.NO_LEADER,
-        partition.leaderEpoch(),
-        0);
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    if (Files.isDirectory(from)) {
-      Files.createDirectory(to);
-      for (String name : LogFiles.namesIn(from)) {
-        DurableFiles.forceFile(Files.copy(from.resolve(name), to.resolve(name)));
-      }
-      DurableFiles.forceDirectory(to);
     }
   }
 }

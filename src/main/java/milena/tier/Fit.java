@@ -41,7 +41,7 @@ public final class Fit {
         .orElse(Math.max(base, end));
   }
 
-  private static boolean differ(int epoch, int other) {
+  static boolean differ(int epoch, int other) {
     return epoch >= 0 && other >= 0 && epoch != other;
   }
 

@@ -75,6 +75,13 @@ public final class CommittedOffsets {
     return committed.size();
   }
 
+  /** The committed offsets, without pending ones. */
+  public Map<TopicPartition, CommittedOffset> all() {
+    Map<TopicPartition, CommittedOffset> all = new TreeMap<>(BY_NAME);
+    committed.forEach((at, placed) -> all.put(at, placed.offset()));
+    return all;
+  }
+
   /** The producers of pending offsets. */
   public Set<Long> openTransactions() {
     return pending.producers();

@@ -59,6 +59,17 @@ public final class BatchHeaders {
     return new BatchHeaders(file, position, limit, buffer.capacity(), buffer);
   }
 
+  /** Whether the range consists of whole batches with the right checksums. Reads all of it. */
+  public static boolean areSound(FileChannel file, int position, int limit) throws IOException {
+    BatchHeaders batches = forScan(file, position, limit);
+    while (batches.next()) {
+      if (!batches.isCrcValid()) {
+        return false;
+      }
+    }
+    return batches.position() == limit;
+  }
+
   /** Moves to the next whole batch; false at the limit or at invalid data. */
   public boolean next() throws IOException {
     position = next;

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.function.Supplier;
 import milena.log.ClosedSegment;
+import milena.log.segment.LeaderEpochs;
 import milena.log.segment.SegmentFile;
 import milena.tier.Listing;
 import milena.tier.ObjectName;
@@ -66,6 +67,19 @@ public final class BucketSegments implements SegmentStore {
           new SegmentObject(file.channel(), stored.logBytes(), trailerBytes, pace));
       return stored;
     }
+  }
+
+  /**
+   * Puts a segment without records, which leads readers over the offsets that a restore skips.
+   *
+   * @param epochs the last one begins at {@code from}
+   */
+  public void bridge(TieredPartition partition, long from, long to, LeaderEpochs epochs, long nowMs)
+      throws IOException {
+    StoredSegment bridge =
+        ObjectName.segment(from, to, nowMs, 0, epochs.checksum(from, to), false, epochs.latest());
+    SegmentTrailer trailer = new SegmentTrailer(epochs, List.of(), Long.MAX_VALUE, List.of());
+    objects.put(key(partition, bridge.id()), ObjectStore.Content.of(TrailerFormat.encode(trailer)));
   }
 
   @Override

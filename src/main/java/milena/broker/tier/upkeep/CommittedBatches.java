@@ -32,20 +32,11 @@ final class CommittedBatches implements ObjectStore.Content, AutoCloseable {
       if (sizeInBytes() > Integer.MAX_VALUE) {
         throw new IOException("it is larger than 2 GiB (see that it is compacted)");
       }
-      check(slice);
+      int position = (int) slice.position();
+      if (!BatchHeaders.areSound(slice.channel(), position, position + slice.sizeInBytes())) {
+        throw new IOException("it is damaged below offset " + slice.nextOffset());
+      }
       from = slice.nextOffset();
-    }
-  }
-
-  private static void check(LogSlice slice) throws IOException {
-    int limit = (int) slice.position() + slice.sizeInBytes();
-    BatchHeaders batches = BatchHeaders.forScan(slice.channel(), (int) slice.position(), limit);
-    boolean isSound = true;
-    while (isSound) {
-      isSound = batches.next() && batches.isCrcValid();
-    }
-    if (batches.position() != limit) {
-      throw new IOException("it is damaged below offset " + slice.nextOffset());
     }
   }
 

@@ -20,7 +20,7 @@ import org.apache.kafka.common.internals.Topic;
  * The states of transactions aren't copied: they are about records that a restore doesn't have. For
  * one thread, which may block.
  */
-final class PositionCopies {
+public final class PositionCopies {
   private static final List<String> TOPICS =
       List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME);
 
@@ -36,7 +36,7 @@ final class PositionCopies {
   }
 
   /** The partitions that are copied, whoever leads them. */
-  static List<TieredPartition> all(ClusterImage image) {
+  public static List<TieredPartition> all(ClusterImage image) {
     List<TieredPartition> all = new ArrayList<>();
     for (String name : TOPICS) {
       TopicImage topic = image.topic(name);

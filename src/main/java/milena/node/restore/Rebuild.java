@@ -1,0 +1,216 @@
+package milena.node.restore;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import milena.broker.tier.store.BucketSegments;
+import milena.broker.tier.upkeep.ClusterFolder;
+import milena.broker.tier.upkeep.PositionCopies;
+import milena.broker.tier.upkeep.StoredImage;
+import milena.common.TopicIdPartition;
+import milena.common.config.GroupsConfig.OffsetsConfig;
+import milena.common.config.LogConfig;
+import milena.log.PartitionLog;
+import milena.log.PartitionLog.OpenOptions;
+import milena.log.TieredHistory;
+import milena.log.disk.LogDirectory;
+import milena.log.producer.AppendOutcome;
+import milena.metadata.ClusterEvent.ConfigsReplaced;
+import milena.metadata.ClusterEvent.ProducerIdsAllocated;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataEvent;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent.TopicCreated;
+import milena.metadata.TopicEvent.TopicDeleted;
+import milena.tier.StoredLog;
+import milena.tier.TieredPartition;
+import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.UnusedMark;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * Takes a stored cluster over, and makes its metadata and its logs. In the store it only adds:
+ * first the owner, which stops the old cluster, and last the bridges. So it can be repeated at any
+ * point.
+ *
+ * <p>Offsets, leader epochs and producer ids go on far above the known ones, since the last ones
+ * are lost. Each restore that has begun with the same metadata may have used that room, too.
+ */
+public final class Rebuild {
+  private static final long OFFSETS_SKIPPED = 1_000_000_000L;
+  private static final int EPOCHS_SKIPPED = 1_000;
+  private static final long PRODUCER_IDS_SKIPPED = 1_000_000_000_000L;
+
+  /** Of a topic that the metadata don't know, if there are so many brokers. */
+  private static final int YOUNGER_REPLICAS = 3;
+
+  private final StoredCluster stored;
+  private final ClusterFolder cluster;
+  private final BucketSegments segments;
+  private final LogDirectory into;
+  private final long nowMs;
+  private final Owner owner;
+  private final int restoresSinceImage;
+  private final RestoreReport report;
+  private final Map<TopicIdPartition, RestoredPartition> partitions = new HashMap<>();
+
+  /**
+   * @param image says how many replicas a partition wants, but not where
+   * @param report lines for the operator
+   */
+  public record Result(ClusterImage image, List<String> report) {}
+
+  /**
+   * @param into an empty directory, which gets the logs
+   */
+  public Rebuild(StoredCluster stored, LogDirectory into, long nowMs) {
+    this.stored = stored;
+    this.cluster = stored.folder();
+    this.segments = new BucketSegments(cluster.objects(), cluster::clusterId);
+    this.into = into;
+    this.nowMs = nowMs;
+    int listed = Owner.among(stored.names()).orElse(Owner.FIRST).number();
+    this.owner = new Owner(Math.max(listed, stored.copy().owner()) + 1, nowMs);
+    this.restoresSinceImage = owner.number() - stored.copy().owner();
+    this.report = new RestoreReport(nowMs);
+  }
+
+  public Result run(OffsetsConfig offsets) throws IOException {
+    stored.damaged().forEach(report::damaged);
+    cluster.note(owner.name());
+    List<StoredTopic> topics =
+        new StoredTopics(
+                cluster,
+                segments,
+                stored.image(),
+                stored.copy().timeMs(),
+                UnusedMark.among(stored.names()).stream()
+                    .map(UnusedMark::topicId)
+                    .collect(Collectors.toSet()))
+            .read(report);
+    StoredPositions positions = new StoredPositions(cluster, offsets, report);
+    positions.read(PositionCopies.all(stored.image()), into.path().resolve("copy"));
+    ClusterImage image = image(topics);
+    Map<TopicIdPartition, Long> furthest = positions.furthest(image);
+    topics.stream()
+        .filter(topic -> !Topic.isInternal(topic.name()))
+        .forEach(topic -> plan(topic, furthest));
+    RestoredGroups groups = new RestoredGroups(positions, image, partitions, nowMs);
+    writeGroups(groups, image);
+    writePartitions(topics);
+    return new Result(image, report.lines(topics, groups.count(), stored.copy().timeMs()));
+  }
+
+  private ClusterImage image(List<StoredTopic> topics) {
+    ClusterImage old = stored.image();
+    List<MetadataEvent> events = new ArrayList<>();
+    old.topics().keySet().forEach(id -> events.add(new TopicDeleted(id)));
+    for (StoredTopic topic : topics) {
+      List<PartitionImage> all = new ArrayList<>();
+      for (int index = 0; index < topic.logs().size(); index++) {
+        int replicas =
+            topic.partitions().isEmpty()
+                ? YOUNGER_REPLICAS
+                : last(topic, index).replicasWanted().size();
+        all.add(
+            new PartitionImage(
+                Collections.nCopies(replicas, 0),
+                Collections.nCopies(replicas, Uuid.ZERO_UUID),
+                List.of(),
+                List.of(),
+                PartitionImage.NO_LEADER,
+                leaderEpoch(topic, index),
+                0));
+      }
+      events.add(new TopicCreated(topic.id(), topic.name(), all));
+      events.add(
+          new ConfigsReplaced(
+              new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), topic.settings()));
+    }
+    events.add(
+        new ProducerIdsAllocated(old.nextProducerId() + restoresSinceImage * PRODUCER_IDS_SKIPPED));
+    events.add(StoredImage.ownedBy(owner));
+    return old.applyAll(events);
+  }
+
+  /** A partition that is younger than the metadata is taken to be like the last known one. */
+  private static PartitionImage last(StoredTopic topic, int index) {
+    return topic.partitions().get(Math.min(index, topic.partitions().size() - 1));
+  }
+
+  private int leaderEpoch(StoredTopic topic, int index) {
+    int known = topic.partitions().isEmpty() ? 0 : last(topic, index).leaderEpoch();
+    return Math.max(known, topic.logs().get(index).highestEpoch())
+        + restoresSinceImage * EPOCHS_SKIPPED;
+  }
+
+  private void plan(StoredTopic topic, Map<TopicIdPartition, Long> furthest) {
+    // A bridge tells where an earlier restore went on. A topic without tiering has none.
+    long skipped = OFFSETS_SKIPPED * (topic.isTiered() ? 1 : owner.number());
+    for (int index = 0; index < topic.logs().size(); index++) {
+      TopicIdPartition id = new TopicIdPartition(topic.id(), index);
+      StoredLog log = topic.logs().get(index);
+      long known = Math.max(log.highestOffset(), furthest.getOrDefault(id, 0L));
+      partitions.put(id, new RestoredPartition(log, known + skipped, leaderEpoch(topic, index)));
+    }
+  }
+
+  private void writeGroups(RestoredGroups groups, ClusterImage image) throws IOException {
+    for (Map.Entry<TopicPartition, List<ByteBuffer>> each : groups.batches().entrySet()) {
+      try (PartitionLog log = open(each.getKey(), image.topic(each.getKey().topic()).id())) {
+        for (ByteBuffer batch : each.getValue()) {
+          if (log.appendAsFollower(batch, 0, nowMs) instanceof AppendOutcome.Refused refused) {
+            throw new IOException(log.name() + " can't be written: " + refused.message());
+          }
+          log.writeStaged();
+        }
+      }
+    }
+  }
+
+  private void writePartitions(List<StoredTopic> topics) throws IOException {
+    List<TieredPartition> tiered = new ArrayList<>();
+    for (StoredTopic topic : topics) {
+      for (int index = 0; index < topic.logs().size(); index++) {
+        TieredPartition name = topic.partition(index);
+        if (topic.isTiered()) {
+          tiered.add(name);
+        } else if (restored(name) != null) {
+          try (PartitionLog log = open(new TopicPartition(topic.name(), index), topic.id())) {
+            log.truncateFullyAndStartAt(restored(name).nextOffset());
+          }
+        }
+      }
+    }
+    SideBySide.map(tiered, this::writeTiered);
+  }
+
+  private Void writeTiered(TieredPartition name) throws IOException {
+    RestoredPartition partition = restored(name);
+    StoredLog before = partition.stored();
+    segments.bridge(name, before.end(), partition.nextOffset(), partition.epochs(), nowMs);
+    try (PartitionLog log = open(new TopicPartition(name.topic(), name.index()), name.topicId())) {
+      log.restartBehind(
+          new TieredHistory(
+              before.logStart(), partition.nextOffset(), partition.epochs(), List.of()));
+    }
+    return null;
+  }
+
+  private RestoredPartition restored(TieredPartition name) {
+    return partitions.get(new TopicIdPartition(name.topicId(), name.index()));
+  }
+
+  private PartitionLog open(TopicPartition name, Uuid topicId) throws IOException {
+    return PartitionLog.open(
+        into.partitionPath(name), name, topicId, LogConfig.DEFAULT, OpenOptions.NEW, nowMs);
+  }
+}
