@@ -33,6 +33,10 @@ public class StandingTest extends JUnitSuite {
             + " of the time",
         pace(7_300_000, 800, 0, 400, 0, 90, 0));
     says(
+        "behind by 2 h; reads 0 B/s while 0 B/s come in; the tiered store holds it back 100 % of"
+            + " the time",
+        new ReaderPace(3, NOW - 7_300_000, 60_000, 0, 0, 0, 0, 0, 0, 100));
+    says(
         "behind by 30 s; reads 2.0 kB/s while 5.0 kB/s come in; its client takes 900 ms a round",
         pace(30_000, 2_000, 5_000, 900, 0, 10, 5));
     says(

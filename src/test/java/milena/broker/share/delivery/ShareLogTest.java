@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import milena.broker.partition.FilePartition;
+import milena.broker.reading.TieredReplica;
 import milena.common.TopicIdPartition;
 import milena.share.delivery.DeadRecords;
 import milena.share.letters.LetterBatch;
@@ -15,11 +16,15 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Time;
 import org.junit.After;
 import org.junit.Assert;
+import org.junit.Rule;
 import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Dead letters for records at the edges of the log. */
 public class ShareLogTest extends JUnitSuite {
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+
   private final FilePartition partition =
       new FilePartition(new TopicIdPartition(new Uuid(1, 1), 0), "jobs");
   private final ShareLog log = new ShareLog(partition, Time.SYSTEM);
@@ -32,6 +37,10 @@ public class ShareLogTest extends JUnitSuite {
 
   /** The sizes of the letters' values. */
   private List<Integer> letters(long first, long last) throws IOException {
+    return letters(log, first, last);
+  }
+
+  private static List<Integer> letters(ShareLog log, long first, long last) throws IOException {
     var dead = List.of(new DeadRecords(first, last, 1, true));
     LetterBatch batch =
         log.letters(
@@ -48,6 +57,16 @@ public class ShareLogTest extends JUnitSuite {
   public void recordsThatLeftTheLogGetLettersWithoutContent() throws IOException {
     partition.append("a").append("bb").append("ccc").startsAt(1);
     assertEquals(List.of(-1, 2, 3, -1), letters(0, 3));
+  }
+
+  @Test
+  public void lettersWaitForTheirRecordsFromTheStore() throws IOException {
+    try (TieredReplica tiered =
+        new TieredReplica(folder.getRoot().toPath(), new Uuid(1, 1), 2, 10)) {
+      ShareLog stored = new ShareLog(tiered.write(5).move().start().handle, Time.SYSTEM);
+      Assert.assertThrows(IOException.class, () -> letters(stored, 1, 4));
+      assertEquals(List.of(10, 10, 10, 10), tiered.await(any -> letters(stored, 1, 4)));
+    }
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionView;
 import milena.broker.partition.TestReplica;
+import milena.broker.reading.TieredReplica;
 import milena.broker.share.delivery.ShareGauges;
 import milena.broker.share.delivery.ShareHandle;
 import milena.broker.share.delivery.ShareLeaders;
@@ -440,6 +441,25 @@ public class ShareApisTest extends JUnitSuite {
       Await.until("bytes were counted", () -> a.context.connection().unsentBytesOfNode() > 0);
       Await.until("the bytes are released", () -> RequestContexts.heldBytes(a.context) == 0);
       assertFalse(waiting.isDone());
+    }
+  }
+
+  @Test
+  public void aGroupReadsTheStoreFromATimeOnAndPassesABridge() throws Exception {
+    partition.leave(topics.registry());
+    try (TieredReplica tiered =
+        new TieredReplica(folder.getRoot().toPath(), topics.id("t"), 100, 10)) {
+      for (int i = 0; i < 243; i++) { // the leap in time begins a segment
+        tiered.keyed.append(tiered.batch(i < 42 ? 0 : Long.MAX_VALUE).build());
+      }
+      tiered.copy().bridge(1_000_000_000).write(1).start(topics.registry());
+      settings = begin(FirstOffset.parse("by_duration:PT1H"), true);
+      loop.scheduleWithFixedDelay(tiered::load, 0, 5, TimeUnit.MILLISECONDS);
+
+      Consumer a = new Consumer("a");
+      assertEquals(List.of("42-141 x 1"), a.fetch());
+      assertEquals(List.of("142-241 x 1"), a.fetch(accept(42, 141)));
+      assertEquals(List.of("1000000242-1000000242 x 1"), a.fetch(accept(142, 241)));
     }
   }
 
