@@ -6,6 +6,10 @@
  * milena.log.LogView}s. Retention and compaction are planned first and carried out separately. The
  * subpackages hold the parts of a log, and know nothing of this one.
  *
+ * <p>A tiered log may start below its first segment: the store has the records up to its local
+ * start. {@link milena.log.TierMark} says so on disk, and {@link milena.log.TieredHistory} lets
+ * another replica begin there.
+ *
  * <p>All methods may block. Nothing here starts a thread or reads a clock: time is an argument.
  */
 package milena.log;
