@@ -217,16 +217,18 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
 
   /** A log that is closed after an error gets the settings when it opens again. */
   private void reconfigure(LogConfig changed) throws IOException {
+    if (log.isOpen()) {
+      log.reconfigure(changed);
+      role.onReconfigured();
+    }
     config = changed;
     checked = null; // a message may be older than the image
-    if (log.isOpen()) {
-      boolean startRose = log.reconfigure(changed);
-      role.onReconfigured();
-      if (startRose) {
-        role.publish();
-        role.tellFetchers();
-        log.saveStart();
-      }
+    if (log.isOpen() && !changed.tiering().enabled() && log.get().leaveTier()) {
+      LOG.info(
+          "{} starts at offset {} now: its tiering is off.", handle, log.get().logStartOffset());
+      role.publish();
+      role.tellFetchers();
+      log.saveStart();
     }
   }
 

@@ -139,15 +139,9 @@ final class ReplicaLog {
     handle.recoveryPoint = log.recoveryPoint();
   }
 
-  /** Applies the settings; true if that has raised the log start, since tiering is off. */
-  boolean reconfigure(LogConfig config) throws IOException {
+  void reconfigure(LogConfig config) {
     log.reconfigure(config);
     handle.compacted = config.compaction().enabled();
-    boolean rose = !config.tiering().enabled() && log.leaveTier();
-    if (rose) {
-      LOG.info("{} starts at offset {} now: its tiering is off.", handle, log.logStartOffset());
-    }
-    return rose;
   }
 
   /**
