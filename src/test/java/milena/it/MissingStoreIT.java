@@ -56,7 +56,13 @@ public class MissingStoreIT extends JUnitSuite {
       led.write(0, 250);
       Await.until("the node reports it", () -> !log.containing("node 2 has none").isEmpty());
     }
+    TieredTopic followed =
+        TieredTopic.empty(cluster, List.of(1, 2), "local.retention.bytes", TieredTopic.bytes(1));
+    followed.write(0, 250);
+    followed.awaitOffset(OffsetSpec.earliestLocal(), 200);
+    followed.write(250, 251); // the answers to its fetches tell the follower what is in the store
     cluster.awaitUpkeep(1);
+    assertEquals(0, followed.firstOnDisk(2));
     assertEquals(offsets(0, 250), led.read());
 
     cluster.kill(2);

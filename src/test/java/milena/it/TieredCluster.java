@@ -130,7 +130,10 @@ final class TieredCluster {
 
   /** Waits until a node has had time to copy and delete: until it has for a new topic. */
   void awaitUpkeep(int node) throws Exception {
-    TieredTopic.moved(this, node);
+    TieredTopic topic =
+        TieredTopic.empty(this, List.of(node), "internal.segment.bytes", TieredTopic.bytes(1));
+    topic.write(0, 2);
+    topic.keepOnDisk(1, 1);
   }
 
   /** Sets settings, which are names and values in turn. */

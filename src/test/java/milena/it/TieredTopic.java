@@ -23,6 +23,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
@@ -77,9 +78,24 @@ final class TieredTopic {
     return topic;
   }
 
-  /** With 250 records, waits until 0-199 are in the store. */
+  /** With 250 records, waits until 0-199 are in the store, and 0-99 only there. */
   void moveFirstSegment() throws Exception {
     awaitStored(0, 100);
+    awaitOffset(OffsetSpec.latestTiered(), 199);
+    keepOnDisk(140, 100);
+  }
+
+  /**
+   * Lets local retention delete from all disks what the last records don't need, and then no more.
+   * So a replica that copies too much later keeps it, and shows it.
+   */
+  void keepOnDisk(int records, int localStart) throws Exception {
+    set("local.retention.bytes", bytes(records));
+    awaitOffset(OffsetSpec.earliestLocal(), localStart);
+    for (Node replica : describe().isr()) {
+      awaitEqual("the first segment of " + replica, localStart, () -> firstOnDisk(replica.id()));
+    }
+    set("local.retention.bytes", -2);
   }
 
   /** The size of so many records in a log. */

@@ -4,15 +4,28 @@ import static milena.it.TieredTopic.bytes;
 import static milena.it.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
 
+import akka.actor.ActorSystem;
+import akka.stream.javadsl.Sink;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import milena.streams.ConsumerSettings;
+import milena.streams.Subscriptions;
+import milena.streams.javadsl.Consumer;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.Assume;
 import org.junit.Test;
 
 /** What clients see of a tiered topic, and what becomes of its segments in the store. */
@@ -80,6 +93,106 @@ public class TieredTopicsIT extends OnEachStore {
     assertEquals(List.of(0), topic.stored());
     topic.set("remote.copy.lag.ms", 1000);
     topic.awaitStored(0, 100);
+  }
+
+  @Test
+  public void offsetsTellWhatLiesWhere() throws Exception {
+    TieredTopic topic = TieredTopic.moved(cluster, 1);
+    assertEquals(0, topic.offset(OffsetSpec.earliest()));
+    assertEquals(100, topic.offset(OffsetSpec.earliestLocal()));
+    assertEquals(199, topic.offset(OffsetSpec.latestTiered()));
+    assertEquals(200, topic.offset(OffsetSpec.earliestPendingUpload()));
+    assertEquals(250, topic.offset(OffsetSpec.latest()));
+  }
+
+  @Test
+  public void aSearchByTimeFindsRecordsInTheStoreAndOnDisk() throws Exception {
+    TieredTopic topic = TieredTopic.moved(cluster, 1);
+    for (int offset : List.of(0, 42, 99, 100, 220)) {
+      assertEquals(offset, topic.offset(OffsetSpec.forTimestamp(topic.timeOf(offset))));
+    }
+    assertEquals(-1, topic.offset(OffsetSpec.forTimestamp(topic.timeOf(250))));
+  }
+
+  @Test
+  public void groupsOfBothProtocolsGetEachRecordOnceAndInOrder() throws Exception {
+    TieredTopic topic = TieredTopic.moved(cluster, 1);
+    for (String protocol : List.of("classic", "consumer")) {
+      String group = BrokerRule.fresh(protocol);
+      try (var consumer =
+          topic.consumer(
+              "group.id", group, "group.protocol", protocol, "auto.offset.reset", "earliest")) {
+        consumer.subscribe(List.of(topic.name()));
+        assertEquals(protocol, offsets(0, 250), topic.checked(Read.exactly(250, consumer)));
+      }
+    }
+  }
+
+  @Test
+  public void aShareGroupGetsEachRecordOnce() throws Exception {
+    TieredTopic topic = TieredTopic.moved(cluster, 1);
+    ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, topic.name());
+    cluster.alter(group, false, "share.auto.offset.reset", "earliest").get();
+    List<ConsumerRecord<String, String>> records = new ArrayList<>();
+    try (var consumer =
+        new KafkaShareConsumer<>(
+            cluster.clientConfig("group.id", group.name(), "fetch.max.wait.ms", 50),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      consumer.subscribe(List.of(topic.name()));
+      Await.until(
+          "the group has all records",
+          () -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(records::add);
+            return records.size() >= 250;
+          });
+    }
+    assertEquals(offsets(0, 250), topic.checked(records).stream().sorted().toList());
+  }
+
+  @Test
+  public void aStreamGetsEachRecordOnceAndInOrder() throws Exception {
+    Assume.assumeFalse(TestBroker.isApacheKafka());
+    TieredTopic topic = TieredTopic.moved(cluster, 1);
+    var settings =
+        ConsumerSettings.create(
+                cluster.brokers(), new StringDeserializer(), new StringDeserializer())
+            .withProperty("auto.offset.reset", "earliest");
+    ActorSystem system = ActorSystem.create("reader");
+    try {
+      List<ConsumerRecord<String, String>> records =
+          Consumer.plainSource(settings, Subscriptions.assignment(topic.partition))
+              .take(250)
+              .runWith(Sink.seq(), system)
+              .toCompletableFuture()
+              .get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
+      assertEquals(offsets(0, 250), topic.checked(records));
+    } finally {
+      system.terminate();
+    }
+  }
+
+  /** The transaction's marker lies two segments later, and only on disk. */
+  @Test
+  public void readersOfCommittedRecordsSkipAnAbortedTransactionInTheStore() throws Exception {
+    TieredTopic topic = TieredTopic.empty(cluster, NODE);
+    topic.write(0, 50);
+    try (var producer = topic.producer("transactional.id", topic.name())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      topic.write(producer, 50, 220);
+      producer.abortTransaction();
+    }
+    topic.awaitOffset(OffsetSpec.latest(), 221);
+    topic.write(221, 250);
+    topic.moveFirstSegment();
+    List<Integer> committed =
+        Stream.concat(offsets(0, 50).stream(), offsets(221, 250).stream()).toList();
+    assertEquals(committed, topic.read("isolation.level", "read_committed"));
+    assertEquals(
+        committed,
+        topic.read("isolation.level", "read_committed", "max.partition.fetch.bytes", 999));
+    assertEquals(249, topic.read("isolation.level", "read_uncommitted").size());
   }
 
   @Test
