@@ -158,12 +158,13 @@ public final class CachePlan<P> {
   /** How much to load for a reader after a piece of this size; 0 for nothing until it asks. */
   public int aheadBytes(int lastBytes, long nowMs) {
     retireIdle(nowMs);
+    long doubled = 2L * Math.max(lastBytes, SegmentTrailer.MARK_BYTES);
     long room = (limitBytes / 2 - loading.bytes - arrived.bytes - inUse.bytes) / 2;
     boolean isCrowded =
         entries.size() - passed.entries.size() - kept.entries.size() >= PIECES_MAX / 2;
     return room < SegmentTrailer.MARK_BYTES || isCrowded
         ? 0
-        : (int) Math.min(room, Math.min(2L * lastBytes, PIECE_BYTES_MAX));
+        : (int) Math.min(room, Math.min(doubled, PIECE_BYTES_MAX));
   }
 
   /** Removes and returns the pieces that must go. Those that readers wait for stay. */

@@ -74,7 +74,7 @@ public final class PatientRead<T> implements PartitionHandle.Watcher {
       result.complete(attempt.read(new WholeLog(replica, view)));
     } catch (NotLoadedException e) {
       long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-      if (leftMs <= 0) {
+      if (leftMs <= 0 || result.isDone()) {
         result.completeExceptionally(e);
         return;
       }

@@ -35,6 +35,9 @@ public record ShareLog(PartitionHandle replica, Time time) {
   /** Records for dead letters are read in pieces of this size, or one batch. */
   private static final int LETTER_READ_BYTES = 64 << 10;
 
+  /** A consumer takes only a part of a read, and the cache drops what has been read to its end. */
+  private static final int STORED_READ_BYTES = 1 << 20;
+
   /** After this time, the node's log says that a group waits for the store. */
   private static final long SEARCH_MS = 30_000;
 
@@ -111,7 +114,8 @@ public record ShareLog(PartitionHandle replica, Time time) {
     LogSlice slice = LogSlice.empty(from);
     boolean isDelivered = false;
     try {
-      slice = log.read(from, end, maxBytes, true);
+      int bytes = WholeLog.isStored(view, from) ? Math.min(maxBytes, STORED_READ_BYTES) : maxBytes;
+      slice = log.read(from, end, bytes, true);
       List<AbortedTransaction> aborted =
           settings.committedOnly() ? log.abortedTransactions(from, slice.nextOffset()) : List.of();
       long upTo = Math.max(from, state.endOffset()) + demand.recordsMax();

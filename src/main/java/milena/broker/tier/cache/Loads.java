@@ -76,11 +76,10 @@ final class Loads {
   }
 
   /** Begins to load a piece, if it may. */
-  void piece(StoredLog log, CachedSegment segment, Range range, boolean isAhead) {
-    if (admit(segment, range.bytes(), isAhead)) {
-      Piece piece = new Piece(segment, range);
-      segment.pieces.add(piece, range, contents.plan);
-      begin(log, segment, () -> download(piece), isLoaded -> ended(piece, isLoaded));
+  void piece(StoredLog log, Piece piece) {
+    if (admit(piece.segment, piece.range.bytes(), piece.aheadBytes > 0)) {
+      piece.segment.pieces.add(piece, piece.range, contents.plan);
+      begin(log, piece.segment, () -> download(piece), isLoaded -> ended(piece, isLoaded));
     }
   }
 

@@ -17,6 +17,9 @@ final class Piece {
   final CachedSegment segment;
   final Range range;
 
+  /** How much was to be loaded ahead with it; 0 if a reader has waited for it. */
+  final int aheadBytes;
+
   /** Guarded by the cache's lock. */
   boolean isLoading = true;
 
@@ -29,9 +32,10 @@ final class Piece {
   private FileChannel channel;
   private int users;
 
-  Piece(CachedSegment segment, Range range) {
+  Piece(CachedSegment segment, Range range, int aheadBytes) {
     this.segment = segment;
     this.range = range;
+    this.aheadBytes = aheadBytes;
   }
 
   /** Opens the file for one use, which {@link #release} ends. */

@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.record.RecordBatch;
@@ -18,8 +21,10 @@ import milena.tier.SegmentPieces.Range;
 record PieceIndex(long[] offsets, int[] positions, long nextOffset, boolean isEncrypted) {
   private static final int INTERVAL_BYTES = 32 << 10;
 
-  private static final ThreadLocal<ByteBuffer> BUFFER =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(1 << 20));
+  private static final int BUFFER_BYTES = 1 << 20;
+
+  /** One for each check that has ever run at a time. Threads come and go too often to own one. */
+  private static final Deque<ByteBuffer> BUFFERS = new ConcurrentLinkedDeque<>();
 
   /**
    * Reads and checks all batches, which also brings them into the page cache.
@@ -27,12 +32,22 @@ record PieceIndex(long[] offsets, int[] positions, long nextOffset, boolean isEn
    * @throws DamagedLogException if they are not the batches that the range should have
    */
   static PieceIndex of(FileChannel file, Range range) throws IOException {
+    ByteBuffer buffer =
+        Objects.requireNonNullElseGet(
+            BUFFERS.poll(), () -> ByteBuffer.allocateDirect(BUFFER_BYTES));
+    try {
+      return of(BatchHeaders.forScan(file, 0, range.bytes(), buffer), range);
+    } finally {
+      BUFFERS.push(buffer);
+    }
+  }
+
+  private static PieceIndex of(BatchHeaders headers, Range range) throws IOException {
     long[] offsets = new long[range.bytes() / INTERVAL_BYTES + 1];
     int[] positions = new int[offsets.length];
     int count = 0;
     long next = range.firstOffsetMin();
     boolean isEncrypted = false;
-    BatchHeaders headers = BatchHeaders.forScan(file, 0, range.bytes(), BUFFER.get());
     while (headers.next() && headers.isCrcValid()) {
       RecordBatch batch = headers.header();
       if (batch.baseOffset() < next || batch.nextOffset() > range.nextOffsetMax()) {

@@ -20,13 +20,16 @@ import milena.tier.SegmentTrailer;
 
 /**
  * A node's pieces of stored segments, as files that the kernel sends. A reader's first piece has a
- * MiB. Each further one is twice as large, up to 16 MiB, and is loaded while the last is sent.
+ * MiB. Each further one is twice as large, up to 16 MiB, and two are loaded while one is sent.
  * Batches lie here as they do in the store, so encrypted ones stay encrypted.
  *
  * <p>Thread-safe. No call waits for the store: it throws {@link NotLoadedException}, whether the
  * store is just busy or has failed.
  */
 public final class TierCache implements Metrics.Source {
+  /** One load at a time would leave a reader with the speed of one connection or one core. */
+  private static final int PIECES_AHEAD = 2;
+
   /**
    * What the cache needs of its node.
    *
@@ -135,35 +138,35 @@ public final class TierCache implements Metrics.Source {
 
   private Piece require(Wish wish) throws NotLoadedException {
     synchronized (contents) {
-      Piece piece = find(wish);
-      if (piece == null) {
+      long nowMs = setup.clockMs().getAsLong();
+      Piece piece = request(wish, nowMs);
+      if (piece == null || piece.isLoading || contents.plan.isCold(piece, nowMs)) {
         throw new NotLoadedException();
       }
       return piece;
     }
   }
 
-  /** The piece if it can be sent now. Otherwise null, and the next step towards it has begun. */
-  private Piece find(Wish wish) {
+  /** Takes the next step towards a piece that can be sent; null while there is none at all. */
+  private Piece request(Wish wish, long nowMs) {
     boolean isAhead = wish.aheadBytes > 0;
     CachedSegment segment = segmentOf(wish.log, wish.link);
     if (segment.pieces == null) {
-      loads.trailer(wish.log, segment, 0, isAhead, () -> find(wish));
+      loads.trailer(
+          wish.log, segment, 0, isAhead, () -> request(wish, setup.clockMs().getAsLong()));
       return null;
     }
     int mark = wish.mark.applyAsInt(segment.pieces);
     Piece piece = segment.pieces.at(mark);
-    long nowMs = setup.clockMs().getAsLong();
     if (piece == null) {
       Range range = segment.pieces.range(mark, wish.aheadBytes, wish.link.to());
-      loads.piece(wish.log, segment, range, isAhead);
+      loads.piece(wish.log, new Piece(segment, range, wish.aheadBytes));
     } else if (!piece.isLoading && contents.plan.isCold(piece, nowMs)) {
       loads.warm(wish.log, piece, isAhead);
     } else if (!piece.isLoading) {
       contents.plan.used(piece, nowMs);
-      return piece;
     }
-    return null;
+    return segment.pieces.at(mark);
   }
 
   /** A piece whose file is gone or fails is loaded again. */
@@ -183,23 +186,31 @@ public final class TierCache implements Metrics.Source {
     }
   }
 
-  /** A reader has come up to an offset in this piece, so it will soon want the next piece. */
+  /** A reader has come up to an offset in this piece, so it will soon want the next ones. */
   private void readOn(StoredLog log, Link link, Piece piece, long offset) {
-    boolean isLast = piece.range.position() + piece.range.bytes() == link.segment().logBytes();
-    long end = Math.min(link.to(), piece.index.nextOffset());
-    long next = isLast ? link.to() : end;
-    Link following = log.chain().holding(next).orElse(null);
     synchronized (contents) {
-      if (offset >= end) {
+      if (offset >= Math.min(link.to(), piece.index.nextOffset())) {
         contents.plan.passed(piece);
       }
-      int bytes = contents.plan.aheadBytes(piece.range.bytes(), setup.clockMs().getAsLong());
-      if (bytes > 0
-          && next < log.local().localStartOffset()
-          && following != null
-          && following.segment().logBytes() > 0) {
-        int paced = (int) Math.min(bytes, limits().bytesPerSecond());
-        find(new Wish(log, following, pieces -> pieces.markOf(next), paced));
+      // A reader in its first piece may want no more than that.
+      loadAhead(log, link, piece, piece.aheadBytes == 0 ? 1 : PIECES_AHEAD);
+    }
+  }
+
+  private void loadAhead(StoredLog log, Link link, Piece last, int count) {
+    long nowMs = setup.clockMs().getAsLong();
+    long next = Math.min(link.to(), last.range.nextOffsetMax());
+    Link holding = log.chain().holding(next).orElse(null);
+    long bytes =
+        Math.min(contents.plan.aheadBytes(last.aheadBytes, nowMs), limits().bytesPerSecond());
+    if (bytes > 0
+        && next < log.local().localStartOffset()
+        && holding != null
+        && holding.segment().logBytes() > 0) {
+      Piece piece =
+          request(new Wish(log, holding, pieces -> pieces.markOf(next), (int) bytes), nowMs);
+      if (piece != null && count > 1) {
+        loadAhead(log, holding, piece, count - 1);
       }
     }
   }

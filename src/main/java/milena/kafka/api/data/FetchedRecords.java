@@ -91,7 +91,7 @@ final class FetchedRecords {
   LogSlice read(FetchPosition position, PartitionHandle handle, PartitionView view, long end)
       throws IOException {
     try {
-      return read(position, new WholeLog(handle, view), end);
+      return readPresent(position, handle, view, end);
     } catch (NotLoadedException e) {
       held = handle.cache().orElseThrow();
       params.partitions().readers().waitsForStore(view.id(), params.context(), FetchPass.nowMs());
@@ -99,8 +99,9 @@ final class FetchedRecords {
     }
   }
 
-  private LogSlice read(FetchPosition position, WholeLog log, long end) throws IOException {
-    PartitionView view = log.view();
+  private LogSlice readPresent(
+      FetchPosition position, PartitionHandle handle, PartitionView view, long end)
+      throws IOException {
     long offset = position.fetchOffset();
     long left = Math.max(0, params.maxBytes() - bytes);
     int room = (int) Math.min(Math.min(position.maxBytes(), PARTITION_BYTES_MAX), left);
@@ -125,6 +126,7 @@ final class FetchedRecords {
       }
       room = Math.min(room, piece.bytes());
     }
+    WholeLog log = new WholeLog(handle, view);
     LogSlice slice = log.read(offset, end, room, bytes == 0);
     if (params.client().committedOnly() && slice.sizeInBytes() > 0) {
       findAborted(log, offset, slice);
