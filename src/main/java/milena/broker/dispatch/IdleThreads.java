@@ -19,4 +19,11 @@ public final class IdleThreads {
     threads.allowCoreThreadTimeOut(true);
     return threads;
   }
+
+  /** Changes the number of threads. Calls for one pool must not overlap. */
+  public static void resize(ThreadPoolExecutor threads, int count) {
+    threads.setMaximumPoolSize(Math.max(count, threads.getCorePoolSize()));
+    threads.setCorePoolSize(count);
+    threads.setMaximumPoolSize(count);
+  }
 }

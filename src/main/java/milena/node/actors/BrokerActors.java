@@ -7,11 +7,9 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.RegistrationState;
 import milena.broker.fetcher.FetcherConnection;
@@ -32,13 +30,11 @@ import milena.broker.partition.UpkeepSettings;
 import milena.broker.reconciler.DirectoryAssignment;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottles;
-import milena.broker.tier.cache.TierCache;
 import milena.broker.tier.upkeep.TierUpkeep;
 import milena.broker.tier.work.TierWork;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
-import milena.common.config.TierConfig;
 import milena.group.GroupPlugins;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
@@ -47,10 +43,9 @@ import milena.node.keys.NodeKeys;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DiskWatch;
+import milena.node.tier.NodeCache;
 import milena.node.tier.NodeStore;
-import milena.node.tier.ReaderThreads;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.utils.Time;
 
 /**
  * Starts a broker's actors: replicas, coordinators and registration. They are children of the
@@ -208,25 +203,14 @@ public final class BrokerActors {
 
   /** Lets the replicas' readers have the records that are only in the store. */
   private void readFrom(NodeStore store) {
-    Supplier<TierConfig.Reading> limits = () -> core.settings().broker().tier().reading();
-    ReaderThreads threads = new ReaderThreads(host.brokerId(), () -> limits.get().threads());
-    context.getSystem().getWhenTerminated().thenRun(threads::stop);
-    List<ReplicaDirectory> all = loaded.directories();
-    TierCache cache =
-        new TierCache(
-            new TierCache.Setup(
-                store.segments(),
-                limits,
-                () ->
-                    all.stream()
-                        .filter(ReplicaDirectory::isOnline)
-                        .map(ReplicaDirectory::path)
-                        .toList(),
-                threads,
-                Time.SYSTEM::hiResClockMs,
-                core.problems()));
-    registry.readThrough(cache);
-    core.metrics().add(cache);
+    NodeCache reads =
+        new NodeCache(
+            store, config.broker().tier().reading(), loaded.directories(), core.problems());
+    core.images()
+        .subscribe((old, now) -> reads.change(core.settings().broker(now).tier().reading()));
+    context.getSystem().getWhenTerminated().thenRun(reads::stop);
+    registry.readThrough(reads.cache());
+    core.metrics().add(reads.cache());
   }
 
   private ReplicaFetchers.Setup fetching() {

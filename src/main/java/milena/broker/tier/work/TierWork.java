@@ -89,15 +89,9 @@ public final class TierWork implements Metrics.Source {
 
   /** Applies the settings that may change while the node runs. */
   public synchronized void change(TierConfig.Copying copying) {
-    resize(copiers, copying.threads());
-    resize(others, copying.expiryThreads());
+    IdleThreads.resize(copiers, copying.threads());
+    IdleThreads.resize(others, copying.expiryThreads());
     quota.limitTo(copying.bytesPerSecond());
-  }
-
-  private static void resize(ThreadPoolExecutor threads, int count) {
-    threads.setMaximumPoolSize(Math.max(count, threads.getCorePoolSize()));
-    threads.setCorePoolSize(count);
-    threads.setMaximumPoolSize(count);
   }
 
   public long tickMs() {
