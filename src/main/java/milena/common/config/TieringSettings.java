@@ -14,8 +14,9 @@ import org.apache.kafka.common.config.ConfigDef.NonEmptyString;
 /** The settings of tiered storage: Kafka's, and those of Milena's own store. */
 final class TieringSettings {
   private static final String NO_FOLLOWERS = "followers get all they need from the leader";
-  private static final String NO_BACKOFF = "what has failed is tried again at the next run";
+  private static final String FIXED_BACKOFF = "the pause doubles from half a second to 30 seconds";
   private static final String NO_SAMPLES = "the rate is kept at all times, not over samples";
+  private static final String FIXED_SAMPLES = "the rate is measured over 11 samples of a second";
   private static final String NO_INDEXES = "no indexes of the store's segments are kept on disk";
 
   private TieringSettings() {}
@@ -95,17 +96,17 @@ final class TieringSettings {
         wide(tasks + "task.retry.backoff.ms", 500L)
             .atLeast(1)
             .internal()
-            .idle(NO_BACKOFF)
+            .idle(FIXED_BACKOFF)
             .doc("The pause after a failed task."),
         wide(tasks + "task.retry.backoff.max.ms", 30_000L)
             .atLeast(1)
             .internal()
-            .idle(NO_BACKOFF)
+            .idle(FIXED_BACKOFF)
             .doc("The longest such pause."),
         real(tasks + "task.retry.jitter", 0.2)
             .between(0, 0.5)
             .internal()
-            .idle(NO_BACKOFF)
+            .idle(FIXED_BACKOFF)
             .doc("By how much such pauses are spread."),
         integer("remote.log.reader.threads", 10)
             .atLeast(1)
@@ -137,11 +138,11 @@ final class TieringSettings {
             .doc("How fast the store is read."),
         integer(quota + "fetch.quota.window.num", 11)
             .atLeast(1)
-            .idle(NO_SAMPLES)
+            .idle(FIXED_SAMPLES)
             .doc("Samples of that measure."),
         integer(quota + "fetch.quota.window.size.seconds", 1)
             .atLeast(1)
-            .idle(NO_SAMPLES)
+            .idle(FIXED_SAMPLES)
             .doc("A sample's length."),
         wide("remote.log.index.file.cache.total.size.bytes", 1L << 30)
             .atLeast(1)
