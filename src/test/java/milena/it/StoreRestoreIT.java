@@ -47,8 +47,8 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
- * Three nodes lose all their disks and come back from a bucket. Then they lose them again, and come
- * back from the bucket's files as a folder.
+ * Three nodes lose all their disks and come back from a bucket. Then they lose them again, and one
+ * comes back from the bucket's files as a folder.
  */
 public class StoreRestoreIT extends JUnitSuite {
   private static final long BILLION = 1_000_000_000;
@@ -72,7 +72,7 @@ public class StoreRestoreIT extends JUnitSuite {
   @Test
   public void aClusterComesBackFromItsStoreTwice() throws Exception {
     newDisks(server.settings("shop"));
-    start();
+    startTogether();
     Uuid ordersId;
     try (var running = consumer(Map.of());
         var producer = producer(Map.of())) {
@@ -85,14 +85,14 @@ public class StoreRestoreIT extends JUnitSuite {
         awaitCopies(admin, "-%020d-".formatted(200), "/start-%020d".formatted(120));
       }
       newDisks(server.settings("shop"));
-      restore("s3://shop")
+      restore("s3://shop", "1,2,3")
           .printed(
               "orders: ",
               "the newest record is 2 h old",
               "cache: empty",
               "of 4 groups",
               "key file");
-      start();
+      IDS.forEach(this::start);
       assertEquals(BILLION + 240, write(producer, ORDERS, "new", 0, 10, beganMs));
       write(producer, CACHE, "new", 0, 10, beganMs);
       assertEquals(values("new", 0, 10), take(10, () -> running.poll(POLL)));
@@ -104,12 +104,28 @@ public class StoreRestoreIT extends JUnitSuite {
     }
     newDisks(Map.of("milena.tier.store", server.bucket("shop").toString()));
     restoreAfterMistakes(server.bucket("shop").toString());
-    start();
+    start(1);
     try (var producer = producer(Map.of())) {
       assertEquals(2 * BILLION + 250, write(producer, ORDERS, "newer", 0, 10, beganMs));
     }
     requireRead(
         "behind", ORDERS, values("old", 150, 200), values("new", 0, 10), values("newer", 0, 10));
+    yieldToALaterRestore();
+  }
+
+  private void yieldToALaterRestore() throws IOException {
+    String owner =
+        server.keys("shop").stream()
+            .filter(key -> key.contains("/owner-2-"))
+            .findAny()
+            .orElseThrow();
+    Files.createFile(server.bucket("shop").resolve(owner.replace("/owner-2-", "/owner-3-")));
+    Await.until(
+        "the cluster says that it has lost its store",
+        () ->
+            ToolProcess.milena("", "cluster", "health", "-b", "127.0.0.1:" + ports.get(0))
+                .output()
+                .contains("stop this older cluster"));
   }
 
   /** The orders from 200 on are in no closed segment. Returns their topic's id. */
@@ -230,7 +246,7 @@ public class StoreRestoreIT extends JUnitSuite {
     // What a restore leaves that was cut off.
     Files.createDirectories(disks.resolve("1/restore.unfinished/logs/orders-0"));
     Files.createDirectories(disks.resolve("1/orders-0"));
-    restore(store).printed("Restored 6 topics");
+    restore(store, "1").printed("Restored 6 topics");
     assertRefused("are not empty", "restore", store, "--config", config);
   }
 
@@ -239,11 +255,11 @@ public class StoreRestoreIT extends JUnitSuite {
     assertTrue(errors, errors.contains(words));
   }
 
-  private StockTool restore(String store) {
+  private StockTool restore(String store, String brokers) {
     List<String> command = new ArrayList<>(List.of("env"));
     S3Server.ENVIRONMENT.forEach((name, value) -> command.add(name + "=" + value));
     command.addAll(List.of(TestBroker.PROJECT + "/bin/milena", "restore", store));
-    command.addAll(List.of("--config", disks + "/1.properties", "--brokers", "1,2,3"));
+    command.addAll(List.of("--config", disks + "/1.properties", "--brokers", brokers));
     return StockTool.run("", command);
   }
 
@@ -280,20 +296,15 @@ public class StoreRestoreIT extends JUnitSuite {
     }
   }
 
-  private void start() {
+  private void startTogether() {
     IDS.stream()
-        .map(
-            id ->
-                CompletableFuture.runAsync(
-                    () ->
-                        nodes.put(
-                            id,
-                            MilenaNode.builder()
-                                .configFile(disks.resolve(id + ".properties"))
-                                .start()),
-                    task -> new Thread(task).start()))
+        .map(id -> CompletableFuture.runAsync(() -> start(id), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
+  }
+
+  private void start(int id) {
+    nodes.put(id, MilenaNode.builder().configFile(disks.resolve(id + ".properties")).start());
   }
 
   @After
