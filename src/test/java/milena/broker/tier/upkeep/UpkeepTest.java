@@ -6,6 +6,8 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import milena.broker.raft.MetadataLog;
+import milena.broker.raft.QuorumState;
 import milena.broker.tier.store.FolderObjects;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.ObjectStore.Content;
@@ -185,6 +190,52 @@ public class UpkeepTest extends JUnitSuite {
     store.put(cluster.metadata() + new WholeCopy(0, 0, 99, 1, 0).name(), NOTHING);
     Assert.assertThrows(IOException.class, this::round);
     assertEquals(2, store.list(cluster.of(ORDERS)).size());
+  }
+
+  @Test
+  public void aLeaderThatHearsNoMajorityIsNotSureOfItsImage() {
+    long[] silenceMs = {100};
+    Leadership leadership = new Leadership(1, ledLog(() -> silenceMs[0]), () -> {});
+    assertEquals(Optional.empty(), leadership.newestImage());
+    leadership.onLeaderReady(1);
+    assertEquals(Optional.of(image), leadership.newestImage());
+    silenceMs[0] = 60_000;
+    assertEquals(Optional.empty(), leadership.newestImage());
+  }
+
+  /** Node 1 leads, node 2 has been silent for that long, and node 3 has never answered. */
+  private MetadataLog ledLog(LongSupplier silenceMs) {
+    InvocationHandler answers =
+        (log, method, arguments) ->
+            method.getName().equals("image")
+                ? image
+                : new QuorumState(
+                    1,
+                    1,
+                    0,
+                    List.of(
+                        new QuorumState.Progress(1, 0, 0, 0),
+                        new QuorumState.Progress(2, 0, silenceMs.getAsLong(), 0),
+                        new QuorumState.Progress(3, -1, -1, -1)),
+                    List.of());
+    return (MetadataLog)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {MetadataLog.class}, answers);
+  }
+
+  @Test
+  public void aLargeTopicGoesInSeveralRounds() throws IOException {
+    Path files = Path.of(store.toString(), cluster.of(ORDERS));
+    for (int start = 1; start <= 2_000; start++) {
+      Files.createFile(files.resolve(ObjectName.note(new StartNote(start, 0))));
+    }
+    apply(new TopicDeleted(ORDERS.topicId()));
+    round();
+    nowMs += DAY_MS;
+    assertFalse(round(() -> Optional.of(image)));
+    assertEquals(2, store.list(cluster.of(ORDERS)).size());
+    round();
+    assertEquals(List.of("metadata/"), cluster.names());
   }
 
   @Test
