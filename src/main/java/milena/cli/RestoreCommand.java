@@ -24,10 +24,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Makes a new cluster in the empty log directories of a node that is not running, from a",
-      "directory that 'milena backup' has written or from the tiered store of a lost cluster.",
-      "Offsets and ids are those of the old cluster. A store belongs to the new cluster then: the",
-      "old one can no longer use it."
+      "Makes a new cluster from a backup, or from the tiered store of a lost cluster.",
+      "It writes into the empty log directories of a node that is not running.",
+      "Offsets and ids are those of the old cluster, which can't use the store again."
     },
     mixinStandardHelpOptions = true,
     footer = {
