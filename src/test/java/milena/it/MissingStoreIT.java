@@ -40,7 +40,13 @@ public class MissingStoreIT extends JUnitSuite {
     }
     TieredTopic led = TieredTopic.empty(cluster, List.of(2, 1), "retention.bytes", 1);
     led.write(0, 250);
-    cluster.awaitUpkeep(1);
+    TieredTopic followed = TieredTopic.empty(cluster, List.of(1, 2), "local.retention.bytes", 1);
+    followed.write(0, 250);
+    Await.until("the leader removes its segments", () -> followed.firstOnDisk(1) == 200);
+    TieredTopic expired = TieredTopic.empty(cluster, List.of(1, 2), "retention.bytes", 1);
+    expired.write(0, 250);
+    Await.until("the follower has applied retention", () -> expired.firstOnDisk(2) == 200);
+    assertEquals(0, followed.firstOnDisk(2));
     assertEquals(offsets(0, 250), led.read());
     assertEquals(List.of(), List.of(other.toFile().list()));
   }

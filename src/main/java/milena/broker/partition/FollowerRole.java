@@ -6,6 +6,7 @@ import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
+import milena.broker.tier.work.TierWork;
 import milena.log.PartitionLog;
 import milena.log.TieredHistory;
 import milena.log.producer.AppendOutcome;
@@ -67,7 +68,8 @@ final class FollowerRole extends ReplicaRole {
 
   @Override
   long tieredEnd() {
-    return state.tieredEnd();
+    // The leader's store may be a folder that only the leader sees.
+    return host.tier().filter(TierWork::doubtsStore).isPresent() ? -1 : state.tieredEnd();
   }
 
   @Override

@@ -109,7 +109,13 @@ public final class BrokerActors {
             keys,
             setup
                 .store()
-                .map(store -> new TierWork(store.segments(), broker.tier(), config.problems())));
+                .map(
+                    store ->
+                        new TierWork(
+                            store.segments(),
+                            store::isConfirmed,
+                            broker.tier(),
+                            config.problems())));
     this.replicas =
         PinnedShards.init(
             context.getSystem(),

@@ -134,6 +134,11 @@ public final class NodeStore implements AutoCloseable {
     return segments;
   }
 
+  /** Whether this run has seen that its store is the cluster's; always for plug-ins. */
+  public boolean isConfirmed() {
+    return isConfirmed;
+  }
+
   /** What lies below {@link #segments}; empty for plug-ins. */
   public Optional<ObjectStore> objects() {
     return objects;

@@ -60,6 +60,7 @@ public class LeaderTierTest extends JUnitSuite {
   private final TierWork work =
       new TierWork(
           new BucketSegments(store, () -> "cluster"),
+          () -> true,
           TestSettings.broker(Map.of()).tier(),
           problems);
   private Replicas node;

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import milena.broker.dispatch.IdleThreads;
 import milena.broker.tier.store.Pace;
 import milena.broker.tier.store.SegmentStore;
@@ -38,6 +39,7 @@ public final class TierWork implements Metrics.Source {
   private static final Family THROTTLE_MAX = throttle("max", "Longest");
 
   private final SegmentStore store;
+  private final BooleanSupplier isConfirmed;
   private final TierConfig config;
   private final int nodeId;
   private final ThreadPoolExecutor copiers;
@@ -48,8 +50,10 @@ public final class TierWork implements Metrics.Source {
   private final TierProblems gaps;
   private final TierProblems faults;
 
-  public TierWork(SegmentStore store, TierConfig config, Problems problems) {
+  public TierWork(
+      SegmentStore store, BooleanSupplier isConfirmed, TierConfig config, Problems problems) {
     this.store = store;
+    this.isConfirmed = isConfirmed;
     this.config = config;
     this.nodeId = problems.nodeId();
     this.copiers = threads("copy");
@@ -92,6 +96,11 @@ public final class TierWork implements Metrics.Source {
     IdleThreads.resize(copiers, copying.threads());
     IdleThreads.resize(others, copying.expiryThreads());
     quota.limitTo(copying.bytesPerSecond());
+  }
+
+  /** Whether this node has yet to see that it has the same store as the others. */
+  public boolean doubtsStore() {
+    return !isConfirmed.getAsBoolean();
   }
 
   public long tickMs() {
