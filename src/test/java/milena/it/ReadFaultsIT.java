@@ -76,6 +76,7 @@ public class ReadFaultsIT extends BehindFaultProxy {
     waits(readers.get(Fault.MISSING), () -> !log.containing("it has no object").isEmpty());
     String line = awaitTold("it has no object");
     assertTrue(line, line.contains("/" + topics.get(Fault.MISSING).name() + "."));
+    assertTrue(line, line.contains("put it back, or delete its records"));
     assertTrue(line, line.endsWith("Consumers of old records wait."));
     for (Fault fault : topics.keySet()) {
       waits(readers.get(fault), () -> metric(1, "fetcherrors_total", topics.get(fault)) > 0);
@@ -133,17 +134,17 @@ public class ReadFaultsIT extends BehindFaultProxy {
     cluster.kill(2);
     List<String> objects = objectsOf(topic);
     cluster.start(2, settings("wrong"));
-    String line = awaitTold("The tiered store s3://wrong lacks offsets 0 to 99");
+    String line = awaitTold("Node 2 can't use the tiered store s3://wrong");
+    assertTrue(line, line.contains("it isn't this cluster's store"));
     KafkaConsumer<String, String> consumer = consumerOf(topic);
     topic.set("retention.bytes", 1);
     topic.write(250, 350);
-    cluster.awaitUpkeep(2);
     assertEquals(0, consumer.poll(Duration.ofSeconds(1)).count());
     assertEquals(0, topic.offset(OffsetSpec.earliest()));
     assertEquals(100, topic.firstOnDisk(2));
     assertEquals(List.of(line), log.containing("s3://wrong"));
     assertEquals(objects, objectsOf(topic));
-    assertTrue(server.keys("wrong").stream().noneMatch(key -> key.contains(topic.name() + ".")));
+    assertEquals(List.of(), server.keys("wrong"));
     topic.set("retention.bytes", -1);
 
     cluster.kill(2);

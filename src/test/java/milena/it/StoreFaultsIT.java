@@ -22,8 +22,13 @@ import org.junit.Test;
 /** Copies, lists and deletions fail, and no record is lost. */
 public class StoreFaultsIT extends BehindFaultProxy {
   @Test
-  public void aStoreThatIsAwayStopsNoStartAndNoProducerAndIsReported() throws Exception {
+  public void aStoreThatIsAwayHoldsUpNoStopNoStartAndNoProducerAndIsReported() throws Exception {
     awaitHealth();
+    TieredTopic hanging = TieredTopic.empty(cluster, List.of(2));
+    FaultProxy.Rule silence = proxy.spoil(Fault.SILENT, copyOf(hanging));
+    hanging.write(0, 150);
+    Await.until("a copy hangs", () -> silence.hits() > 0);
+    assertTrue("a clean stop", cluster.node(2).stop());
     cluster.kill(2);
     proxy.refuse();
     cluster.start(2);

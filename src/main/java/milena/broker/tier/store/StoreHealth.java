@@ -124,7 +124,8 @@ public final class StoreHealth implements Metrics.Source {
       note(call, call.isOverdue(clockMs.getAsLong()) ? SLOW : null);
       return result;
     } catch (StoreException e) {
-      note(call, e.getMessage());
+      boolean isLost = e instanceof StoreException.Missing;
+      note(call, e.getMessage() + (isLost ? " (put it back, or delete its records)" : ""));
       throw e;
     } finally {
       running.remove(call);
