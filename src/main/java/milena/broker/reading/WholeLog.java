@@ -34,15 +34,32 @@ public record WholeLog(PartitionHandle replica, PartitionView view) {
   public LogSlice read(long from, long upTo, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
     if (isStored(view, from)) {
-      return from < upTo
-          ? cache().read(stored(), holding(from), from, upTo, maxBytes, atLeastOneBatch)
-          : LogSlice.empty(from);
+      return readStored(from, Math.min(upTo, view.log().logEndOffset()), maxBytes, atLeastOneBatch);
     }
     try {
       return view.log().read(from, upTo, maxBytes, atLeastOneBatch);
     } catch (OffsetOutOfLogException e) {
       throw unlessMoved(e, from);
     }
+  }
+
+  /**
+   * Passes over offsets without records, such as a bridge's. If no record follows them, an empty
+   * batch takes the reader to the end, for which a backup waits, for example.
+   */
+  private LogSlice readStored(long from, long upTo, int maxBytes, boolean atLeastOneBatch)
+      throws IOException {
+    if (from >= upTo) {
+      return LogSlice.empty(from);
+    }
+    Link link = holding(from);
+    Optional<LogSlice> slice = cache().read(stored(), link, from, upTo, maxBytes, atLeastOneBatch);
+    if (slice.isPresent()) {
+      return slice.get();
+    }
+    return link.to() < upTo
+        ? read(link.to(), upTo, maxBytes, atLeastOneBatch)
+        : LogSlice.emptyBatchAt(upTo - 1, view.log().epochOfOffset(upTo - 1));
   }
 
   /** Local retention may have removed a segment since the view. The next view has it stored. */
@@ -63,6 +80,9 @@ public record WholeLog(PartitionHandle replica, PartitionView view) {
       return view.log().abortedTransactions(from, upTo);
     }
     Link link = holding(from);
+    if (upTo > link.to()) {
+      return abortedTransactions(link.to(), upTo); // the read has passed over the link's rest
+    }
     if (!link.segment().hasAborted()) {
       return List.of();
     }

@@ -9,8 +9,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import milena.broker.tier.cache.NotLoadedException;
@@ -102,6 +108,44 @@ public class CachedReadsTest extends JUnitSuite {
     // A reader's last load ahead is the start of its neighbour's segment.
     long loaded = replica.requests.stream().mapToLong(bytes -> bytes).sum();
     assertTrue(loaded + " bytes", loaded < 1.5 * readers * batches * VALUE_BYTES);
+  }
+
+  @Test
+  public void readersAndLoadsOnManyThreadsGetAllRecordsThroughASmallCache() throws Exception {
+    stored(4, 64, VALUE_BYTES).limits = TieredReplica.limits(8L * MIB, Long.MAX_VALUE);
+    ExecutorService threads = Executors.newFixedThreadPool(8);
+    replica.threads = threads;
+    replica.start();
+    try {
+      List<CompletableFuture<Void>> readers = new ArrayList<>();
+      for (long from = 0; from < 256; from += 23) {
+        readers.add(readOn(from, threads));
+      }
+      for (CompletableFuture<Void> reader : readers) {
+        reader.get(60, TimeUnit.SECONDS);
+      }
+      assertEquals(List.of(), replica.problems.own());
+    } finally {
+      threads.shutdown();
+      assertTrue(threads.awaitTermination(60, TimeUnit.SECONDS));
+    }
+  }
+
+  private CompletableFuture<Void> readOn(long from, Executor threads) {
+    if (from == replica.log().logEndOffset()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    PatientRead.Attempt<Long> step =
+        log -> {
+          try (LogSlice slice = log.read(from, Long.MAX_VALUE, 5 * VALUE_BYTES, true)) {
+            assertEquals(
+                LongStream.range(from, slice.nextOffset()).boxed().toList(),
+                TieredReplica.offsets(slice.readBatches()));
+            return slice.nextOffset();
+          }
+        };
+    return PatientRead.start(replica.handle, step, 60_000, threads)
+        .thenComposeAsync(next -> readOn(next, threads), threads);
   }
 
   @Test

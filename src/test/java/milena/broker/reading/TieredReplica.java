@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import milena.broker.partition.PartitionRegistry;
@@ -65,6 +66,7 @@ public final class TieredReplica implements AutoCloseable {
   public volatile long nowMs = 1_000_000;
   public volatile UnaryOperator<SegmentTrailer> trailers = UnaryOperator.identity();
   public TierConfig.Reading limits = limits(4096L * MIB, Long.MAX_VALUE);
+  public Executor threads = loads::add;
   public TestReplica handle;
   public TierCache cache;
 
@@ -156,12 +158,7 @@ public final class TieredReplica implements AutoCloseable {
     cache =
         new TierCache(
             new TierCache.Setup(
-                watchedStore(),
-                () -> limits,
-                () -> List.of(root),
-                loads::add,
-                () -> nowMs,
-                problems));
+                watchedStore(), () -> limits, () -> List.of(root), threads, () -> nowMs, problems));
     registry.readThrough(cache);
     handle = new TestReplica(view(true, chain()), null).enter(registry);
     load();

@@ -165,9 +165,16 @@ public class WholeLogTest extends JUnitSuite {
     assertEquals(199, replica.await(TimeSearch::newest).orElseThrow().offset());
 
     replica.write(2).publish();
-    assertEquals(List.of(199L, end - 1, end, end + 1), replica.readAll(199, MIB));
+    assertEquals(List.of(199L, end, end + 1), replica.readAll(199, MIB));
     assertEquals(end, offsetAt(NOW + 200));
     assertEquals(end, replica.whole().estimateFirstFrom(240).orElseThrow().offset());
+
+    replica.keyed.append(replica.batch(NOW).producer(7, (short) 0, 0).transactional(true).build());
+    replica.keyed.append(new ControlRecord(false, 0).toBatch(7, (short) 0, NOW));
+    replica.publish();
+    assertEquals(
+        List.of(new AbortedTransaction(7, end + 2, end + 3)),
+        replica.whole().abortedTransactions(240, end + 4));
   }
 
   @Test

@@ -3,6 +3,7 @@ package milena.broker.tier.cache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -83,24 +84,22 @@ public final class TierCache implements Metrics.Source {
 
   /**
    * Returns whole batches from one piece, as {@link milena.log.LogView#read} does from one segment,
-   * and loads what follows them. Offsets without records at the link's end, such as all of a
-   * bridge, come as one empty batch, which moves readers past them.
+   * and loads what follows them.
    *
    * @param link serves {@code from}
+   * @return empty if the link has no batch between the two offsets, as a bridge never has
    */
-  public LogSlice read(
+  public Optional<LogSlice> read(
       StoredLog log, Link link, long from, long upTo, int maxBytes, boolean atLeastOne)
       throws NotLoadedException {
-    long end = Math.min(upTo, link.to());
-    LogSlice slice = null;
-    if (link.segment().logBytes() > 0) {
-      Piece piece = require(new Wish(log, link, pieces -> pieces.markOf(from), 0));
-      slice = cut(log, piece, () -> piece.slice(from, end, maxBytes, atLeastOne));
-      readOn(log, link, piece, slice == null ? end : slice.nextOffset());
+    if (link.segment().logBytes() == 0) {
+      return Optional.empty();
     }
-    return slice == null
-        ? LogSlice.emptyBatchAt(end - 1, log.local().epochOfOffset(end - 1))
-        : slice;
+    long end = Math.min(upTo, link.to());
+    Piece piece = require(new Wish(log, link, pieces -> pieces.markOf(from), 0));
+    LogSlice slice = cut(log, piece, () -> piece.slice(from, end, maxBytes, atLeastOne));
+    readOn(log, link, piece, slice == null ? end : slice.nextOffset());
+    return Optional.ofNullable(slice);
   }
 
   /**
