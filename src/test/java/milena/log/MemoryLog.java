@@ -18,7 +18,8 @@ import milena.record.VerificationGuard;
 
 /**
  * A partition's log in memory, for simulations. It has the real checks, producer states and leader
- * epochs. When its machine crashes, records that were not flushed are lost.
+ * epochs. When its machine crashes, records that were not flushed are lost. It remembers the
+ * records that it has left to the store, so that a simulation can tell what its epochs stand for.
  */
 public final class MemoryLog {
   /** A record, identified by its batch's header. */
@@ -51,6 +52,9 @@ public final class MemoryLog {
     }
   }
 
+  /** What {@link TieredHistory} stands for: the batches before its local start. */
+  public record History(TieredHistory told, List<ByteBuffer> batches) {}
+
   private final ProducerStates producers = new ProducerStates();
   private final boolean anyStart;
 
@@ -66,6 +70,9 @@ public final class MemoryLog {
   private long end;
   private long flushed;
   private long changes;
+
+  /** As {@link TierMark}. */
+  private boolean marked;
 
   /**
    * An empty log.
@@ -109,12 +116,43 @@ public final class MemoryLog {
     segmentBases.add(end);
   }
 
-  /** Deletes the closed segments that end at or below this offset. */
-  public void deleteSegmentsBelow(long offset) {
-    while (segmentBases.size() > 1 && segmentBases.get(1) <= offset) {
-      segmentBases.remove(0);
-      epochs = epochs.startingAt(Math.min(start, segmentBases.get(0)));
+  /** As {@link LogCleanup#delete}. The records at or past the log start stay in the store. */
+  public void deleteSegments(int count) {
+    if (count == segmentBases.size()) {
+      roll();
     }
+    segmentBases.subList(0, count).clear();
+    marked = segmentBases.get(0) > start;
+    if (marked) {
+      flush();
+    }
+    epochs = epochs.startingAt(Math.min(start, segmentBases.get(0)));
+  }
+
+  /** As {@link PartitionLog#leaveTier}. */
+  public void leaveTier() {
+    raiseStart(localStart());
+    marked = false;
+  }
+
+  /** As {@link LogView#historyUpTo}. */
+  public History historyUpTo(long offset) {
+    long from =
+        segmentBases.stream().filter(each -> each <= offset).reduce(localStart(), Math::max);
+    return new History(
+        new TieredHistory(start, from, epochs, List.of()),
+        List.copyOf(file.subList(read(start, 0).from, read(from, 0).from)));
+  }
+
+  /** As {@link PartitionLog#restartBehind}. */
+  public void restartBehind(History history) {
+    restartAt(RecordBatch.at(history.batches().get(0), 0).baseOffset());
+    history.batches().forEach(this::add);
+    start = history.told().logStart();
+    epochs = history.told().epochs();
+    segmentBases.set(0, history.told().localStart());
+    marked = true;
+    flush();
   }
 
   public LeaderEpochs epochs() {
@@ -228,7 +266,7 @@ public final class MemoryLog {
   /** As {@link PartitionLog#truncateTo}: whole batches go. */
   public void truncateTo(long offset) {
     if (offset < segmentBases.get(0)) {
-      restartAt(offset);
+      restartAt(marked ? Math.min(offset, start) : offset);
       return;
     }
     boolean cut = offset < end;
@@ -265,6 +303,7 @@ public final class MemoryLog {
     entries = new ArrayList<>();
     epochs = LeaderEpochs.EMPTY;
     base = offset;
+    marked = false;
     segmentBases.clear();
     segmentBases.add(offset);
     savedStart = Math.min(savedStart, offset);
@@ -290,7 +329,7 @@ public final class MemoryLog {
 
   /** The process crashes: written records stay, and the log start is the last saved one. */
   public void crash() {
-    start = Math.min(end, Math.max(savedStart, segmentBases.get(0)));
+    start = Math.min(end, Math.max(savedStart, marked ? base : segmentBases.get(0)));
     epochs = epochs.truncatedTo(end).startingAt(start);
     changes++;
   }

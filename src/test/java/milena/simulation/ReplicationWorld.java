@@ -425,7 +425,7 @@ final class ReplicationWorld {
         && replica.highWatermark() >= settled
         && replica.log.start()
             >= (tiering == null ? leader.log.start() : tiering.invariants.startBefore())
-        && (settled <= leader.log.start()
+        && (settled <= Math.max(leader.log.start(), tiering == null ? 0 : replica.log.start())
             || replica.log.get(settled - 1).equals(leader.log.get(settled - 1)));
   }
 }

@@ -269,6 +269,7 @@ final class SimulatedBroker implements Brokers {
     }
     image = now;
     for (SimulatedReplica replica : replicas) {
+      replica.onSettings();
       PartitionImage partition = now.partition(ReplicationWorld.name(replica.partition));
       if (partition != null) {
         replica.onDecided(partition);

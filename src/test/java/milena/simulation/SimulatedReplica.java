@@ -37,10 +37,17 @@ final class SimulatedReplica {
       int leaderEpoch,
       long offset,
       int lastEpoch,
-      long logStart) {}
+      long logStart,
+      boolean skipsCopied) {}
 
-  /** Its answer; {@code state} is null when the leader does not serve this epoch. */
-  record Fetched(Fetch fetch, FollowerState.Answer state, ByteBuffer records) {}
+  /**
+   * Its answer.
+   *
+   * @param state null when the leader does not serve this epoch
+   * @param moved null unless only the store has the records that were asked for
+   */
+  record Fetched(
+      Fetch fetch, FollowerState.Answer state, ByteBuffer records, MemoryLog.History moved) {}
 
   final int id;
   final int partition;
@@ -117,6 +124,21 @@ final class SimulatedReplica {
     decided = null;
     appends.crash();
     ifTiered(SimulatedTier::resign);
+  }
+
+  /** The topic's settings may have changed. */
+  void onSettings() {
+    if (tier != null && !tier.settings().enabled()) {
+      tier.leave();
+      if (follower != null) {
+        follower.forgetTieredEnd();
+      }
+    }
+  }
+
+  /** The store surely has the log's records below this offset; -1 if that is unknown. */
+  long tieredEnd() {
+    return follower != null ? follower.tieredEnd() : tier != null ? tier.chain().settledEnd() : -1;
   }
 
   void onDecided(PartitionImage decision) {
@@ -243,7 +265,7 @@ final class SimulatedReplica {
     }
   }
 
-  /** The leader lets the records below this offset go. */
+  /** The replica lets the records below this offset go. */
   void raiseStart(long offset) {
     ifTiered(tiered -> world.tiering.invariants.releases(this, offset));
     log.raiseStart(offset);
@@ -286,7 +308,7 @@ final class SimulatedReplica {
     boolean checked = world.bug != Bug.NO_EPOCH_CHECK;
     MemoryLog.Slice nothing = log.read(log.end(), 0);
     if (leader == null || (checked && leader.leaderEpoch() != fetch.leaderEpoch())) {
-      answer(fetch, null, nothing);
+      answer(fetch, null, nothing, null);
       return;
     }
     if (fetch.offset() > log.end() && !checked) {
@@ -295,7 +317,12 @@ final class SimulatedReplica {
     OffsetAndEpoch diverging = checked ? divergence(fetch) : null;
     boolean outOfRange =
         diverging == null && (fetch.offset() < log.start() || fetch.offset() > log.end());
-    boolean agrees = diverging == null && !outOfRange;
+    long tieredEnd = tieredEnd();
+    MemoryLog.History moved =
+        diverging == null && !outOfRange && fetch.offset() < log.localStart()
+            ? log.historyUpTo(fetch.skipsCopied() ? Math.min(tieredEnd, highWatermark) : -1)
+            : null;
+    boolean agrees = diverging == null && !outOfRange && moved == null;
     if (agrees) {
       ends.put(fetch.from(), fetch.offset());
       incarnations.put(fetch.from(), fetch.brokerEpoch());
@@ -306,8 +333,15 @@ final class SimulatedReplica {
     }
     answer(
         fetch,
-        new FollowerState.Answer(highWatermark, log.start(), diverging, outOfRange),
-        agrees ? log.read(fetch.offset(), world.fetchedBatches) : nothing);
+        new FollowerState.Answer(
+            highWatermark,
+            log.start(),
+            diverging,
+            outOfRange,
+            tieredEnd,
+            moved == null ? null : moved.told()),
+        agrees ? log.read(fetch.offset(), world.fetchedBatches) : nothing,
+        moved);
   }
 
   private OffsetAndEpoch divergence(Fetch fetch) {
@@ -320,13 +354,14 @@ final class SimulatedReplica {
   }
 
   /** What there is by the time that the answer is sent, which may take a while. */
-  private void answer(Fetch fetch, FollowerState.Answer state, MemoryLog.Slice records) {
+  private void answer(
+      Fetch fetch, FollowerState.Answer state, MemoryLog.Slice records, MemoryLog.History moved) {
     int to = fetch.from();
     world.happenings.in(
         records.isEmpty() ? 15 : world.sendingMs(),
         broker.alive(
             () -> {
-              Fetched fetched = new Fetched(fetch, state, records.read());
+              Fetched fetched = new Fetched(fetch, state, records.read(), moved);
               world.network.sendCarelessly(
                   id, to, () -> world.replica(to, partition).onFetched(fetched));
             }));
@@ -395,7 +430,8 @@ final class SimulatedReplica {
             asking.leaderEpoch(),
             log.end(),
             log.latestEpoch(),
-            log.start());
+            log.start(),
+            tier != null && tier.skipsCopied && log.latestEpoch() < 0);
     world.network.sendCarelessly(id, to, () -> world.replica(to, partition).receives(fetch));
     world.happenings.in(
         200,
@@ -436,6 +472,15 @@ final class SimulatedReplica {
       world.trace("%s has begun anew", this);
       invariants.truncated(this);
       follower.onStartedAt(start.offset());
+      highWatermark = follower.highWatermark();
+    } else if (step instanceof FollowerState.StartBehind start) {
+      if (!tier.settings().enabled()) {
+        return; // asked again before long
+      }
+      log.restartBehind(fetched.moved());
+      world.trace("%s has begun behind the store", this);
+      invariants.truncated(this);
+      follower.onStartedAt(start.history().localStart());
       highWatermark = follower.highWatermark();
     } else if (take(fetched)) {
       follower.onTaken(fetched.state().highWatermark(), log.end());

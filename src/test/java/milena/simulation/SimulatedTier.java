@@ -1,10 +1,14 @@
 package milena.simulation;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import milena.common.config.LogConfig.Tiering;
 import milena.log.MemoryLog;
+import milena.log.RetentionPlan;
 import milena.log.segment.LeaderEpochs;
+import milena.log.segment.SegmentFacts;
 import milena.replication.LeaderState;
 import milena.tier.LocalLog;
 import milena.tier.SegmentChain;
@@ -12,8 +16,18 @@ import milena.tier.TierResult;
 import milena.tier.TierState;
 import milena.tier.TierTask;
 
-/** A replica's segments in a tiered world, and the shell around its real {@link TierState}. */
+/**
+ * A replica's segments in a tiered world, and the shell around the real {@link TierState} and
+ * {@link RetentionPlan}.
+ */
 final class SimulatedTier {
+  private record Facts(long baseOffset, long nextOffset, long lastUsedMs) implements SegmentFacts {
+    @Override
+    public int size() {
+      return (int) (nextOffset - baseOffset);
+    }
+  }
+
   private final ReplicationWorld world;
   private final SimulatedTiering tiering;
   private final SimulatedReplica replica;
@@ -21,6 +35,9 @@ final class SimulatedTier {
 
   /** Each replica rolls its segments at other offsets. */
   private final int segmentRecords;
+
+  /** {@code follower.fetch.last.tiered.offset.enable} */
+  final boolean skipsCopied;
 
   private SimulatedCalls calls;
 
@@ -36,10 +53,14 @@ final class SimulatedTier {
     this.replica = replica;
     this.log = replica.log;
     this.segmentRecords = 5 + world.random().nextInt(80);
+    this.skipsCopied = world.random().nextBoolean();
   }
 
   /** The broker has started. */
   void open() {
+    if (tiering.bug == TierBug.RESTART_AT_THE_LOCAL_START) {
+      log.leaveTier();
+    }
     state = null;
     isDeleting = false;
     calls = new SimulatedCalls(world, replica);
@@ -81,10 +102,46 @@ final class SimulatedTier {
       log.saveStart();
     }
     if (world.random().nextBoolean()) {
-      log.deleteSegmentsBelow(log.start());
+      applyRetention();
     }
     step();
     calls.later(10 + world.random().nextInt(60), this::tick);
+  }
+
+  private void applyRetention() {
+    List<Facts> segments = segments();
+    long committed = replica.highWatermark();
+    long tieredEnd = tiering.bug == TierBug.DELETE_UNCOPIED ? committed : replica.tieredEnd();
+    var offsets = new RetentionPlan.Offsets(log.start(), log.end(), committed, tieredEnd);
+    RetentionPlan plan;
+    try {
+      plan = RetentionPlan.of(segments, tiering.config(settings()), offsets, tiering.wallMs());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (!plan.isEmpty()) {
+      long end = segments.get(plan.segmentCount() - 1).nextOffset();
+      if (!settings().enabled()) {
+        raiseStart(end);
+      }
+      world.trace("%s deletes its segments below %d", replica, end);
+      tiering.invariants.leavesToStore(replica, end);
+      log.deleteSegments(plan.segmentCount());
+    }
+  }
+
+  /** Tiering is off: the replica gives up what only the store has. */
+  void leave() {
+    raiseStart(log.localStart());
+    log.leaveTier();
+  }
+
+  private void raiseStart(long start) {
+    if (start > log.start()) {
+      world.trace("%s raises its log start to %d", replica, start);
+      tiering.invariants.raisesStart(replica, start);
+      replica.raiseStart(start);
+    }
   }
 
   private void step() {
@@ -93,10 +150,11 @@ final class SimulatedTier {
     }
     LocalLog local = localLog();
     long start = state.logStart(local, tiering.wallMs());
+    if (tiering.bug == TierBug.SKIP_THE_GAP && state.hasGap()) {
+      start = log.localStart();
+    }
     if (start > log.start()) {
-      world.trace("%s raises its log start to %d", replica, start);
-      tiering.invariants.raisesStart(replica, start);
-      replica.raiseStart(start);
+      raiseStart(start);
       local = localLog();
     }
     if (!isDeleting) {
@@ -125,15 +183,24 @@ final class SimulatedTier {
     step();
   }
 
+  private List<Facts> segments() {
+    List<Long> bases = log.segmentBases();
+    List<Facts> segments = new ArrayList<>();
+    for (int i = 0; i < bases.size(); i++) {
+      long base = bases.get(i);
+      long next = i + 1 < bases.size() ? bases.get(i + 1) : log.end();
+      long newestMs = next == base ? 0 : log.entries(next - 1, next).get(0).timestampMs();
+      segments.add(new Facts(base, next, newestMs));
+    }
+    return segments;
+  }
+
   /** The segments but the last. */
   List<LocalLog.Segment> closed() {
-    List<Long> bases = log.segmentBases();
     List<LocalLog.Segment> closed = new ArrayList<>();
-    for (int i = 1; i < bases.size(); i++) {
-      long base = bases.get(i - 1);
-      long next = bases.get(i);
-      long newestMs = log.entries(next - 1, next).get(0).timestampMs();
-      closed.add(new LocalLog.Segment(base, next, newestMs, (int) (next - base)));
+    for (Facts each : segments().subList(0, log.segmentBases().size() - 1)) {
+      closed.add(
+          new LocalLog.Segment(each.baseOffset, each.nextOffset, each.lastUsedMs, each.size()));
     }
     return closed;
   }

@@ -2,6 +2,7 @@ package milena.simulation;
 
 import java.util.Map;
 import java.util.Random;
+import milena.common.config.LogConfig;
 import milena.common.config.LogConfig.Retention;
 import milena.common.config.LogConfig.Tiering;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
@@ -58,7 +59,7 @@ final class SimulatedTiering {
     this.bug = bug;
     this.unclean = random.nextInt(3) == 0 || bug.needsUncleanElections();
     this.switches = random.nextInt(3) == 0;
-    this.mistakes = random.nextInt(5) == 0;
+    this.mistakes = random.nextInt(5) == 0 || bug == TierBug.SKIP_THE_GAP;
     this.lateMs = random.nextInt(3) == 0 ? 0 : 100;
     this.speed = random.nextBoolean() ? 100 : 1000;
     this.retention = new Retention(true, limit(100, 800), limit(500 * speed, 4000 * speed));
@@ -85,6 +86,20 @@ final class SimulatedTiering {
   Tiering settings(ClusterImage image) {
     Mode mode = Mode.valueOf(image.config(TOPIC).getOrDefault(MODE, Mode.ON.name()));
     return new Tiering(mode != Mode.OFF, mode == Mode.ON, local, 0, -1, true);
+  }
+
+  LogConfig config(Tiering settings) {
+    LogConfig usual = LogConfig.DEFAULT;
+    return new LogConfig(
+        usual.segments(),
+        usual.flush(),
+        retention,
+        settings,
+        usual.compaction(),
+        usual.batches(),
+        world.minInSync,
+        unclean,
+        usual.encryptionKey());
   }
 
   /** Whether the image has the newest change of the settings. */

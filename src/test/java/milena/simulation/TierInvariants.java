@@ -43,6 +43,7 @@ final class TierInvariants {
   private ClusterImage image;
   private long copies;
   private long deletions;
+  private long recordsLeft;
 
   /** What was due when the present stretch began. */
   private long closedBefore;
@@ -60,6 +61,11 @@ final class TierInvariants {
 
   long deletions() {
     return deletions;
+  }
+
+  /** How many records have left a disk and stayed in the log. */
+  long recordsLeft() {
+    return recordsLeft;
   }
 
   long startBefore() {
@@ -81,6 +87,9 @@ final class TierInvariants {
       histories.add(replica.log.epochs());
       owed.entrySet().removeIf(each -> !each.getValue().equals(replica.log.get(each.getKey())));
       toldUpTo = Math.min(toldUpTo, owed.isEmpty() ? 0 : owed.lastKey() + 1);
+      if (isInForce(replica)) {
+        mustBeStored(0, replica.log.localStart(), "at its election");
+      }
     }
   }
 
@@ -138,9 +147,30 @@ final class TierInvariants {
     }
   }
 
+  /** The replica is about to delete its segments below this offset. */
+  void leavesToStore(SimulatedReplica replica, long end) {
+    long from = replica.log.localStart();
+    if (end > from && isInForce(replica)) {
+      recordsLeft += end - from;
+      long to = from;
+      while (to < end && replica.log.get(to).equals(owed.getOrDefault(to, replica.log.get(to)))) {
+        to++;
+      }
+      mustBeStored(from, to, "when " + replica.id + " deletes its segments");
+    }
+  }
+
+  /** Whether the replica has the newest settings, and tiering is on. */
+  private boolean isInForce(SimulatedReplica replica) {
+    return tiering.isUpToDate(world.broker(replica.id).image())
+        && replica.tier.settings().enabled();
+  }
+
   void deleted(Content gone) {
     deletions++;
-    long to = Math.min(toldUpTo, gone.segment().nextOffset());
+    long needed =
+        Math.max(toldUpTo, isLeader(leader) && isInForce(leader) ? leader.log.localStart() : 0);
+    long to = Math.min(needed, gone.segment().nextOffset());
     mustBeStored(gone.segment().baseOffset(), to, "after the deletion of " + gone.segment().id());
   }
 
@@ -217,6 +247,7 @@ final class TierInvariants {
     boolean isTidy =
         leader.tier.settings().enabled()
             ? chain.tieredEnd() >= (leader.tier.settings().copies() ? closedBefore : 0)
+                && chain.tieredEnd() >= leader.log.localStart()
                 && chain.links().stream().allMatch(link -> store.get(link.segment()) != null)
                 && store.list().segments().stream().allMatch(s -> s.nextOffset() > startBefore)
             : store.list().segments().isEmpty() && store.list().notes().isEmpty();

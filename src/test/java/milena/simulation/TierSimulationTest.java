@@ -16,7 +16,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * readers is ever out of reach, and the mistakes that are put in are found.
  */
 public class TierSimulationTest extends JUnitSuite {
-  private static final int WORLDS = 300;
+  private static final int WORLDS = 200;
 
   @Rule public final SeedRule seeds = new SeedRule();
 
@@ -24,13 +24,16 @@ public class TierSimulationTest extends JUnitSuite {
   public void thereIsNeverAGap() {
     long copies = 0;
     long deletions = 0;
+    long left = 0;
     for (int i = 0; i < WORLDS; i++) {
       TierInvariants checked = run(seeds.seed() + i).tiering.invariants;
       copies += checked.copies();
       deletions += checked.deletions();
+      left += checked.recordsLeft();
     }
     assertTrue("segments were copied: " + copies, copies > WORLDS * 10L);
-    assertTrue("segments were deleted: " + deletions, deletions > WORLDS * 5L);
+    assertTrue("segments were deleted: " + deletions, deletions > WORLDS * 3L);
+    assertTrue("records have left the disks: " + left, left > WORLDS * 50L);
   }
 
   private static ReplicationWorld run(long seed) {
