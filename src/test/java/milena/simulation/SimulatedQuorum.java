@@ -1,5 +1,6 @@
 package milena.simulation;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -226,6 +227,9 @@ final class SimulatedQuorum {
   private void changed(Invariants invariants, PartitionImage before, PartitionImage now) {
     invariants.decided(before, now);
     if (!now.replicas().containsAll(before.replicas())) {
+      if (world.electsUncleanly() && Collections.disjoint(before.isr(), now.replicas())) {
+        invariants.electedUncleanly(); // only then may a cancelled move drop all that are in sync
+      }
       invariants.moved(now);
     }
     if (now.leaderEpoch() > before.leaderEpoch() && now.hasLeader()) {
