@@ -33,7 +33,7 @@ final class ChaosRun {
   static final List<Protocol> PROTOCOLS =
       List.of(Protocol.CLASSIC, Protocol.EITHER, Protocol.CONSUMER);
 
-  private static final int TOPICS = 3;
+  private static final int TOPICS = 4;
   private static final int PARTITIONS = 4;
   private static final int CALM_EVERY = 6;
   private static final int PROGRESS_SECONDS = 240;
@@ -111,6 +111,7 @@ final class ChaosRun {
     Map<String, String> settings = new HashMap<>(ChangelogClients.NODE_SETTINGS);
     Path keys = EncryptedTopics.keyFile(options.home(), new Random(options.seed()));
     settings.put("milena.encryption.key-file", keys.toString());
+    settings.putAll(TieredTopics.nodeSettings(options.home()));
     settings.put("log.segment.bytes", Integer.toString(1 << 20));
     settings.put("group.consumer.min.session.timeout.ms", "10000");
     settings.put("group.consumer.session.timeout.ms", "10000");
@@ -167,6 +168,10 @@ final class ChaosRun {
               this::tell);
       EncryptedTopics encrypted =
           new EncryptedTopics(admin, history, new Random(random.nextLong()), this::tell);
+      TieredTopics tiered =
+          new TieredTopics(options.home(), new Random(options.seed()), this::tell);
+      Rereaders rereaders = new Rereaders(cluster.bootstrapServers(), admin, history, uncompacted);
+      rereaders.start();
       topics.start();
       faults =
           new Faults(
@@ -180,9 +185,11 @@ final class ChaosRun {
       awaitProgress("at the start");
       changes.start();
       encrypted.start();
+      tiered.start();
       breakThings(random);
       tell("peace");
       faults.mendAll();
+      tiered.end();
       awaitProgress("after all");
       changes.end();
       encrypted.end();
@@ -195,6 +202,7 @@ final class ChaosRun {
       awaitAllDelivered(clients);
       clients.stopMembers();
       transactions.finish(PROGRESS_SECONDS);
+      rereaders.finish(PROGRESS_SECONDS);
       long there = clients.readAll();
       Map<TopicPartition, List<Integer>> holders = new HashMap<>();
       for (TopicPartition partition : allPartitions) {
@@ -211,7 +219,7 @@ final class ChaosRun {
         keepDisks(place, cluster);
       }
       String story =
-          "%d acknowledged, %d there, %d read by groups, %d commits, %d batches compared, %s, %s, %s, %s, %s"
+          "%d acknowledged, %d there, %d read, %d commits, %d batches compared, %s, %s, %s, %s, %s, %s, %s"
               .formatted(
                   history.acknowledgements(),
                   there,
@@ -222,7 +230,9 @@ final class ChaosRun {
                   changelog.told(),
                   topics.told(),
                   changes.told(),
-                  encrypted.told());
+                  encrypted.told(),
+                  tiered.told(),
+                  rereaders.told());
       Map<String, Integer> errors = clients.errors();
       errors.putAll(transactions.errors());
       tell(story + ", " + faults.counts() + ", " + errors);
@@ -235,9 +245,9 @@ final class ChaosRun {
     admin.createTopics(List.of(ChangelogClients.topic())).all().get();
     uncompacted.forEach(p -> topics.merge(p.topic(), 1, Integer::sum));
     for (Map.Entry<String, Integer> topic : topics.entrySet()) {
-      NewTopic wanted =
-          new NewTopic(topic.getKey(), topic.getValue(), (short) 3)
-              .configs(EncryptedTopics.settingsOf(topic.getKey()));
+      Map<String, String> settings = new HashMap<>(EncryptedTopics.settingsOf(topic.getKey()));
+      settings.putAll(TieredTopics.settingsOf(topic.getKey()));
+      NewTopic wanted = new NewTopic(topic.getKey(), topic.getValue(), (short) 3).configs(settings);
       admin.createTopics(List.of(wanted)).all().get();
     }
   }

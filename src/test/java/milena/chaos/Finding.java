@@ -19,6 +19,8 @@ record Finding(Kind kind, String what) {
     BACKWARDS,
     /** A group was never given a record, or a consumer jumped over one. */
     SKIPPED,
+    /** A consumer was told that the log lacks a record that nobody has deleted. */
+    RESET,
     /** A group went on before what it had committed. */
     COMMIT_FORGOTTEN,
     /** A topic whose making was acknowledged is not there, or one whose deletion was is. */

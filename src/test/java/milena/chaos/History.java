@@ -119,6 +119,11 @@ final class History {
     partition.deletable = Math.max(partition.deletable, before);
   }
 
+  /** Before this offset, records may be gone. */
+  synchronized long deletable(TopicPartition at) {
+    return partition(at).deletable;
+  }
+
   /** The deletion of the records before this offset was acknowledged. */
   synchronized void deleted(TopicPartition at, long before) {
     Partition partition = partition(at);

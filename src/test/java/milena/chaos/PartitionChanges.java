@@ -71,7 +71,7 @@ final class PartitionChanges extends Changes {
 
   private void deleteRecords(TopicPartition partition) throws InterruptedException {
     long read = history.committedByAll(partition);
-    if (read == 0) {
+    if (read == 0 || partition.topic().equals(TieredTopics.WHOLE)) {
       return;
     }
     long before = read - random.nextInt((int) Math.min(read, 10));
