@@ -136,6 +136,11 @@ final class SimulatedReplica {
     }
   }
 
+  /** Its leader; itself if it follows nobody. */
+  SimulatedReplica followed() {
+    return follower == null ? this : world.replica(follower.leader(), partition);
+  }
+
   /** The store surely has the log's records below this offset; -1 if that is unknown. */
   long tieredEnd() {
     return follower != null ? follower.tieredEnd() : tier != null ? tier.chain().settledEnd() : -1;
@@ -478,6 +483,7 @@ final class SimulatedReplica {
         return; // asked again before long
       }
       log.restartBehind(fetched.moved());
+      world.tiering.invariants.leavesToStore(this, log.start(), log.localStart());
       world.trace("%s has begun behind the store", this);
       invariants.truncated(this);
       follower.onStartedAt(start.history().localStart());

@@ -125,7 +125,7 @@ final class SimulatedTier {
         raiseStart(end);
       }
       world.trace("%s deletes its segments below %d", replica, end);
-      tiering.invariants.leavesToStore(replica, end);
+      tiering.invariants.leavesToStore(replica, log.localStart(), end);
       log.deleteSegments(plan.segmentCount());
     }
   }

@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.ConfigResource;
 final class SimulatedTiering {
   private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "t");
   private static final String MODE = "mode";
-  private static final String CHANGE = "change";
+  private static final String OFFS = "offs";
   private static final long HOUR_MS = 3_600_000;
 
   /** What an operator has made of the topic's settings. */
@@ -51,7 +51,7 @@ final class SimulatedTiering {
 
   private long skippedMs;
   private long awayUntilMs;
-  private int changes;
+  private int offs;
 
   SimulatedTiering(ReplicationWorld world, TierBug bug) {
     this.world = world;
@@ -102,9 +102,13 @@ final class SimulatedTiering {
         usual.encryptionKey());
   }
 
-  /** Whether the image has the newest change of the settings. */
-  boolean isUpToDate(ClusterImage image) {
-    return image.config(TOPIC).equals(world.quorum.image().config(TOPIC));
+  /** Whether tiering is on in the image, and has not been switched off since. */
+  boolean isInForce(ClusterImage image) {
+    return settings(image).enabled() && offsIn(image).equals(offsIn(world.quorum.image()));
+  }
+
+  private static String offsIn(ClusterImage image) {
+    return image.config(TOPIC).getOrDefault(OFFS, "0");
   }
 
   /** The store that a broker uses until it is started again. */
@@ -135,7 +139,8 @@ final class SimulatedTiering {
 
   private void switchTo(Mode mode) {
     world.trace("an operator wants %s", mode);
-    var change = new ConfigsReplaced(TOPIC, Map.of(MODE, mode.name(), CHANGE, "" + ++changes));
+    offs += mode == Mode.OFF ? 1 : 0;
+    var change = new ConfigsReplaced(TOPIC, Map.of(MODE, mode.name(), OFFS, "" + offs));
     world.quorum.controllers().forEach(controller -> controller.commit(change));
   }
 

@@ -39,6 +39,12 @@ final class TierInvariants {
   /** Replicas were told that the records below it may leave their disks. */
   private long toldUpTo;
 
+  /**
+   * Switching off has given up the records below it, since some disk lacked them. A replica that
+   * has missed the switch still counts them to its log, and has a gap if it comes to lead.
+   */
+  private long switchedOffBelow;
+
   private SegmentChain checked;
   private ClusterImage image;
   private long copies;
@@ -147,23 +153,22 @@ final class TierInvariants {
     }
   }
 
-  /** The replica is about to delete its segments below this offset. */
-  void leavesToStore(SimulatedReplica replica, long end) {
-    long from = replica.log.localStart();
-    if (end > from && isInForce(replica)) {
+  /** The replica does without these records, and counts on the store for them. */
+  void leavesToStore(SimulatedReplica replica, long from, long end) {
+    if (!isInForce(replica) || !isInForce(replica.followed())) {
+      switchedOffBelow = Math.max(switchedOffBelow, end);
+    } else if (end > from) {
       recordsLeft += end - from;
       long to = from;
       while (to < end && replica.log.get(to).equals(owed.getOrDefault(to, replica.log.get(to)))) {
         to++;
       }
-      mustBeStored(from, to, "when " + replica.id + " deletes its segments");
+      mustBeStored(from, to, "when " + replica.id + " counts on the store,");
     }
   }
 
-  /** Whether the replica has the newest settings, and tiering is on. */
   private boolean isInForce(SimulatedReplica replica) {
-    return tiering.isUpToDate(world.broker(replica.id).image())
-        && replica.tier.settings().enabled();
+    return tiering.isInForce(world.broker(replica.id).image());
   }
 
   void deleted(Content gone) {
@@ -176,7 +181,8 @@ final class TierInvariants {
 
   private void mustBeStored(long from, long to, String when) {
     Content last = null;
-    for (Map.Entry<Long, Entry> each : owed.subMap(Math.min(from, to), to).entrySet()) {
+    long first = Math.min(Math.max(from, switchedOffBelow), to);
+    for (Map.Entry<Long, Entry> each : owed.subMap(first, to).entrySet()) {
       if (last == null || !each.getValue().equals(last.get(each.getKey()))) {
         last = holding(each.getKey(), each.getValue());
       }
@@ -199,9 +205,7 @@ final class TierInvariants {
     }
     checked = chain;
     chain.links().forEach(link -> mustAgree(replica, link));
-    if (isLeader(replica)
-        && tiering.isUpToDate(world.broker(replica.id).image())
-        && chain.settledEnd() > toldUpTo) {
+    if (isLeader(replica) && isInForce(replica) && chain.settledEnd() > toldUpTo) {
       mustBeStored(toldUpTo, chain.settledEnd(), "with the told end " + chain.settledEnd());
       toldUpTo = chain.settledEnd();
     }
@@ -222,7 +226,12 @@ final class TierInvariants {
   void afterEach() {
     if (image != world.quorum.image()) {
       image = world.quorum.image();
-      toldUpTo = tiering.settings(image).enabled() ? toldUpTo : 0;
+      if (!tiering.settings(image).enabled()) {
+        toldUpTo = 0;
+        for (SimulatedReplica each : world.replicas(0)) {
+          switchedOffBelow = Math.max(switchedOffBelow, each.log.localStart());
+        }
+      }
     }
     if (leader != null && isLeader(leader)) {
       count(leader.log, countedUpTo, leader.highWatermark(), true);
@@ -234,6 +243,11 @@ final class TierInvariants {
   void settle() {
     if (leader == null) {
       return;
+    }
+    long gapEnd = Math.min(switchedOffBelow, leader.log.localStart());
+    SegmentChain chain = leader.tier.chain();
+    if (chain.isListed() && chain.tieredEnd() < gapEnd) {
+      leader.raiseStart(gapEnd); // an operator deletes the records, as the problem's text says
     }
     List<LocalLog.Segment> closed = leader.tier.closed();
     closedBefore = closed.isEmpty() ? 0 : closed.get(closed.size() - 1).nextOffset();
