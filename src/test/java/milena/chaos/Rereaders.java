@@ -84,7 +84,7 @@ final class Rereaders {
         } catch (TimeoutException | ExecutionException fault) {
           // The next read begins anew.
         }
-        LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
