@@ -33,7 +33,9 @@ export const topic = {
       isTopic &&
         line(
           `${about(data.records)} records`,
-          data.size !== null && bytes(data.size),
+          data.tiered && `${about(data.tiered.onlyStored)} only in the tiered store`,
+          data.tiered && `${about(data.tiered.uncopied)} not copied yet`,
+          data.size !== null && bytes(data.size) + (data.tiered ? ' on disk' : ''),
           count(data.partitions, 'partition'),
           count(data.replicas, 'replica'),
           data.cleanup && `kept ${kept(data)}`,
@@ -70,6 +72,11 @@ const COLUMNS = [
   { label: 'Sizes compared', kind: 'opt', bar: 'size' },
 ];
 
+const TIERED_COLUMNS = [
+  { label: 'Only in the store', kind: 'number opt' },
+  { label: 'Not copied', kind: 'number' },
+];
+
 function partitions(data, params) {
   return [
     h(
@@ -93,7 +100,7 @@ function partitions(data, params) {
       ),
     ),
     table(
-      COLUMNS,
+      data.tiered ? [...COLUMNS.slice(0, 4), ...TIERED_COLUMNS, ...COLUMNS.slice(4)] : COLUMNS,
       data.rows,
       params,
       'topic',
@@ -113,6 +120,8 @@ function partitions(data, params) {
         h('td', {}, replicas(row)),
         h('td', { class: 'number opt' }, number(row.start)),
         h('td', { class: 'number' }, number(row.end)),
+        data.tiered && h('td', { class: 'number opt' }, number(row.tiered?.onlyStored)),
+        data.tiered && h('td', { class: 'number' }, number(row.tiered?.uncopied)),
         h('td', { class: 'number opt' }, bytes(row.size)),
         h('td', { class: 'number opt' }, number(row.epoch)),
       ],

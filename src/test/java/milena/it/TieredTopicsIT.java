@@ -3,6 +3,7 @@ package milena.it;
 import static milena.it.TieredTopic.bytes;
 import static milena.it.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import akka.actor.ActorSystem;
 import akka.stream.javadsl.Sink;
@@ -103,6 +104,15 @@ public class TieredTopicsIT extends OnEachStore {
     assertEquals(199, topic.offset(OffsetSpec.latestTiered()));
     assertEquals(200, topic.offset(OffsetSpec.earliestPendingUpload()));
     assertEquals(250, topic.offset(OffsetSpec.latest()));
+  }
+
+  @Test
+  public void aDescriptionShowsWhatIsOnlyInTheStoreAndWhatIsNotCopied() throws Exception {
+    String topic = TieredTopic.moved(cluster, 1).name();
+    StockTool shown =
+        ToolProcess.milena("", "topics", "describe", topic, "-b", cluster.bootstrapServers());
+    assertTrue(
+        shown.output(), shown.lines().stream().anyMatch(row -> row.matches(".*L +100 +50 *")));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package milena.http.console;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.stream.IntStream;
 import milena.common.config.LogConfig;
 import milena.http.console.Replicas.Distance;
 import milena.kafka.lag.ClusterOffsets;
+import milena.kafka.lag.TieredOffsets;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
@@ -24,7 +26,8 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param cleanup null, like the next two, if the user may not see settings
  * @param encryptionKey the name of its key; null for none, or if the user may not see settings
  * @param records on all partitions whose leaders answer; compacted ones are counted, too
- * @param size bytes of one copy; null if the user may not see disks
+ * @param size bytes of one copy on disk; null if the user may not see disks
+ * @param tiered null for a topic without tiering
  * @param unwritable the reasons; empty if every partition can be written
  * @param mayRead whether the user may read its records
  */
@@ -39,6 +42,7 @@ record TopicPage(
     String encryptionKey,
     long records,
     Long size,
+    Tiered tiered,
     List<String> unwritable,
     boolean mayRead,
     Rows<Row> rows) {
@@ -47,6 +51,7 @@ record TopicPage(
    * @param leader -1 for none
    * @param start null if the leader doesn't answer
    * @param size bytes of the leader's copy; null if unknown
+   * @param tiered null without tiering, or if the leader doesn't answer
    */
   record Row(
       int partition,
@@ -56,7 +61,17 @@ record TopicPage(
       Long start,
       Long end,
       Long size,
+      Tiered tiered,
       List<Replicas.Row> replicas) {}
+
+  /** How many records are only in the tiered store, and how many aren't there yet. */
+  record Tiered(long onlyStored, long uncopied) {
+    static Tiered of(Collection<TieredOffsets> partitions) {
+      return new Tiered(
+          partitions.stream().mapToLong(TieredOffsets::onlyStored).sum(),
+          partitions.stream().mapToLong(TieredOffsets::uncopied).sum());
+    }
+  }
 
   static TopicPage of(ClusterAccess cluster, String name, Query query) {
     TopicImage topic = TopicList.find(cluster, name);
@@ -66,6 +81,9 @@ record TopicPage(
     ClusterOffsets offsets = Asking.offsets(cluster);
     Map<TopicPartition, Long> starts = Asking.one(offsets.starts(all));
     Map<TopicPartition, Long> ends = Asking.one(offsets.ends(all));
+    boolean isTiered = settings.tiering().enabled();
+    Map<TopicPartition, TieredOffsets> tiered =
+        isTiered ? Asking.one(offsets.tiered(starts, ends)) : Map.of();
     boolean seesSettings = TopicList.seesSettings(cluster, name);
     boolean seesDisks = TopicList.seesDisks(cluster);
     Map<TopicPartition, Map<Integer, Long>> sizes =
@@ -77,6 +95,7 @@ record TopicPage(
     for (int index : page.rows()) {
       PartitionImage partition = topic.partition(index);
       Map<Integer, Long> bytes = sizes.getOrDefault(all.get(index), Map.of());
+      TieredOffsets parts = tiered.get(all.get(index));
       rows.add(
           new Row(
               index,
@@ -86,6 +105,7 @@ record TopicPage(
               starts.get(all.get(index)),
               ends.get(all.get(index)),
               bytes.get(partition.leader()),
+              parts == null ? null : Tiered.of(List.of(parts)),
               Replicas.of(
                   cluster.image(), partition, bytes, distances.getOrDefault(index, Map.of()))));
     }
@@ -104,6 +124,7 @@ record TopicPage(
             .mapToLong(end -> end.getValue() - starts.getOrDefault(end.getKey(), end.getValue()))
             .sum(),
         seesDisks ? Replicas.byTopic(sizes).getOrDefault(name, 0L) : null,
+        isTiered ? Tiered.of(tiered.values()) : null,
         unwritable(cluster, topic, settings),
         cluster.may(AclOperation.READ, ResourceType.TOPIC, name),
         page.with(rows));

@@ -11,6 +11,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import milena.kafka.api.Answers;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.data.ReaderPace;
@@ -46,6 +47,10 @@ public final class ClusterOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterOffsets.class);
   private static final short OFFSET_FETCH_VERSION = 9;
   private static final short LIST_OFFSETS_VERSION = 8;
+
+  /** The first that tells the last offset in the store. */
+  private static final short TIERED_OFFSETS_VERSION = 9;
+
   private static final short SHARE_OFFSETS_VERSION = 1;
 
   private final RequestSender brokers;
@@ -145,6 +150,27 @@ public final class ClusterOffsets {
     return at(ListOffsetsRequest.LATEST_TIMESTAMP, partitions);
   }
 
+  /** Where the records of tiered partitions lie, given their starts and ends. */
+  public CompletionStage<Map<TopicPartition, TieredOffsets>> tiered(
+      Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
+    List<TopicPartition> known = starts.keySet().stream().filter(ends::containsKey).toList();
+    return at(ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, known)
+        .thenCombine(
+            at(ListOffsetsRequest.LATEST_TIERED_TIMESTAMP, known),
+            (local, stored) ->
+                local.keySet().stream()
+                    .filter(stored::containsKey)
+                    .collect(
+                        Collectors.toMap(
+                            each -> each,
+                            each ->
+                                new TieredOffsets(
+                                    starts.get(each),
+                                    local.get(each),
+                                    stored.get(each),
+                                    ends.get(each)))));
+  }
+
   /**
    * The first offsets whose records are at least as new; the end where there is none.
    *
@@ -223,8 +249,11 @@ public final class ClusterOffsets {
         new ListOffsetsRequestData()
             .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
             .setTopics(List.copyOf(topics));
+    boolean asksStore =
+        topics.iterator().next().partitions().get(0).timestamp()
+            == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP;
     return brokers
-        .send(leader, request, LIST_OFFSETS_VERSION)
+        .send(leader, request, asksStore ? TIERED_OFFSETS_VERSION : LIST_OFFSETS_VERSION)
         .thenApply(response -> found((ListOffsetsResponseData) response, read))
         .exceptionally(failure -> missing(leader, failure));
   }

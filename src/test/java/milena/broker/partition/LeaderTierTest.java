@@ -328,6 +328,40 @@ public class LeaderTierTest extends JUnitSuite {
   }
 
   @Test
+  public void aWrongStoreIsOneProblemAndNothingIsWrittenThere() {
+    LogConfig config = tiered("local.retention.bytes", 1);
+    List<ActorRef<Command>> leaders = List.of(leaderOf(0, 3, config), leaderOf(1, 3, config));
+    leaders.forEach(leader -> leader.tell(Tick.TIER));
+    await(
+        List.of(2L, 2L),
+        () -> {
+          leaders.forEach(leader -> leader.tell(Tick.RETENTION));
+          return List.of(
+              node.view(0).log().localStartOffset(), node.view(1).log().localStartOffset());
+        });
+    Map<String, byte[]> right = Map.copyOf(store.objects);
+    store.objects.clear();
+    for (ActorRef<Command> leader : leaders) {
+      leader.tell(new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), config, node.directory));
+    }
+    await(
+        List.of(true),
+        () ->
+            problems.own().stream()
+                .map(each -> each.text().endsWith("1 more partition."))
+                .toList());
+    assertTrue(problems.own().get(0).text().contains("lacks offsets 0 to 1 of t-"));
+    assertEquals(Map.of(), store.objects);
+    assertEquals(0, node.view(0).log().logStartOffset());
+
+    store.objects.putAll(right);
+    node.nowMs.addAndGet(30_000);
+    leaders.forEach(leader -> leader.tell(Tick.TIER));
+    await(List.of(), problems::own);
+    awaitTieredEnd(2);
+  }
+
+  @Test
   public void theNextRoleListsOnlyWhenTheLastOnesDeletionHasEnded() throws Exception {
     ActorRef<Command> leader = leaderOf(0, 3, tiered());
     leader.tell(Tick.TIER);

@@ -130,6 +130,22 @@ public class ConsoleTest extends JUnitSuite {
   }
 
   @Test
+  public void aTieredTopicShowsWhatIsOnlyInTheStoreAndWhatIsNotCopied() throws Exception {
+    cluster.create("orders", 1);
+    for (int i = 0; i < 25; i++) {
+      cluster.append("orders", 0, i, null, "x");
+    }
+    assertTrue(JSON.readTree(get("/api/topic?name=orders").body()).path("tiered").isNull());
+    cluster.settings =
+        LogConfig.of(Map.of("remote.storage.enable", "true"), ConfigLayers.of(Map.of()));
+    cluster.localStart = 10;
+    cluster.lastStored = 19;
+    JsonNode topic = JSON.readTree(get("/api/topic?name=orders").body());
+    assertEquals("{\"onlyStored\":10,\"uncopied\":5}", topic.path("tiered").toString());
+    assertEquals(topic.path("tiered"), topic.at("/rows/rows/0/tiered"));
+  }
+
+  @Test
   public void aTopicShowsItsKeyAndTheLeadersThatLackIt() throws Exception {
     cluster.settings =
         LogConfig.of(Map.of(LogConfig.ENCRYPTION_KEY, "shop-1"), ConfigLayers.of(Map.of()));

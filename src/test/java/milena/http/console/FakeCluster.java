@@ -50,6 +50,8 @@ final class FakeCluster implements ClusterAccess {
   boolean followersAreDown;
 
   LogConfig settings = LogConfig.DEFAULT;
+  long localStart;
+  long lastStored = -1;
   int reads;
   final Problems problems = new Problems(1);
   private volatile ClusterImage image = ClusterImage.EMPTY;
@@ -165,6 +167,12 @@ final class FakeCluster implements ClusterAccess {
   private long offset(String topic, int partition, long timestamp) {
     List<Stored> log =
         logs.getOrDefault(new TopicIdPartition(image.topic(topic).id(), partition), List.of());
+    if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+      return localStart;
+    }
+    if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+      return lastStored;
+    }
     return timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
         ? 0
         : timestamp == ListOffsetsRequest.LATEST_TIMESTAMP

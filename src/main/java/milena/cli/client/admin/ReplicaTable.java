@@ -11,6 +11,7 @@ import milena.cli.client.Json;
 import milena.cli.client.Rows;
 import milena.cli.client.Topics;
 import milena.common.ClientText;
+import milena.kafka.lag.TieredOffsets;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 
@@ -23,8 +24,11 @@ import org.apache.kafka.common.TopicPartitionInfo;
  *         0  L  s  s
  *         1  o  L  s  out of sync: 1
  * </pre>
+ *
+ * @param tiered by partition; empty for a topic without tiering
  */
-record ReplicaTable(TopicDescription topic, Map<String, String> configs) {
+record ReplicaTable(
+    TopicDescription topic, Map<String, String> configs, Map<Integer, TieredOffsets> tiered) {
 
   void print(PrintWriter out) {
     int replicas = topic.partitions().isEmpty() ? 0 : topic.partitions().get(0).replicas().size();
@@ -42,11 +46,19 @@ record ReplicaTable(TopicDescription topic, Map<String, String> configs) {
     topic.partitions().forEach(p -> p.replicas().forEach(r -> brokers.add(r.id())));
     List<String> columns = new ArrayList<>(List.of("partition"));
     brokers.forEach(b -> columns.add("" + b));
+    if (!tiered.isEmpty()) {
+      columns.addAll(List.of("only_in_store", "not_copied"));
+    }
     columns.add("remarks");
     Rows rows = new Rows(columns.toArray(String[]::new));
     for (TopicPartitionInfo partition : topic.partitions()) {
       List<Object> cells = new ArrayList<>(List.of(partition.partition()));
       brokers.forEach(b -> cells.add(letter(partition, b)));
+      if (!tiered.isEmpty()) {
+        TieredOffsets parts = tiered.get(partition.partition());
+        cells.addAll(
+            parts == null ? List.of("-", "-") : List.of(parts.onlyStored(), parts.uncopied()));
+      }
       cells.add(String.join("; ", remarks(partition)));
       rows.add(cells.toArray());
     }
@@ -90,13 +102,18 @@ record ReplicaTable(TopicDescription topic, Map<String, String> configs) {
             .putPOJO("configs", configs);
     ArrayNode partitions = all.putArray("partitions");
     for (TopicPartitionInfo p : topic.partitions()) {
-      partitions
-          .addObject()
-          .put("partition", p.partition())
-          .put("leader", p.leader() == null || p.leader().isEmpty() ? null : p.leader().id())
-          .putPOJO("replicas", Topics.ids(p.replicas()))
-          .putPOJO("isr", Topics.ids(p.isr()))
-          .putPOJO("elr", p.elr() == null ? List.of() : Topics.ids(p.elr()));
+      ObjectNode row =
+          partitions
+              .addObject()
+              .put("partition", p.partition())
+              .put("leader", p.leader() == null || p.leader().isEmpty() ? null : p.leader().id())
+              .putPOJO("replicas", Topics.ids(p.replicas()))
+              .putPOJO("isr", Topics.ids(p.isr()))
+              .putPOJO("elr", p.elr() == null ? List.of() : Topics.ids(p.elr()));
+      TieredOffsets parts = tiered.get(p.partition());
+      if (parts != null) {
+        row.put("only_in_store", parts.onlyStored()).put("not_copied", parts.uncopied());
+      }
     }
     return all;
   }

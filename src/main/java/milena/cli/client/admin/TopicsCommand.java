@@ -15,6 +15,7 @@ import milena.cli.client.Configs;
 import milena.cli.client.Rows;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
+import milena.common.config.LogConfig;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -130,7 +131,10 @@ public final class TopicsCommand extends ClusterCommandGroup {
           Configs.overridden(admin, which.stream().map(Configs::topic).toList());
       List<ReplicaTable> pictures = new ArrayList<>();
       for (TopicDescription topic : topics) {
-        pictures.add(new ReplicaTable(topic, configs.get(Configs.topic(topic.name()))));
+        Map<String, String> own = configs.get(Configs.topic(topic.name()));
+        boolean isTiered = LogConfig.Tiering.isOn(own);
+        pictures.add(
+            new ReplicaTable(topic, own, isTiered ? TieredParts.of(admin, topic) : Map.of()));
       }
       if (json) {
         showJson(pictures.stream().map(ReplicaTable::asJson).toList());
