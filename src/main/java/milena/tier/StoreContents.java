@@ -30,10 +30,12 @@ final class StoreContents {
 
   private final Map<StartNote, Long> notes = new LinkedHashMap<>();
 
-  /** The listed segments whose {@link Fit} only their trailers tell, and what those have told. */
+  /** The listed segments whose {@link Fit} only their trailers tell. */
   private final Deque<StoredSegment> doubtful = new ArrayDeque<>();
 
+  /** How far each segment fits. That never changes, since a leader's log is not truncated. */
   private final Map<StoredSegment, Long> reaches = new HashMap<>();
+
   private boolean hasLaterLeader;
 
   /** Null from a list until its doubts are settled. */
@@ -69,8 +71,9 @@ final class StoreContents {
     long logStart = Math.max(log.offsets().logStart(), notedStart(log.epochs()));
     for (StoredSegment each : segments.keySet()) {
       boolean matters = log.tiering().enabled() && each.nextOffset() > logStart;
-      if (matters && !reaches.containsKey(each) && Fit.reach(each, log.epochs()).isEmpty()) {
-        doubtful.add(each);
+      if (matters && !reaches.containsKey(each)) {
+        Fit.reach(each, log.epochs())
+            .ifPresentOrElse(reach -> reaches.put(each, reach), () -> doubtful.add(each));
       }
     }
     listed = true;
@@ -140,9 +143,7 @@ final class StoreContents {
 
   /** A segment that an earlier leader may still delete counts only for what this disk lacks. */
   private long reach(StoredSegment segment, LocalLog log, int emptiedEpoch) {
-    Long read = reaches.get(segment);
-    long reach =
-        read != null ? read : Fit.reach(segment, log.epochs()).orElse(segment.baseOffset());
+    long reach = reaches.getOrDefault(segment, segment.baseOffset());
     return segment.leaderEpoch() > emptiedEpoch
         ? reach
         : Math.min(reach, log.offsets().localStart());
