@@ -2,6 +2,7 @@ package milena.cli;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
+import milena.metadata.TieredTopics;
 import milena.node.Restore;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -73,14 +75,16 @@ final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     // What is news on a running node is none here.
     ((Logger) LoggerFactory.getLogger("milena")).setLevel(Level.WARN);
     PrintWriter out = spec.commandLine().getOut();
-    boolean isBackup = Files.exists(Path.of(source, Restore.IMAGE));
+    Path folder = Path.of(source);
+    // A folder that this user may not read counts, so that the error says why.
+    boolean isBackup = Files.isDirectory(folder) && !Files.notExists(folder.resolve(Restore.IMAGE));
     ClusterImage image =
         isBackup
-            ? Restore.run(Path.of(source), file, settings, brokers)
+            ? Restore.run(folder, file, settings, brokers)
             : Restore.fromStore(source, cluster, file, settings, brokers, out::println);
     out.printf(
         "Restored %d topics of the cluster %s. Start this node with 'milena start --config"
@@ -90,6 +94,12 @@ final class RestoreCommand implements Callable<Integer> {
       out.printf(
           "All brokers need a key file with the keys of %s topics.%n",
           isBackup ? "the backup and of its" : "the");
+    }
+    if (isBackup && TieredTopics.first(Restore.image(folder)).isPresent()) {
+      out.println(
+          TieredTopics.first(image).isPresent()
+              ? "The tiered topics are copied anew. Their store must not be the old cluster's."
+              : "This node has no store, so no topic is tiered any more: all records stay on disk.");
     }
     return 0;
   }

@@ -48,6 +48,19 @@ public final class TieredTopics {
         .min(String::compareTo);
   }
 
+  /** The image with tiering off for all topics. Their other settings stay. */
+  public static ClusterImage switchedOff(ClusterImage image) {
+    ClusterImage off = image;
+    for (ConfigResource resource : image.configs().keySet()) {
+      if (isTiered(resource, image.config(resource))) {
+        Map<String, String> settings = new HashMap<>(image.config(resource));
+        settings.remove(LogConfig.Tiering.ENABLE);
+        off = off.apply(new ClusterEvent.ConfigsReplaced(resource, settings));
+      }
+    }
+    return off;
+  }
+
   /** Tells the operator of a node that has no store why it needs one; empty if it needs none. */
   public static Optional<String> needOfStore(ClusterImage image, int nodeId) {
     return first(image)

@@ -25,6 +25,7 @@ import milena.log.disk.LogDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent.ScramKeysSet;
+import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.format.ImageCodec;
 import milena.node.logging.LogbackLevels;
@@ -70,7 +71,7 @@ public final class Restore {
   }
 
   /**
-   * Restores a backup.
+   * Restores a backup. If the node has no store, no topic is tiered any more.
    *
    * @param brokers the ids of the brokers that get replicas; if there are none, only this node
    * @return the cluster's metadata
@@ -111,6 +112,9 @@ public final class Restore {
       // The old cluster's tiered store has other records than the backup, and stays the old one's.
       ClusterImage image =
           image(backup).apply(StoredImage.ownedBy(new Owner(0, System.currentTimeMillis())));
+      if (!config.tier().isEnabled()) {
+        image = TieredTopics.switchedOff(image); // else the node would not start
+      }
       begin(directories, image);
       found(directories, image, source);
       return image;

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -44,9 +45,7 @@ public class BackupIT extends JUnitSuite {
     String backup = root.resolve("backup").toString();
     Map<String, Object> before;
     String node1 = config(root, "old").toString();
-    MilenaNode.Builder builder = MilenaNode.builder().configFile(Path.of(node1));
-    SETTINGS.forEach(builder::config);
-    try (MilenaNode node = builder.start();
+    try (MilenaNode node = node(Path.of(node1)).start();
         Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
       create(admin);
       write(node, "first");
@@ -71,15 +70,54 @@ public class BackupIT extends JUnitSuite {
         ToolProcess.milena("", "restore", backup, "--config", config.toString())
             .errors()
             .contains("are not empty"));
-    builder = MilenaNode.builder().configFile(config);
-    SETTINGS.forEach(builder::config);
-    try (MilenaNode node = builder.start();
+    try (MilenaNode node = node(config).start();
         Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
       Map<String, Object> after = contents(admin, node);
       before.forEach((what, was) -> assertEquals(what, was, after.get(what)));
       assertEquals(before.keySet(), after.keySet());
       write(node, "third");
     }
+  }
+
+  @Test
+  public void aTieredTopicComesBackWholeOnANodeWithoutAStore() throws Exception {
+    Path root = folder.getRoot().toPath();
+    String backup = root.resolve("backup").toString();
+    TopicPartition orders = new TopicPartition("orders", 0);
+    Map<String, Object> before;
+    try (MilenaNode node =
+            node(config(root, "old"))
+                .config("milena.tier.store", folder.newFolder().toString())
+                .config("remote.log.manager.task.interval.ms", "100")
+                .config("log.retention.check.interval.ms", "100")
+                .start();
+        Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
+      Map<String, String> tiered =
+          Map.of("remote.storage.enable", "true", "local.retention.ms", "1");
+      admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1).configs(tiered))).all().get();
+      write(node, "first");
+      Map<TopicPartition, OffsetSpec> onDisk = Map.of(orders, OffsetSpec.earliestLocal());
+      Await.until(
+          "records have left the disk",
+          () -> admin.listOffsets(onDisk).partitionResult(orders).get().offset() > 0);
+      ToolProcess.milena("", "backup", backup, "-b", node.bootstrapServers()).printed("40 new");
+      before = contents(admin, node);
+    }
+    Path config = config(root, "new");
+    String said = ToolProcess.milena("", "restore", backup, "--config", config.toString()).output();
+    try (MilenaNode node = node(config).start();
+        Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
+      Map<String, Object> after = contents(admin, node);
+      before.keySet().removeIf(what -> what.startsWith("settings"));
+      before.forEach((what, was) -> assertEquals(what, was, after.get(what)));
+    }
+    assertTrue(said, said.contains("no topic is tiered any more"));
+  }
+
+  private static MilenaNode.Builder node(Path config) {
+    MilenaNode.Builder builder = MilenaNode.builder().configFile(config);
+    SETTINGS.forEach(builder::config);
+    return builder;
   }
 
   private static Path config(Path root, String data) throws IOException {
