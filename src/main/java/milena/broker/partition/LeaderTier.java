@@ -91,6 +91,9 @@ final class LeaderTier {
     } else if (failed != null && failed.getClass() == task.getClass()) {
       endFailure();
     }
+    if (answered.result() instanceof TierResult.Listed listed && !state.chain().isListed()) {
+      troubles.listed(listed.listing(), leader.leaderEpoch(), role.log.get().view().epochs());
+    }
     call = null;
     taskLog = null;
     state.onResult(answered.result(), read(), role.host.nowMs());

@@ -32,6 +32,7 @@ import milena.broker.throttle.RateLimit;
 import milena.broker.tier.store.BucketSegments;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.StoreException;
+import milena.broker.tier.work.TierTroubles;
 import milena.broker.tier.work.TierWork;
 import milena.common.Problems;
 import milena.common.config.LogConfig;
@@ -39,6 +40,7 @@ import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.common.config.TierConfig;
 import milena.log.disk.LogDirectory;
+import milena.testing.LogLines;
 import milena.testing.ShownMetrics;
 import milena.tier.ObjectName;
 import org.apache.kafka.common.Uuid;
@@ -359,6 +361,25 @@ public class LeaderTierTest extends JUnitSuite {
     leaders.forEach(leader -> leader.tell(Tick.TIER));
     await(List.of(), problems::own);
     awaitTieredEnd(2);
+  }
+
+  @Test
+  public void aLeaderThatLacksCopiedRecordsSaysSo() throws IOException {
+    try (LogLines lines = new LogLines(TierTroubles.class)) {
+      ActorRef<Command> leader = leaderOf(0, 3, tiered());
+      leader.tell(Tick.TIER);
+      awaitTieredEnd(2);
+      leader.tell(
+          new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), tiered(), node.directory));
+      await(true, () -> node.view(0).leaderEpoch() == 1 && node.view(0).stored().isListed());
+      assertEquals(List.of(), lines.all());
+
+      node.close();
+      node = new Replicas(folder.newFolder().toPath(), Optional.of(work));
+      node.spawn(0)
+          .tell(new BecomeReplica("t", Replicas.image(2, 2, SELF, SELF), tiered(), node.directory));
+      await(1, () -> lines.containing("t-0 has lost its records from offset 0 on").size());
+    }
   }
 
   @Test

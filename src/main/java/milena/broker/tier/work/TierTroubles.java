@@ -4,9 +4,12 @@ import java.io.IOException;
 import milena.broker.tier.store.StoreException;
 import milena.common.FileErrors;
 import milena.log.segment.DamagedLogException;
+import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogClosedException;
 import milena.log.segment.OffsetOutOfLogException;
+import milena.tier.Listing;
 import milena.tier.SegmentChain;
+import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,28 @@ public final class TierTroubles {
                 + " deleted. Check that the broker has the right store. If the records are lost,"
                 + " delete the records before offset %d to go on.")
             .formatted(store, chain.tieredEnd(), end - 1, partition, nodeId, end));
+  }
+
+  /**
+   * Warns if earlier leaders have copied records that this one never had. Give it the first list.
+   */
+  public void listed(Listing listing, int leaderEpoch, LeaderEpochs history) {
+    long began = history.endOf(leaderEpoch - 1, Long.MAX_VALUE).offset();
+    long storedEnd =
+        listing.segments().stream()
+            .filter(each -> each.leaderEpoch() < leaderEpoch)
+            .mapToLong(StoredSegment::nextOffset)
+            .max()
+            .orElse(-1);
+    if (began >= 0 && storedEnd > began) {
+      LOG.warn(
+          "{} has lost its records from offset {} on, and the tiered store {} has them up to {}."
+              + " They no longer count, and will be deleted. To keep them, copy the store now.",
+          partition,
+          began,
+          store,
+          storedEnd - 1);
+    }
   }
 
   public void noGap() {
