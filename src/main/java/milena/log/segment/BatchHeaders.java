@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.zip.CRC32C;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
@@ -125,13 +126,25 @@ public final class BatchHeaders {
   public boolean isCrcValid() throws IOException {
     int size = batch.sizeInBytes();
     if (size > chunkBytes) {
-      return readWhole().isCrcValid();
+      return crcInParts() == batch.crc();
     }
     if (position - chunkPosition + size > chunk.limit()) {
       readChunk();
       batch.wrap(chunk, 0);
     }
     return size <= chunk.limit() && batch.isCrcValid();
+  }
+
+  /** Many threads may check batches at once, and each batch may be a large part of the heap. */
+  private long crcInParts() throws IOException {
+    ByteBuffer part = ByteBuffer.allocate(Math.min(batch.sizeInBytes(), SCAN_READS));
+    CRC32C crc = new CRC32C();
+    for (int at = position + RecordBatch.ATTRIBUTES; at < next; at += part.limit()) {
+      part.clear().limit(Math.min(part.capacity(), next - at));
+      Utils.readFullyOrFail(file, part, at, "batch");
+      crc.update(part.flip());
+    }
+    return crc.getValue();
   }
 
   /** The current batch's header; the rest may not be in the buffer. */
