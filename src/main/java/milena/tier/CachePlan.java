@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * <p>Most old records are read once. So a piece goes soon after a reader has passed its end: the
  * kernel then never writes it to the disk, and the next piece gets its memory. Only a piece that is
- * wanted a second time stays until the cache is full.
+ * wanted a second time stays until the cache is full, or it has had no reader for an hour.
  *
  * <p>Loading ahead stops when half of the cache is in use, so that it never drives out a piece that
  * another reader still needs. Times are milliseconds of a monotonic clock.
@@ -30,6 +30,9 @@ public final class CachePlan<P> {
 
   /** After this time, a piece has no reader any more, and may have left the page cache. */
   static final long IDLE_MS = 30_000;
+
+  /** No piece outlasts its last reader for longer, since its records may have been deleted. */
+  static final long UNUSED_MS_MAX = 3_600_000;
 
   /** A new piece stays so long for its reader, even beyond the limit. */
   static final long ARRIVED_MS = 1_000;
@@ -175,7 +178,8 @@ public final class CachePlan<P> {
       while (shelf.oldest() != null
           && (bytes() > limitBytes
               || entries.size() > PIECES_MAX
-              || passed.bytes > PASSED_BYTES_MAX)) {
+              || passed.bytes > PASSED_BYTES_MAX
+              || nowMs - shelf.oldest().usedMs >= UNUSED_MS_MAX)) {
         P piece = shelf.oldest().piece;
         remove(piece);
         evicted.add(piece);

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.tier.cache.CachedLog;
 import milena.broker.tier.cache.NotLoadedException;
-import milena.broker.tier.cache.StoredLog;
 import milena.broker.tier.cache.TierCache;
 import milena.log.LogSlice;
 import milena.log.LogView;
@@ -139,9 +139,9 @@ public record WholeLog(PartitionHandle replica, PartitionView view) {
             () -> new IOException("its old records are tiered, and this broker has no store"));
   }
 
-  StoredLog stored() {
+  CachedLog stored() {
     TieredPartition partition =
         new TieredPartition(view.name().topic(), view.id().topicId(), view.id().partition());
-    return new StoredLog(partition, view.stored(), view.log(), replica::loaded);
+    return new CachedLog(partition, view.stored(), view.log(), replica::loaded);
   }
 }

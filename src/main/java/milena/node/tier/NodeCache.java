@@ -2,7 +2,9 @@ package milena.node.tier;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import milena.broker.dispatch.IdleThreads;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.tier.cache.TierCache;
@@ -45,6 +47,7 @@ public final class NodeCache {
                         .map(ReplicaDirectory::path)
                         .toList(),
                 threads,
+                CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES, threads),
                 Time.SYSTEM::hiResClockMs,
                 problems));
   }

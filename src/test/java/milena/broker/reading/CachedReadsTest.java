@@ -1,12 +1,16 @@
 package milena.broker.reading;
 
+import static java.nio.file.StandardOpenOption.WRITE;
 import static milena.broker.reading.TieredReplica.MIB;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,10 +23,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import milena.broker.tier.cache.CachedLog;
 import milena.broker.tier.cache.NotLoadedException;
 import milena.common.config.TierConfig;
 import milena.log.LogSlice;
 import milena.testing.ShownMetrics;
+import milena.tier.TieredPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.After;
 import org.junit.Assert;
@@ -183,6 +189,45 @@ public class CachedReadsTest extends JUnitSuite {
   }
 
   @Test
+  public void aReaderThatAsksOnlyOnceAMinuteGetsOn() throws IOException {
+    stored(1, 100, 10).start();
+    long offset = 0;
+    for (int minute = 0; minute < 7; minute++, replica.nowMs += 60_000) {
+      offset = tryToRead(offset, 1);
+      replica.load();
+    }
+    assertEquals(3, offset);
+  }
+
+  @Test
+  public void aLargeBatchIsCheckedWithoutACopyOnTheHeap() throws IOException {
+    stored(2, 1, 16 * MIB).start();
+    ThreadMXBean heap = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = heap.getCurrentThreadAllocatedBytes();
+    tryToRead(0, 1);
+    replica.load();
+    long allocated = heap.getCurrentThreadAllocatedBytes() - before;
+    assertTrue(allocated + " bytes", allocated < 8 * MIB);
+    assertEquals(1, tryToRead(0, 1));
+
+    try (FileChannel object = FileChannel.open(replica.objectOf(replica.links.get(1)), WRITE)) {
+      object.write(ByteBuffer.wrap(new byte[] {1}), 16 * MIB);
+    }
+    Assert.assertThrows(NotLoadedException.class, () -> replica.read(1, 1));
+  }
+
+  @Test
+  public void aPieceGoesAnHourAfterItsLastReader() throws IOException {
+    stored(1, 100, 10).start().read(0, 1);
+    replica.idle(59);
+    replica.read(1, 1);
+    replica.idle(59);
+    assertEquals(1, replica.cachedFiles().size());
+    replica.idle(1);
+    assertEquals(List.of(), replica.cachedFiles());
+  }
+
+  @Test
   public void aStartEmptiesTheFolderAndOnlyALoadMakesIt() throws IOException {
     stored(1, 100, 10).start();
     assertFalse(Files.exists(replica.cacheFolder()));
@@ -260,14 +305,20 @@ public class CachedReadsTest extends JUnitSuite {
   }
 
   @Test
-  public void onlySoManyLoadsWait() throws IOException {
-    stored(20, 2, 10).limits = new TierConfig.Reading(2, 3, Long.MAX_VALUE, 500, 500, MIB);
+  public void onlySoManyLoadsWaitAndOnePartitionLeavesRoomForOthers() throws IOException {
+    stored(20, 2, 10).limits = new TierConfig.Reading(2, 4, Long.MAX_VALUE, 500, 500, MIB);
     replica.start();
     for (long offset = 0; offset < 40; offset += 2) {
       tryToRead(offset, MIB);
     }
-    assertEquals(2 + 3, replica.loads.size());
-    assertEquals(5, shown("remotelogreadertaskqueuesize"), 0);
+    assertEquals(2 + 2, replica.loads.size());
+    for (int i = 1; i < 10; i++) {
+      TieredPartition other = new TieredPartition("t", new Uuid(1, 1), i);
+      CachedLog log = new CachedLog(other, replica.chain(), replica.log().view(), () -> {});
+      Assert.assertThrows(
+          NotLoadedException.class, () -> replica.cache.trailer(log, replica.links.get(0), 0));
+    }
+    assertEquals(2 + 4, shown("remotelogreadertaskqueuesize"), 0);
     assertEquals(41, replica.readAll(0, MIB).size());
     assertEquals(replica.cachedBytes(), shown("milena_tier_cache_bytes"), 0);
   }

@@ -58,6 +58,8 @@ public final class TieredReplica implements AutoCloseable {
   public final Problems problems = new Problems(0);
   public final Queue<Runnable> loads = new ConcurrentLinkedQueue<>();
 
+  private final Queue<Runnable> timers = new ConcurrentLinkedQueue<>();
+
   /** The lengths that were asked of the store; 0 for a trailer. */
   public final List<Integer> requests = new CopyOnWriteArrayList<>();
 
@@ -158,7 +160,13 @@ public final class TieredReplica implements AutoCloseable {
     cache =
         new TierCache(
             new TierCache.Setup(
-                watchedStore(), () -> limits, () -> List.of(root), threads, () -> nowMs, problems));
+                watchedStore(),
+                () -> limits,
+                () -> List.of(root),
+                threads,
+                timers::add,
+                () -> nowMs,
+                problems));
     registry.readThrough(cache);
     handle = new TestReplica(view(true, chain()), null).enter(registry);
     load();
@@ -225,6 +233,16 @@ public final class TieredReplica implements AutoCloseable {
   public void load() {
     for (Runnable load; (load = loads.poll()) != null; ) {
       load.run();
+    }
+  }
+
+  /** Lets time pass, with the cache's timers. */
+  public void idle(int minutes) {
+    for (int i = 0; i < minutes; i++) {
+      nowMs += 60_000;
+      for (int due = timers.size(); due > 0; due--) {
+        timers.remove().run();
+      }
     }
   }
 

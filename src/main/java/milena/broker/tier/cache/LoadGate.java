@@ -1,11 +1,17 @@
 package milena.broker.tier.cache;
 
+import java.util.HashMap;
+import java.util.Map;
 import milena.common.config.TierConfig;
 import milena.replication.MovingRate;
+import milena.tier.TieredPartition;
 
 /**
  * Decides whether a load may begin. A load that may not is forgotten, since its reader asks again.
  * So however fast clients ask, a store that fails gets ten requests a second or so.
+ *
+ * <p>Half of the queue is kept for readers that wait, in partitions without another load. Each load
+ * wakes its own partition's readers, so a crowd of them would take every place that gets free.
  *
  * <p>Times are milliseconds of a monotonic clock. The cache's lock guards it.
  */
@@ -20,6 +26,7 @@ final class LoadGate {
 
   private final MovingRate rate = new MovingRate(11, 1_000);
   private final ReadMeters meters;
+  private final Map<TieredPartition, Integer> loadsOf = new HashMap<>();
   private int loads;
   private int failures;
   private long begunMs;
@@ -32,12 +39,13 @@ final class LoadGate {
    * Counts the load if it may begin; {@link #ended} must follow then.
    *
    * @param bytes that count for the quota
-   * @param isAhead whether nobody waits for it yet. Such loads leave half of the queue to others
+   * @param isAhead whether nobody waits for it yet
    */
   boolean admit(
       CachedSegment segment, int bytes, boolean isAhead, TierConfig.Reading limits, long nowMs) {
     long pauseMs = PAUSE_MS << Math.min(DOUBLINGS_MAX, segment.failures - 1);
-    if (loads - limits.threads() >= limits.maxPending() / (isAhead ? 2 : 1)
+    boolean yields = isAhead || loadsOf.containsKey(segment.key.partition());
+    if (loads - limits.threads() >= limits.maxPending() / (yields ? 2 : 1)
         || segment.failures > 0 && nowMs - segment.failedMs < pauseMs
         || failures >= FAILURES_OF_OUTAGE && nowMs - begunMs < PAUSE_MS) {
       return false;
@@ -51,12 +59,14 @@ final class LoadGate {
     begunMs = nowMs;
     loads++;
     segment.loads++;
+    loadsOf.merge(segment.key.partition(), 1, Integer::sum);
     return true;
   }
 
   void ended(CachedSegment segment, boolean hasFailed, long nowMs) {
     loads--;
     segment.loads--;
+    loadsOf.compute(segment.key.partition(), (any, count) -> count == 1 ? null : count - 1);
     failures = hasFailed ? failures + 1 : 0;
     segment.failures = hasFailed ? segment.failures + 1 : 0;
     segment.failedMs = nowMs;

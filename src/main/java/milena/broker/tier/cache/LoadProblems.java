@@ -1,7 +1,6 @@
 package milena.broker.tier.cache;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import milena.broker.tier.store.StoreException;
 import milena.common.Problem;
 import milena.common.Problems;
@@ -9,19 +8,19 @@ import milena.log.segment.DamagedLogException;
 
 /**
  * Tells the operator of wrong bytes from the store, and of a disk that doesn't take them. The store
- * reports its other failures itself. Thread-safe.
+ * reports its other failures itself. A problem ends when no reader has met it for a minute.
+ * Thread-safe.
  */
 final class LoadProblems {
   private static final String KEY = "tier cache";
 
-  /** A problem ends when no reader has met it for so long. */
-  private static final long STANDS_SECONDS = 60;
-
   private final Problems problems;
+  private final Executor inAMinute;
   private CachedSegment.Key failed;
   private long reports;
 
-  LoadProblems(Problems problems) {
+  LoadProblems(Problems problems, Executor inAMinute) {
+    this.inAMinute = inAMinute;
     this.problems = problems;
   }
 
@@ -44,8 +43,7 @@ final class LoadProblems {
     problems.update(KEY, new Problem(Problem.Kind.TIERED_STORE, problems.nodeId(), text));
     failed = key;
     long report = ++reports;
-    CompletableFuture.delayedExecutor(STANDS_SECONDS, TimeUnit.SECONDS, Runnable::run)
-        .execute(() -> expire(report));
+    inAMinute.execute(() -> expire(report));
   }
 
   synchronized void loaded(CachedSegment.Key key) {

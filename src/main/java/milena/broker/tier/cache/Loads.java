@@ -30,6 +30,7 @@ final class Loads {
   private final LoadGate gate;
   private final CacheFolder folder;
   private final LoadProblems problems;
+  private boolean isSweepDue;
 
   Loads(TierCache.Setup setup, CacheContents contents, ReadMeters meters) {
     this.setup = setup;
@@ -37,7 +38,7 @@ final class Loads {
     this.meters = meters;
     this.gate = new LoadGate(meters);
     this.folder = new CacheFolder(setup.directories());
-    this.problems = new LoadProblems(setup.problems());
+    this.problems = new LoadProblems(setup.problems(), setup.inAMinute());
     setup.threads().execute(folder::empty);
   }
 
@@ -48,7 +49,7 @@ final class Loads {
    * @param then runs under the lock when the trailer is there
    */
   void trailer(
-      StoredLog log, CachedSegment segment, long abortedUpTo, boolean isAhead, Runnable then) {
+      CachedLog log, CachedSegment segment, long abortedUpTo, boolean isAhead, Runnable then) {
     if (segment.isTrailerLoading || !admit(segment, 0, isAhead)) {
       return;
     }
@@ -76,7 +77,7 @@ final class Loads {
   }
 
   /** Begins to load a piece, if it may. */
-  void piece(StoredLog log, Piece piece) {
+  void piece(CachedLog log, Piece piece) {
     if (admit(piece.segment, piece.range.bytes(), piece.aheadBytes > 0)) {
       piece.segment.pieces.add(piece, piece.range, contents.plan);
       begin(log, piece.segment, () -> download(piece), isLoaded -> ended(piece, isLoaded));
@@ -84,9 +85,10 @@ final class Loads {
   }
 
   /** Begins to read a piece's file into the page cache again, if it may. */
-  void warm(StoredLog log, Piece piece, boolean isAhead) {
+  void warm(CachedLog log, Piece piece, boolean isAhead) {
     if (admit(piece.segment, 0, isAhead)) {
       piece.isLoading = true;
+      piece.isPromised = !isAhead;
       contents.plan.loading(piece);
       begin(log, piece.segment, () -> reread(piece), isLoaded -> ended(piece, isLoaded));
     }
@@ -136,11 +138,11 @@ final class Loads {
   /**
    * @param ended runs under the lock, and hears whether the work has succeeded
    */
-  private void begin(StoredLog log, CachedSegment segment, Work work, Consumer<Boolean> ended) {
+  private void begin(CachedLog log, CachedSegment segment, Work work, Consumer<Boolean> ended) {
     setup.threads().execute(meters.measured(() -> run(log, segment, work, ended)));
   }
 
-  private void run(StoredLog log, CachedSegment segment, Work work, Consumer<Boolean> ended) {
+  private void run(CachedLog log, CachedSegment segment, Work work, Consumer<Boolean> ended) {
     boolean isLoaded = false;
     try {
       work.run();
@@ -164,8 +166,20 @@ final class Loads {
     List<Piece> evicted;
     synchronized (contents) {
       evicted = contents.evict(nowMs());
+      if (!isSweepDue && contents.plan.bytes() > 0) {
+        isSweepDue = true;
+        setup.inAMinute().execute(this::sweep);
+      }
     }
     evicted.stream().map(piece -> piece.path).filter(Objects::nonNull).forEach(CacheFolder::delete);
+  }
+
+  /** Pieces grow old also when nobody reads. */
+  private void sweep() {
+    synchronized (contents) {
+      isSweepDue = false;
+    }
+    makeRoom();
   }
 
   private long nowMs() {

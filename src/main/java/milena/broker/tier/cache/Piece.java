@@ -23,6 +23,12 @@ final class Piece {
   /** Guarded by the cache's lock. */
   boolean isLoading = true;
 
+  /**
+   * Whether it has been read again for a reader that hasn't come back yet. That reader gets it even
+   * if it is cold once more, or a slow one never would. Guarded by the cache's lock.
+   */
+  boolean isPromised;
+
   /** Null until its load begins. */
   volatile Path path;
 

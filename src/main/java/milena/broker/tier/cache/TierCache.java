@@ -37,6 +37,7 @@ public final class TierCache implements Metrics.Source {
    * @param limits the settings in force
    * @param directories the log directories that are online
    * @param threads run the loads, which block. The cache bounds how many wait for them
+   * @param inAMinute runs a task, which may block, a minute later
    * @param clockMs a monotonic clock
    */
   public record Setup(
@@ -44,6 +45,7 @@ public final class TierCache implements Metrics.Source {
       Supplier<TierConfig.Reading> limits,
       Supplier<List<Path>> directories,
       Executor threads,
+      Executor inAMinute,
       LongSupplier clockMs,
       Problems problems) {}
 
@@ -54,7 +56,7 @@ public final class TierCache implements Metrics.Source {
    * @param aheadBytes its size if nobody waits for it yet, else 0
    */
   private record Wish(
-      StoredLog log, Link link, ToIntFunction<SegmentPieces<?>> mark, int aheadBytes) {}
+      CachedLog log, Link link, ToIntFunction<SegmentPieces<?>> mark, int aheadBytes) {}
 
   private interface Cut {
     LogSlice make() throws IOException;
@@ -90,7 +92,7 @@ public final class TierCache implements Metrics.Source {
    * @return empty if the link has no batch between the two offsets, as a bridge never has
    */
   public Optional<LogSlice> read(
-      StoredLog log, Link link, long from, long upTo, int maxBytes, boolean atLeastOne)
+      CachedLog log, Link link, long from, long upTo, int maxBytes, boolean atLeastOne)
       throws NotLoadedException {
     if (link.segment().logBytes() == 0) {
       return Optional.empty();
@@ -106,7 +108,7 @@ public final class TierCache implements Metrics.Source {
    * The batches between one mark of a segment's trailer and the next, for a search. The slice has
    * no next offset.
    */
-  public LogSlice afterMark(StoredLog log, Link link, int mark) throws NotLoadedException {
+  public LogSlice afterMark(CachedLog log, Link link, int mark) throws NotLoadedException {
     Piece piece = require(new Wish(log, link, pieces -> mark, 0));
     SegmentPieces<Piece> pieces = piece.segment.pieces;
     int start = pieces.positionOf(mark) - piece.range.position();
@@ -119,7 +121,7 @@ public final class TierCache implements Metrics.Source {
    *
    * @param abortedUpTo it must list the aborted transactions whose markers lie below this offset
    */
-  public SegmentTrailer trailer(StoredLog log, Link link, long abortedUpTo)
+  public SegmentTrailer trailer(CachedLog log, Link link, long abortedUpTo)
       throws NotLoadedException {
     synchronized (contents) {
       CachedSegment segment = segmentOf(log, link);
@@ -131,7 +133,7 @@ public final class TierCache implements Metrics.Source {
     }
   }
 
-  private CachedSegment segmentOf(StoredLog log, Link link) {
+  private CachedSegment segmentOf(CachedLog log, Link link) {
     return contents.segment(new CachedSegment.Key(log.partition(), link.segment()));
   }
 
@@ -142,6 +144,7 @@ public final class TierCache implements Metrics.Source {
       if (piece == null || piece.isLoading || contents.plan.isCold(piece, nowMs)) {
         throw new NotLoadedException();
       }
+      piece.isPromised = false;
       return piece;
     }
   }
@@ -160,7 +163,7 @@ public final class TierCache implements Metrics.Source {
     if (piece == null) {
       Range range = segment.pieces.range(mark, wish.aheadBytes, wish.link.to());
       loads.piece(wish.log, new Piece(segment, range, wish.aheadBytes));
-    } else if (!piece.isLoading && contents.plan.isCold(piece, nowMs)) {
+    } else if (!piece.isLoading && !piece.isPromised && contents.plan.isCold(piece, nowMs)) {
       loads.warm(wish.log, piece, isAhead);
     } else if (!piece.isLoading) {
       contents.plan.used(piece, nowMs);
@@ -169,7 +172,7 @@ public final class TierCache implements Metrics.Source {
   }
 
   /** A piece whose file is gone or fails is loaded again. */
-  private LogSlice cut(StoredLog log, Piece piece, Cut cut) throws NotLoadedException {
+  private LogSlice cut(CachedLog log, Piece piece, Cut cut) throws NotLoadedException {
     try {
       LogSlice slice = cut.make();
       return slice != null && piece.index.isEncrypted()
@@ -186,7 +189,7 @@ public final class TierCache implements Metrics.Source {
   }
 
   /** A reader has come up to an offset in this piece, so it will soon want the next ones. */
-  private void readOn(StoredLog log, Link link, Piece piece, long offset) {
+  private void readOn(CachedLog log, Link link, Piece piece, long offset) {
     synchronized (contents) {
       if (offset >= Math.min(link.to(), piece.index.nextOffset())) {
         contents.plan.passed(piece);
@@ -196,7 +199,7 @@ public final class TierCache implements Metrics.Source {
     }
   }
 
-  private void loadAhead(StoredLog log, Link link, Piece last, int count) {
+  private void loadAhead(CachedLog log, Link link, Piece last, int count) {
     long nowMs = setup.clockMs().getAsLong();
     long next = Math.min(link.to(), last.range.nextOffsetMax());
     Link holding = log.chain().holding(next).orElse(null);

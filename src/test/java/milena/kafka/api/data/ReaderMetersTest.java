@@ -2,6 +2,8 @@ package milena.kafka.api.data;
 
 import static org.junit.Assert.assertEquals;
 
+import java.nio.ByteBuffer;
+import java.util.stream.LongStream;
 import milena.common.TopicIdPartition;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.api.data.ReaderMeters.Reader;
@@ -9,6 +11,8 @@ import milena.quota.ClientQuotas;
 import milena.quota.Quotas;
 import milena.quota.RequestQuota;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -31,6 +35,20 @@ public class ReaderMetersTest extends JUnitSuite {
     }
     assertEquals(
         new ReaderPace(1, 5, 10_000, 2_000, 5_000, 1_000, 0, 0, 20, 0), after(10_000, 1_050_000));
+  }
+
+  @Test
+  public void earlierReleasesKnowTheFirstNineFieldsOfAPace() {
+    ByteBuffer nine = ByteBuffer.allocate(9 * Long.BYTES);
+    LongStream.rangeClosed(1, 9).forEach(nine::putLong);
+    ListOffsetsPartitionResponse earlier = new ListOffsetsPartitionResponse();
+    earlier.unknownTaggedFields().add(new RawTaggedField(ReaderQuestion.TAG, nine.array()));
+    assertEquals(new ReaderPace(1, 2, 3, 4, 5, 6, 7, 8, 9, 0), ReaderPace.in(earlier).get());
+
+    ListOffsetsPartitionResponse now = new ListOffsetsPartitionResponse();
+    new ReaderPace(1, 2, 3, 4, 5, 6, 7, 8, 9, 10).addTo(now);
+    byte[] sent = now.unknownTaggedFields().get(0).data();
+    assertEquals(nine.flip(), ByteBuffer.wrap(sent, 0, nine.limit()));
   }
 
   @Test

@@ -10,5 +10,5 @@ import milena.tier.TieredPartition;
  * @param local the rest of the log, which also has the keys
  * @param loaded wakes the partition's readers; called on a thread of the cache
  */
-public record StoredLog(
+public record CachedLog(
     TieredPartition partition, SegmentChain chain, LogView local, Runnable loaded) {}
