@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
  * @param isr the in-sync replicas
  * @param elr the eligible leader replicas outside the ISR (KIP-966)
  * @param lastKnownLeader the last leader, which alone may lead again when both ISR and ELR are
- *     empty
+ *     empty. If a reassignment removes it, an eligible replica takes its place
  * @param leader the leader's broker id, or {@link #NO_LEADER}
  * @param leaderEpoch grows by one with each election
  * @param partitionEpoch grows by one with every change

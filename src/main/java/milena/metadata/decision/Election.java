@@ -129,11 +129,25 @@ final class Election {
           plan.directories(),
           inSync,
           eligible,
-          led ? leader : old.lastKnownLeader(),
+          led ? leader : lastResort(),
           leader,
           newEpoch ? old.leaderEpoch() + 1 : old.leaderEpoch(),
           old.partitionEpoch() + 1,
           plan.reassignment());
+    }
+
+    /**
+     * The last known leader while there is no leader. If the change removes it, a replica with all
+     * committed records takes its place. Otherwise nobody could lead after that replica's crash, or
+     * the removed one could be added again and lead with an empty log.
+     */
+    private int lastResort() {
+      int last = old.lastKnownLeader();
+      if (last == PartitionImage.NO_LEADER || plan.replicas().contains(last)) {
+        return last;
+      }
+      List<Integer> complete = isr.isEmpty() ? elr : isr;
+      return complete.isEmpty() ? PartitionImage.NO_LEADER : complete.get(complete.size() - 1);
     }
 
     /** Ends the reassignment if all wanted replicas are in sync. */

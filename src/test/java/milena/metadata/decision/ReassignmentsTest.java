@@ -127,6 +127,31 @@ public class ReassignmentsTest extends JUnitSuite {
   }
 
   @Test
+  public void anEligibleReplicaTakesThePlaceOfARemovedLastKnownLeader() {
+    image =
+        Images.withTopic(
+            Images.brokers(6),
+            "t",
+            new PartitionImage(
+                List.of(4, 2, 1),
+                List.of(Images.directory(4), Images.directory(2), Images.directory(1)),
+                List.of(),
+                List.of(1),
+                4,
+                PartitionImage.NO_LEADER,
+                7,
+                16,
+                new Reassignment(List.of(4), List.of(1))));
+    fence(1);
+    assertEquals(Errors.NONE, cancel());
+    assertPlan(List.of(2, 1), List.of(), List.of());
+
+    ElectionRules.Terms all = new ElectionRules.Terms(2, false, broker -> true);
+    PartitionImage crashed = Election.withoutReplica(partition(), 1, all).orElseThrow();
+    assertEquals(1, Election.elect(crashed, all).orElse(crashed).leader());
+  }
+
+  @Test
   public void theLastKnownLeaderIsNotRemoved() {
     image =
         Images.withTopic(
@@ -345,6 +370,8 @@ public class ReassignmentsTest extends JUnitSuite {
     String step = old + " -> " + now;
     assertTrue(step, now.replicas().containsAll(now.isr()));
     assertTrue(step, now.replicas().containsAll(now.elr()));
+    int last = now.lastKnownLeader();
+    assertTrue(step, last == PartitionImage.NO_LEADER || now.replicas().contains(last));
     assertTrue(step, Collections.disjoint(now.isr(), now.elr()));
     assertFalse(step, now.replicasWanted().isEmpty());
     assertFalse(step, now.replicasBefore().isEmpty());
