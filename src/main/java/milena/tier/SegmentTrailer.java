@@ -38,7 +38,7 @@ public record SegmentTrailer(
    *
    * @throws milena.log.segment.DamagedLogException if one of its batches is damaged
    */
-  public static SegmentTrailer of(ClosedSegment segment) throws IOException {
+  public static SegmentTrailer of(ClosedSegment segment, Runnable afterBatch) throws IOException {
     List<Mark> marks = new ArrayList<>();
     segment.verify(
         (batch, position) -> {
@@ -48,6 +48,7 @@ public record SegmentTrailer(
           } else if (batch.maxTimestamp() > last.newestMs) {
             marks.set(marks.size() - 1, new Mark(last.offset, last.position, batch.maxTimestamp()));
           }
+          afterBatch.run();
         });
     return new SegmentTrailer(segment.epochs(), segment.aborted(), Long.MAX_VALUE, marks);
   }

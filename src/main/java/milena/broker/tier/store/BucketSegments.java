@@ -48,7 +48,8 @@ public final class BucketSegments implements SegmentStore {
       TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
       throws IOException {
     try (SegmentFile file = segment.open()) {
-      SegmentTrailer trailer = SegmentTrailer.of(segment);
+      Courtesy courtesy = new Courtesy(System::nanoTime, Thread::yield);
+      SegmentTrailer trailer = SegmentTrailer.of(segment, courtesy::betweenPieces);
       byte[] trailerBytes = TrailerFormat.encode(trailer);
       if (trailerBytes.length > TRAILER_BYTES_MAX) {
         throw new IOException("the segment has too many aborted transactions");
@@ -62,9 +63,14 @@ public final class BucketSegments implements SegmentStore {
               trailer.epochs().checksum(segment.baseOffset(), segment.nextOffset()),
               !trailer.aborted().isEmpty(),
               leaderEpoch);
+      Pace courteous =
+          bytes -> {
+            courtesy.betweenPieces();
+            pace.await(bytes);
+          };
       objects.put(
           key(partition, stored.id()),
-          new SegmentObject(file.channel(), stored.logBytes(), trailerBytes, pace));
+          new SegmentObject(file.channel(), stored.logBytes(), trailerBytes, courteous));
       return stored;
     }
   }

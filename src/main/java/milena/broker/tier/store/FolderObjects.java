@@ -37,6 +37,9 @@ public final class FolderObjects implements ObjectStore {
   /** How often a put makes its folder, which a deletion may remove at the same time. */
   private static final int MOVE_ATTEMPTS = 10;
 
+  /** A put forces its file in such parts. The force of a whole segment would delay producers. */
+  private static final int PART_BYTES = 16 << 20;
+
   private final Path root;
 
   /** What the file system called the root when it last held something; null before that. */
@@ -56,10 +59,10 @@ public final class FolderObjects implements ObjectStore {
       removeAbandoned();
       try (FileChannel out = FileChannel.open(unfinished, CREATE_NEW, WRITE)) {
         byte[] piece = new byte[Transfer.PIECE_BYTES];
-        for (int count; (count = bytes.read(piece)) >= 0; ) {
-          Transfer.write(ByteBuffer.wrap(piece, 0, count), out);
+        for (boolean more = true; more; ) {
+          more = writePart(bytes, piece, out);
+          out.force(true);
         }
-        out.force(true);
       }
       move(unfinished, file);
       // Another put may have made the folders, and not forced them yet.
@@ -74,6 +77,20 @@ public final class FolderObjects implements ObjectStore {
     } finally {
       tryToDelete(unfinished);
     }
+  }
+
+  /** Returns false at the end of the bytes. */
+  private static boolean writePart(ContentStream bytes, byte[] piece, FileChannel out)
+      throws IOException {
+    for (int written = 0; written < PART_BYTES; ) {
+      int count = bytes.read(piece);
+      if (count < 0) {
+        return false;
+      }
+      Transfer.write(ByteBuffer.wrap(piece, 0, count), out);
+      written += count;
+    }
+    return true;
   }
 
   private void move(Path unfinished, Path file) throws IOException {

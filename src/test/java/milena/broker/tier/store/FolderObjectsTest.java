@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.Assert;
@@ -23,6 +24,14 @@ public class FolderObjectsTest extends ObjectStoreContract {
   ObjectStore emptyStore() throws IOException {
     root = folder.newFolder().toPath();
     return new FolderObjects(root);
+  }
+
+  @Test
+  public void anObjectOfSeveralPartsComesBackWhole() throws IOException {
+    byte[] large = new byte[33 << 20];
+    new Random(2).nextBytes(large);
+    store.put("a", ObjectStore.Content.of(large));
+    Assert.assertArrayEquals(large, store.get("a", 0, large.length));
   }
 
   @Test
