@@ -117,15 +117,13 @@ public final class Tiered {
     }
   }
 
-  /** Measures producers at rest, switches tiering on, and measures them until all is copied. */
+  /** Switches tiering on. Measures producers before, until all is copied, and afterwards. */
   private void copy(int mib, int warmSeconds, int seconds) throws Exception {
     Wire wire = new Wire(servers);
     Latencies latencies = produce(wire);
     TopicPartition partition = partition(mib);
     rest(partition, warmSeconds);
-    latencies.begin();
-    rest(partition, seconds);
-    print("producers at rest", mib, latencies.fields(""));
+    atRest(latencies, mib, seconds);
 
     switchOn(partition);
     long first = awaitOffset(partition, OffsetSpec.latestTiered(), 0);
@@ -145,6 +143,14 @@ public final class Tiered {
             + ",\"copied_mib_per_s\":%.0f,\"cpu_s\":%.2f"
                 .formatted(bytes / took / (1 << 20), broker.cpu() - cpuBefore));
     awaitOffset(partition, OffsetSpec.earliestLocal(), storedEnd);
+    rest(partition, 1); // the last files are deleted
+    atRest(latencies, mib, seconds);
+  }
+
+  private void atRest(Latencies latencies, int mib, int seconds) throws Exception {
+    latencies.begin();
+    rest(partition(mib), seconds);
+    print("producers at rest", mib, latencies.fields(""));
   }
 
   /** Asks the same questions as during a copy, so that they cost the same. */

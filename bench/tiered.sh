@@ -40,7 +40,7 @@ step() { LIMIT=900 measure "$1" Tiered "$segment_mib" "${@:2}"; } # SYSTEM STEP 
 store() { # SYSTEM MIB SECONDS-OF-WARM-UP
   step "$1" fill "$2"
   sync
-  step "$1" copy "$2" "$3" "${SECONDS_EACH:-5}"
+  step "$1" copy "$2" "$3" "${SECONDS_EACH:-3}"
 }
 
 read_stored() { # SYSTEM ROW
@@ -49,12 +49,15 @@ read_stored() { # SYSTEM ROW
 }
 
 part_read() { # SYSTEM
-  WARMING=1 read_mib=$((read_mib / 4)) read_stored "$1" warm
+  WARMING=1 read_mib=$((read_mib / 8)) read_stored "$1" warm
   for _ in $(seq "$rounds"); do
     "$here/uncache.py" "$work/data-$1/store"
     read_stored "$1" "from the disk"
-    read_stored "$1" "from the page cache"
   done
+}
+
+part_reread() { # SYSTEM: after part_read
+  for _ in $(seq "$rounds"); do read_stored "$1" "from the page cache"; done
 }
 
 part_replica() { sync; step "$1" replica $((3 * rounds)) "${sizes[@]}"; } # SYSTEM
@@ -68,6 +71,6 @@ tiered() { # SYSTEM PART...
 }
 
 prepare
-[ $# -gt 0 ] || set -- read replica
+[ $# -gt 0 ] || set -- read reread replica
 both 1 tiered "$@"
 report
