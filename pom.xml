@@ -479,6 +479,8 @@
                   <outputDirectory>target/oldest-kafka</outputDirectory></jar>
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator-api</artifactId><version>${kafka.oldest}</version>
                   <outputDirectory>target/oldest-kafka</outputDirectory></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-storage-api</artifactId><version>${kafka.oldest}</version>
+                  <outputDirectory>target/oldest-kafka</outputDirectory></jar>
                 <!-- Kafka's store for tests, LocalTieredStorage, and what it needs. -->
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version>
                   <classifier>test-fixtures</classifier><outputDirectory>target/tiered-plugin</outputDirectory></jar>

@@ -40,6 +40,11 @@ public final class TieredTopics {
         && isTiered(replaced.resource(), replaced.settings());
   }
 
+  public static boolean isTiered(ClusterImage image, String topic) {
+    return LogConfig.Tiering.isOn(
+        image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
+  }
+
   /** The first tiered topic by name. It looks at all topics that have settings. */
   public static Optional<String> first(ClusterImage image) {
     return image.configs().keySet().stream()

@@ -268,13 +268,16 @@ final class TestBroker implements AutoCloseable {
     };
   }
 
-  /** A class path without milena.jar, whose manifest would add the newer jars. */
+  /**
+   * A class path without milena.jar, whose manifest would add the newer jars, and without the
+   * optional kafka-storage-api.
+   */
   private static String withOldestKafka() throws IOException {
     try (Stream<Path> libraries = Files.list(PROJECT.resolve("target/lib"))) {
       return Stream.of(
               Stream.of(PROJECT.resolve("target/classes")),
               libraries.filter(jar -> !jar.getFileName().toString().startsWith("kafka-")),
-              OldestKafka.jars().stream())
+              OldestKafka.jars().stream().filter(jar -> !jar.getName().contains("storage-api")))
           .flatMap(entries -> entries.map(Object::toString))
           .collect(Collectors.joining(File.pathSeparator));
     }
