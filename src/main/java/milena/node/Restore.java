@@ -156,6 +156,12 @@ public final class Restore {
   /** The records stay in the store, so it must be the new cluster's. */
   private TierStore ownStore(String name) {
     TierStore own = config.tier().store().orElse(null);
+    if (own instanceof TierStore.Plugins) {
+      throw new CannotStart(
+          "That is no backup, which has a file %s. A cluster can't be restored from the store of"
+                  .formatted(IMAGE)
+              + " Kafka's plug-ins: it has only segments.");
+    }
     boolean isSame =
         own instanceof TierStore.Folder folder
             ? folder.path().equals(Path.of(name).toAbsolutePath().normalize())

@@ -35,6 +35,7 @@ import milena.node.network.QuorumPeers;
 import milena.node.network.StartupThread;
 import milena.node.plugins.NodeGroupPlugins;
 import milena.node.plugins.PolicyPlugins;
+import milena.node.plugins.TierPlugins;
 import milena.node.serving.BrokerNetwork;
 import milena.node.serving.NodeConsole;
 import milena.node.serving.NodeNetwork;
@@ -143,7 +144,10 @@ final class RunningNode implements NodeGuardian.EndListener {
     }
     policies = PolicyPlugins.load(settings);
     groupPlugins = new NodeGroupPlugins(settings);
-    if (settings.tier().isEnabled()) {
+    Optional<TierPlugins> tierPlugins = TierPlugins.find(settings);
+    if (tierPlugins.isPresent()) {
+      store = Optional.of(NodeStore.of(tierPlugins.get().open(), config.problems()));
+    } else if (settings.tier().hasOwnStore()) {
       store =
           Optional.of(
               NodeStore.open(settings.tier(), this::image, this::controller, config.problems()));
@@ -180,6 +184,8 @@ final class RunningNode implements NodeGuardian.EndListener {
       LocalBroker own = network.get().open(broker.orElseThrow(), filter::around);
       system.tell(new NodeGuardian.ServeStreams(own, streams));
       streams.thenAccept(link -> network.get().showLag(broker.orElseThrow(), link));
+      tierPlugins.ifPresent(
+          each -> each.start(core.images()::current, parts().registry(), advertised()));
     }
     nodes.serveTools(core, peers, network);
     core.metrics().add(disks);

@@ -11,6 +11,7 @@ import milena.kafka.authentication.SecureListener;
 import milena.node.network.KafkaListeners;
 import milena.node.network.NodeSecurity;
 import milena.node.network.NodeSystem;
+import milena.node.plugins.TierPlugins;
 import milena.node.settings.AclSettings;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
@@ -28,6 +29,7 @@ final class SettingsCheck {
       requireSecure(parsed.config());
       EncryptedDisks.check(config.broker(), config.own());
       AclSettings.of(parsed.config());
+      TierPlugins.find(parsed.config());
       NodeSystem.check(config.own(), config.remoting());
       SettingsReport credentials = CredentialsCheck.of(config);
       List<String> warnings = new ArrayList<>(credentials.warnings());

@@ -28,7 +28,7 @@ record TestStore(Path root, Map<String, String> settings, Runnable server) {
 
     /** Those that the broker under test has. */
     static List<Kind> all() {
-      return TestBroker.isApacheKafka() ? List.of(PLUGINS) : List.of(FOLDER, BUCKET);
+      return TestBroker.isApacheKafka() ? List.of(PLUGINS) : List.of(values());
     }
   }
 
@@ -48,7 +48,7 @@ record TestStore(Path root, Map<String, String> settings, Runnable server) {
     return new TestStore(server.bucket("logs"), settings, server::close);
   }
 
-  private static Map<String, String> plugins(Path root) {
+  static Map<String, String> plugins(Path root) {
     String topic = "rlmm.config.remote.log.metadata.topic.";
     return Map.of(
         "remote.log.storage.system.enable",

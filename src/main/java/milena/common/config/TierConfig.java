@@ -31,6 +31,9 @@ public record TierConfig(
   /** Kafka's switch for a node. {@link #STORE} turns it on, unless it is set. */
   public static final String ENABLE = "remote.log.storage.system.enable";
 
+  /** Where Kafka's plug-in notes what the store holds. */
+  public static final String METADATA_TOPIC = "__remote_log_metadata";
+
   /** Some servers show a new object in their lists only after minutes. */
   private static final long BUCKET_SETTLE_MS = 600_000;
 
@@ -62,6 +65,11 @@ public record TierConfig(
 
   public boolean isEnabled() {
     return store.isPresent();
+  }
+
+  /** Whether the store is a folder or a bucket, and not one of Kafka's plug-ins. */
+  public boolean hasOwnStore() {
+    return store.isPresent() && !(store.get() instanceof TierStore.Plugins);
   }
 
   /**

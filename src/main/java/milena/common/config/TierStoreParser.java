@@ -46,7 +46,11 @@ final class TierStoreParser {
       return Optional.empty();
     }
     Optional<String> address = layers.optional(STORE);
-    if (address.isPresent() == layers.optional(SEGMENTS + "class.name").isPresent()) {
+    boolean hasPlugin = layers.optional(SEGMENTS + "class.name").isPresent();
+    if (address.isEmpty() && !hasPlugin && !layers.list("process.roles").contains("broker")) {
+      return Optional.empty(); // as in Kafka, the controller of brokers with plug-ins needs none
+    }
+    if (address.isPresent() == hasPlugin) {
       problems.add(
           (address.isPresent()
                   ? "%2$s: a node has one store, so set either this or %3$s"

@@ -17,9 +17,6 @@ final class TieringChecks {
   private static final String COPY_DISABLE = "remote.log.copy.disable";
   private static final String DELETE_ON_DISABLE = "remote.log.delete.on.disable";
 
-  /** Where Kafka's plug-in notes what the store holds. */
-  private static final String METADATA_TOPIC = "__remote_log_metadata";
-
   private final Map<String, String> own;
   private final ConfigLayers broker;
 
@@ -65,7 +62,7 @@ final class TieringChecks {
           "%s needs a store, and the controller has none. Set %s on all nodes."
               .formatted(ENABLE, TierConfig.STORE));
     }
-    if (Topic.isInternal(topic) || topic.equals(METADATA_TOPIC)) {
+    if (Topic.isInternal(topic) || topic.equals(TierConfig.METADATA_TOPIC)) {
       return Optional.of(ENABLE + " can't be set for an internal topic.");
     }
     return errorIf(

@@ -92,6 +92,13 @@ public final class PolicyPlugins {
     }
   }
 
+  /** For a plug-in that only brokers have, which Kafka's metrics name without a role. */
+  static void showMetrics(Object plugin, String setting) {
+    if (plugin instanceof Monitorable) {
+      Plugin.wrapInstance(plugin, shownByJmx(), setting);
+    }
+  }
+
   /** Takes the metrics that a plug-in has of its own. */
   private static Metrics shownByJmx() {
     return new Metrics(

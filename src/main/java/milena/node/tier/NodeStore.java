@@ -58,7 +58,7 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * @param config has a store
+   * @param config has a folder or a bucket
    * @param image is asked at each call to the store, and not before
    * @param controller likewise; it may wait until the node is up
    * @throws StartFailure if a library is missing
@@ -95,6 +95,11 @@ public final class NodeStore implements AutoCloseable {
     }
   }
 
+  /** The store of Kafka's plug-ins, which it closes. That waits a few seconds at most. */
+  public static NodeStore of(SegmentStore plugins, Problems problems) {
+    return new NodeStore(Optional.empty(), plugins, problems);
+  }
+
   /**
    * The objects of a folder or a bucket, which the caller closes.
    *
@@ -109,7 +114,7 @@ public final class NodeStore implements AutoCloseable {
       return new S3Objects(bucket);
     }
     throw new StartFailure(
-        "Milena can't use the plug-in %s: name a folder or a bucket with %s."
+        "The plug-in %s keeps only segments: this needs a folder or a bucket in %s."
             .formatted(store, TierConfig.STORE));
   }
 

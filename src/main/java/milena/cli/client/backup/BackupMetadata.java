@@ -16,6 +16,7 @@ import milena.cli.client.Configs;
 import milena.cli.client.Topics;
 import milena.cli.client.backup.PartitionCopy.Extent;
 import milena.common.config.LogConfig;
+import milena.common.config.TierConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
@@ -58,9 +59,15 @@ record BackupMetadata(
     Map<TopicPartition, Extent> extents,
     Set<String> compacted,
     List<String> encrypted) {
-  /** The state of transactions and of share groups stays behind. */
+  /**
+   * The state of transactions and of share groups stays behind. So does the list of tiered
+   * segments: a restored cluster would take them for its own copies.
+   */
   private static final Set<String> LEFT_OUT =
-      Set.of(Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+      Set.of(
+          Topic.TRANSACTION_STATE_TOPIC_NAME,
+          Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+          TierConfig.METADATA_TOPIC);
 
   /**
    * @param controller the settings of a controller whose files have the users; null for no users
