@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import milena.broker.raft.ImportedLog;
 import milena.broker.raft.RaftSettings;
+import milena.broker.tier.plugin.MemoryMetadata;
+import milena.broker.tier.plugin.MemoryStorage;
 import milena.common.OffsetAndEpoch;
 import milena.log.disk.LogDirectory;
 import milena.metadata.kafka.KafkaCluster;
@@ -59,6 +61,10 @@ public class KafkaImportTest extends JUnitSuite {
   }
 
   private KafkaImport open(String voters) {
+    return open(voters, Map.of());
+  }
+
+  private KafkaImport open(String voters, Map<String, String> settings) {
     Path config = folder.getRoot().toPath().resolve("server.properties");
     try {
       Files.write(
@@ -73,7 +79,7 @@ public class KafkaImportTest extends JUnitSuite {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return KafkaImport.open(config, Map.of());
+    return KafkaImport.open(config, settings);
   }
 
   @Test
@@ -90,10 +96,35 @@ public class KafkaImportTest extends JUnitSuite {
           "was not closed cleanly: start Kafka once more",
           "Replicas of orders are being moved",
           "orders-0 has records in the format of Kafka 0.10",
-          "tiered has segments in tiered storage, which Milena doesn't read. With Kafka, copy the topic");
+          "tiered has segments in tiered storage, which only Kafka's plug-ins can read");
       refuses(found::run, "was not closed cleanly");
     }
     assertFalse(Files.exists(data.resolve(RaftSettings.DIRECTORY)));
+  }
+
+  @Test
+  public void aTieredTopicNeedsPlugInsThatCanBeLoaded() throws IOException {
+    putMetadata("unfinished.log");
+    String moves = "Replicas of orders are being moved";
+    try (KafkaImport found = open(ALONE, Map.of("milena.tier.store", "" + folder.newFolder()))) {
+      assertObstacles(found, moves, "and don't set milena.tier.store");
+    }
+    try (KafkaImport found = open(ALONE, plugIn("com.example.Store"))) {
+      assertObstacles(found, "there is no RemoteStorageManager named com.example.Store", moves);
+    }
+    try (KafkaImport found = open(ALONE, plugIn(MemoryStorage.class.getName()))) {
+      assertObstacles(found, moves);
+    }
+  }
+
+  private static Map<String, String> plugIn(String name) {
+    return Map.of(
+        "remote.log.storage.system.enable",
+        "true",
+        "remote.log.storage.manager.class.name",
+        name,
+        "remote.log.metadata.manager.class.name",
+        MemoryMetadata.class.getName());
   }
 
   private static void assertObstacles(KafkaImport found, String... parts) {

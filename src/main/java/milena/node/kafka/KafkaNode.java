@@ -15,8 +15,10 @@ import milena.common.config.BrokerConfig;
 import milena.log.disk.LogDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import milena.metadata.TopicImage;
 import milena.metadata.kafka.KafkaCluster;
 import milena.node.storage.KafkaData;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The log directories of a node of Apache Kafka that has been stopped, locked until {@link #close}.
@@ -131,6 +133,18 @@ public final class KafkaNode implements Closeable {
             .filter(each -> config.directories().logs().contains(each.path()))
             .toList()
         : List.of();
+  }
+
+  /** The folders of this node's replicas of a topic. */
+  List<Path> replicas(TopicImage topic) {
+    List<Path> folders = new ArrayList<>();
+    for (int index = 0; index < topic.partitions().size(); index++) {
+      if (topic.partition(index).replicas().contains(config.nodeId())) {
+        TopicPartition name = new TopicPartition(topic.name(), index);
+        logs().forEach(directory -> folders.add(directory.partitionPath(name)));
+      }
+    }
+    return folders.stream().filter(Files::isDirectory).toList();
   }
 
   /** What this node's metadata log says, in Kafka's terms. */

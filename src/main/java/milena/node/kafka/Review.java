@@ -1,7 +1,6 @@
 package milena.node.kafka;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,8 +12,6 @@ import java.util.TreeSet;
 import milena.log.disk.LogDirectory;
 import milena.metadata.TopicImage;
 import milena.transaction.TransactionRecords;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /**
@@ -24,8 +21,6 @@ import org.apache.kafka.common.internals.Topic;
  * @param losses one sentence each
  */
 public record Review(List<String> obstacles, List<String> losses) {
-  private static final String TIERED = "remote.storage.enable";
-
   public Review {
     obstacles = List.copyOf(obstacles);
     losses = List.copyOf(losses);
@@ -51,8 +46,8 @@ public record Review(List<String> obstacles, List<String> losses) {
     List<TopicImage> topics = new ArrayList<>(node.image().topics().values());
     topics.sort(Comparator.comparing(TopicImage::name));
     for (TopicImage topic : topics) {
-      reviewTopic(node, topic, obstacles);
-      for (Path log : logs(node, topic)) {
+      reviewTopic(topic, obstacles);
+      for (Path log : node.replicas(topic)) {
         if (SegmentFiles.anyOld(log)) {
           obstacles.add(
               log
@@ -63,37 +58,17 @@ public record Review(List<String> obstacles, List<String> losses) {
         }
       }
     }
+    TieredLogs.obstacle(node).ifPresent(obstacles::add);
     return new Review(obstacles, transactions.stream().map(Review::aborted).toList());
   }
 
-  private static void reviewTopic(KafkaNode node, TopicImage topic, List<String> obstacles) {
+  private static void reviewTopic(TopicImage topic, List<String> obstacles) {
     if (topic.partitions().stream().anyMatch(each -> each.reassignment().isUnderWay())) {
       obstacles.add(
           "Replicas of "
               + topic.name()
               + " are being moved: start Kafka again, and let the moves end or cancel them.");
     }
-    Map<String, String> settings =
-        node.image().config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
-    if (Boolean.parseBoolean(settings.get(TIERED))) {
-      obstacles.add(
-          topic.name()
-              + " has segments in tiered storage, which Milena doesn't read. With Kafka, copy the"
-              + " topic to one without tiered storage, and then delete it. Don't turn tiered"
-              + " storage off: Kafka deletes the remote records then.");
-    }
-  }
-
-  /** The node's replicas of a topic. */
-  private static List<Path> logs(KafkaNode node, TopicImage topic) {
-    List<Path> logs = new ArrayList<>();
-    for (int index = 0; index < topic.partitions().size(); index++) {
-      if (topic.partition(index).replicas().contains(node.config().nodeId())) {
-        TopicPartition name = new TopicPartition(topic.name(), index);
-        node.logs().forEach(directory -> logs.add(directory.partitionPath(name)));
-      }
-    }
-    return logs.stream().filter(Files::isDirectory).toList();
   }
 
   private static Set<String> openTransactions(Path log) throws IOException {

@@ -12,9 +12,10 @@ import milena.log.disk.DurableFiles;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Makes a node of Milena from one of Kafka. Its partitions stay as they are. A controller gets a
- * metadata log with itself as the only voter. If there are several, they choose one of these logs
- * when they start ({@link ImportedLog}), and join the quorum as added controllers do.
+ * Makes a node of Milena from one of Kafka. Its partitions stay as they are, but for a mark in
+ * tiered ones. A controller gets a metadata log with itself as the only voter. If there are
+ * several, they choose one of these logs when they start ({@link ImportedLog}), and join the quorum
+ * as added controllers do.
  */
 public final class Takeover {
   private static final String SET_ASIDE = ".kafka";
@@ -32,6 +33,7 @@ public final class Takeover {
           metadata + " is there already: if this command was interrupted, delete it and repeat");
     }
     Utils.delete(unfinished.toFile());
+    TieredLogs.takeOver(node);
     if (node.config().isController()) {
       FoundingLog.write(
           new RaftSettings(node.config().nodeId(), List.of(node.config().nodeId()), unfinished),
