@@ -80,33 +80,25 @@ public final class PluginSegments implements SegmentStore {
     upkeep.start(images, logs);
   }
 
-  @Override
-  public Listing list(TieredPartition partition) throws IOException {
-    List<StoredSegment> segments =
-        catalog.copies(partition).values().stream().map(SegmentRecords::stored).toList();
-    return new Listing(segments, startNotes(partition, segments));
-  }
-
   /**
    * The plug-ins have no note of the log start, and a replica's own may be old after a crash. But
-   * segments are copied and deleted in order, so the offsets below the oldest were deleted. A
-   * plug-in that lags knows too low a start, an empty one knows none, and no record on this disk is
-   * ever given up.
+   * segments are copied and deleted in order, so what was copied and lies below the oldest segment
+   * was deleted. No record on this disk is ever given up.
    */
-  private List<StartNote> startNotes(TieredPartition partition, List<StoredSegment> segments)
-      throws StoreException {
+  @Override
+  public Listing list(TieredPartition partition) throws IOException {
     LogView log = logs.apply(partition).orElse(null);
-    if (log == null || log.localStartOffset() <= log.logStartOffset()) {
-      return List.of();
-    }
-    long deletedEnd =
-        segments.isEmpty()
-            ? catalog.copiedEnd(partition, log.epochs().latest())
-            : segments.stream().mapToLong(StoredSegment::baseOffset).min().orElseThrow();
-    long start = Math.min(deletedEnd, log.localStartOffset());
-    return start > log.logStartOffset()
-        ? List.of(new StartNote(start, log.epochs().latest()))
-        : List.of();
+    // Before the list: a plug-in that is catching up may learn of copies while it lists.
+    long start =
+        log == null || log.localStartOffset() <= log.logStartOffset()
+            ? -1
+            : Math.min(catalog.copiedEnd(partition, log.epochs()), log.localStartOffset());
+    List<StoredSegment> segments =
+        catalog.copies(partition).values().stream().map(SegmentRecords::stored).toList();
+    start = segments.stream().mapToLong(StoredSegment::baseOffset).reduce(start, Math::min);
+    boolean rises = log != null && start > log.logStartOffset();
+    return new Listing(
+        segments, rises ? List.of(new StartNote(start, log.epochs().latest())) : List.of());
   }
 
   @Override

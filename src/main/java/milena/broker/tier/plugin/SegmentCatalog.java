@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import milena.broker.tier.plugin.RunningPlugin.Call;
 import milena.broker.tier.store.StoreException;
+import milena.log.segment.LeaderEpochs;
 import milena.tier.TieredPartition;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
@@ -32,9 +33,6 @@ import org.slf4j.LoggerFactory;
 final class SegmentCatalog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentCatalog.class);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  /** How many leader epochs {@link #copiedEnd} looks back. */
-  private static final int EPOCHS_MAX = 1_000;
 
   private final TierPlugin<RemoteLogMetadataManager> plugin;
   private final Duration limit;
@@ -150,10 +148,8 @@ final class SegmentCatalog implements AutoCloseable {
     return told.containsKey(partition) && call(instance -> instance.isReady(id(partition)));
   }
 
-  /**
-   * A partition's segments, also unfinished ones. Waits while the partition is new to the plug-in.
-   */
-  List<RemoteLogSegmentMetadata> list(TieredPartition partition) throws StoreException {
+  /** Waits while the partition is new to the plug-in. */
+  private void awaitReady(TieredPartition partition) throws StoreException {
     long since = wanted.computeIfAbsent(partition, first -> System.nanoTime());
     while (!isReady(partition)) {
       if (isClosed || System.nanoTime() - since > limit.toNanos() / 2) {
@@ -161,6 +157,11 @@ final class SegmentCatalog implements AutoCloseable {
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
+  }
+
+  /** A partition's segments, also unfinished ones. */
+  List<RemoteLogSegmentMetadata> list(TieredPartition partition) throws StoreException {
+    awaitReady(partition);
     return call(
         instance -> {
           List<RemoteLogSegmentMetadata> all = new ArrayList<>();
@@ -203,10 +204,12 @@ final class SegmentCatalog implements AutoCloseable {
   }
 
   /** Where the copies of the newest epoch that has had any end, deleted ones too; -1 if unknown. */
-  long copiedEnd(TieredPartition partition, int newestEpoch) throws StoreException {
+  long copiedEnd(TieredPartition partition, LeaderEpochs epochs) throws StoreException {
+    awaitReady(partition);
     return call(
         instance -> {
-          for (int epoch = newestEpoch; epoch >= Math.max(0, newestEpoch - EPOCHS_MAX); epoch--) {
+          for (int i = epochs.starts().size() - 1; i >= 0; i--) {
+            int epoch = epochs.starts().get(i).epoch();
             Optional<Long> last = instance.highestOffsetForEpoch(id(partition), epoch);
             if (last.isPresent()) {
               return last.get() + 1;

@@ -1,6 +1,7 @@
 package milena.broker.tier.plugin;
 
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ public class MemoryMetadata implements RemoteLogMetadataManager {
   final Map<Integer, Long> highestByEpoch = new ConcurrentHashMap<>();
   volatile PluginCalls calls = new PluginCalls();
   volatile boolean isReady = true;
+  volatile Runnable afterList = () -> {};
 
   @Override
   public void configure(Map<String, ?> settings) {}
@@ -68,7 +70,9 @@ public class MemoryMetadata implements RemoteLogMetadataManager {
 
   @Override
   public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition) {
-    return segments.values().iterator();
+    var all = List.copyOf(segments.values());
+    afterList.run();
+    return all.iterator();
   }
 
   @Override

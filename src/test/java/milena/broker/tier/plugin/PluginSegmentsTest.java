@@ -234,4 +234,24 @@ public class PluginSegmentsTest extends PluginFixture {
     metadata.highestByEpoch.clear();
     assertEquals("an empty plug-in", -1, store.list(PARTITION).logStart());
   }
+
+  @Test
+  public void copiesThatThePlugInLearnsOfDuringAListingAreNotTakenForDeleted() throws IOException {
+    writeSegments(2);
+    copy(0);
+    copy(1);
+    log.restartBehind(new TieredHistory(0, 2, LeaderEpochs.EMPTY.with(0, 0), List.of()));
+    var both = Map.copyOf(metadata.segments);
+    var first = record(0).remoteLogSegmentId();
+    metadata.afterList =
+        () -> {
+          metadata.segments.putAll(both);
+          metadata.highestByEpoch.put(0, 1L);
+        };
+    for (var unseen : List.of(both.keySet(), List.of(first))) {
+      unseen.forEach(metadata.segments::remove);
+      metadata.highestByEpoch.clear();
+      assertEquals(-1, store.list(PARTITION).logStart());
+    }
+  }
 }
