@@ -18,12 +18,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.management.ObjectName;
 import javax.tools.ToolProvider;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.tier.plugin.MemoryMetadata;
 import milena.broker.tier.plugin.MemoryStorage;
+import milena.broker.tier.plugin.PluginClassLoader;
 import milena.broker.tier.store.SegmentStore;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
@@ -165,6 +167,19 @@ public class TierPluginsTest extends JUnitSuite {
       Files.copy(jar.toPath(), jars.resolve(jar.getName()));
     }
     find().open().close();
+  }
+
+  /** The SDK looks for its HTTP client so, and fails at one that was made for another SDK. */
+  @Test
+  public void aLibraryOfItsOwnFindsNoServicesOfTheNodesCopy() throws Exception {
+    String name = "software.amazon.awssdk.http.SdkHttpService";
+    ClassLoader node = getClass().getClassLoader();
+    URL jar = node.loadClass(name).getProtectionDomain().getCodeSource().getLocation();
+    try (var own = new PluginClassLoader("" + Path.of(jar.toURI()), node, "");
+        var borrowing = new PluginClassLoader("", node, "")) {
+      assertFalse(ServiceLoader.load(own.loadClass(name), own).iterator().hasNext());
+      assertTrue(ServiceLoader.load(borrowing.loadClass(name), borrowing).iterator().hasNext());
+    }
   }
 
   private Path compile(String source) throws IOException {

@@ -26,6 +26,8 @@ public final class PluginClassLoader extends URLClassLoader {
           "org.apache.kafka.server.log.remote.storage.",
           "org.slf4j.");
 
+  private static final String SERVICES = "META-INF/services/";
+
   static {
     registerAsParallelCapable();
   }
@@ -96,8 +98,23 @@ public final class PluginClassLoader extends URLClassLoader {
   @Override
   public Enumeration<URL> getResources(String name) throws IOException {
     List<URL> all = Collections.list(findResources(name));
-    all.addAll(Collections.list(getParent().getResources(name)));
+    if (!isOwnService(name)) {
+      all.addAll(Collections.list(getParent().getResources(name)));
+    }
     return Collections.enumeration(all);
+  }
+
+  /**
+   * Whether this names the providers of an interface that the plug-in brings. The node's providers
+   * implement the node's copy of it, and would make the AWS SDK of a plug-in fail.
+   */
+  private boolean isOwnService(String resource) {
+    try {
+      return resource.startsWith(SERVICES)
+          && loadClass(resource.substring(SERVICES.length())).getClassLoader() == this;
+    } catch (ClassNotFoundException noInterface) {
+      return false;
+    }
   }
 
   /** Notes that the plug-in has tried to end the JVM. */
