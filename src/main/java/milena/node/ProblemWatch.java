@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.broker.membership.Absences;
 import milena.common.Problem;
+import milena.common.config.TierConfig;
 import milena.kafka.client.LinkCheck;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
@@ -103,7 +104,11 @@ final class ProblemWatch {
   /** Only the controller's store is checked when a topic becomes tiered. */
   private void lookForTieredTopics(ClusterImage image) {
     int nodeId = core.config().nodeId();
+    // The controller of brokers with plug-ins has only the switch. Their store has no seal.
+    boolean needsNone =
+        core.config().layers().flag(TierConfig.ENABLE) && TieredTopics.seal(image).isEmpty();
     TieredTopics.needOfStore(image, nodeId)
+        .filter(need -> !needsNone)
         .map(text -> new Problem(Problem.Kind.OTHER, nodeId, text))
         .ifPresentOrElse(
             problem -> core.problems().update(NO_STORE, problem),
