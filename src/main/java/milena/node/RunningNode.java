@@ -120,7 +120,11 @@ final class RunningNode implements NodeGuardian.EndListener {
       open();
     } catch (Throwable failure) {
       up.completeExceptionally(failure);
+      boolean isInterrupted = Thread.interrupted(); // the parts must be waited for all the same
       kill();
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
       throw CannotStart.because(failure);
     }
   }
