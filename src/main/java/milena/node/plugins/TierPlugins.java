@@ -183,7 +183,9 @@ public final class TierPlugins {
     settings.put("log.dir", config.directories().logs().get(0).toString());
     Optional<String> listener = named.listener();
     if (metadata.name().endsWith(".TopicBasedRemoteLogMetadataManager")) {
-      listener = listener.or(() -> Optional.of(config.listeners().interBroker()));
+      if (listener.isEmpty() && !settings.containsKey(CLIENT + "bootstrap.servers")) {
+        listener = Optional.of(config.listeners().interBroker());
+      }
       int replicas = config.offsetsTopic().replicationFactor();
       if (settings.putIfAbsent(TOPIC + "replication.factor", "" + replicas) == null) {
         settings.putIfAbsent(TOPIC + "min.isr", replicas < 3 ? "1" : "2");
