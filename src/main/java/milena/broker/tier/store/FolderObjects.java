@@ -2,8 +2,10 @@ package milena.broker.tier.store;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -39,6 +41,13 @@ public final class FolderObjects implements ObjectStore {
 
   /** A put forces its file in such parts. The force of a whole segment would delay producers. */
   private static final int PART_BYTES = 16 << 20;
+
+  /** A read past the page cache must begin at a block of the disk, and fill whole ones. */
+  private static final int BLOCK_BYTES = 4096;
+
+  private static final ThreadLocal<ByteBuffer> BLOCKS =
+      ThreadLocal.withInitial(
+          () -> ByteBuffer.allocateDirect((1 << 20) + BLOCK_BYTES).alignedSlice(BLOCK_BYTES));
 
   private final Path root;
 
@@ -151,9 +160,9 @@ public final class FolderObjects implements ObjectStore {
   public void read(String key, long position, long length, FileChannel into) throws IOException {
     long start = into.position();
     try (FileChannel file = open(key)) {
-      long done = byKernel(file, position, length, into);
+      long done = readDirectly(fileOf(key), position, length, into);
       if (done < length) {
-        // The kernel doesn't say which file has failed. A plain copy of the rest does.
+        // Some file systems can't do that. A plain copy of the rest also tells which file fails.
         file.position(position + done);
         Transfer.copy(
             key, Channels.newInputStream(file), length - done, into.position(start + done));
@@ -161,15 +170,26 @@ public final class FolderObjects implements ObjectStore {
     }
   }
 
-  /** Returns how many bytes were transferred before the file ended or something failed. */
-  private static long byKernel(FileChannel file, long position, long length, FileChannel into) {
+  /**
+   * Reads past the page cache. The reader's file goes there anyway, and a second copy of old
+   * records would only push out new ones.
+   *
+   * @return how many bytes were transferred before the file ended or something failed
+   */
+  private static long readDirectly(Path path, long position, long length, FileChannel into) {
     long done = 0;
-    try {
-      for (long count = 1; count > 0 && done < length; done += count) {
-        count = file.transferTo(position + done, length - done, into);
+    try (FileChannel file = FileChannel.open(path, READ, ExtendedOpenOption.DIRECT)) {
+      ByteBuffer blocks = BLOCKS.get();
+      while (done < length) {
+        int skipped = (int) ((position + done) % BLOCK_BYTES);
+        int count = file.read(blocks.clear(), position + done - skipped);
+        if (count <= skipped) {
+          break;
+        }
+        done += into.write(blocks.slice(skipped, (int) Math.min(count - skipped, length - done)));
       }
       return done;
-    } catch (IOException e) {
+    } catch (IOException | UnsupportedOperationException e) {
       return done;
     }
   }
