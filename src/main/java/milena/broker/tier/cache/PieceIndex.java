@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import milena.broker.tier.store.ReadBuffers;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.record.RecordBatch;
@@ -21,24 +19,17 @@ import milena.tier.SegmentPieces.Range;
 record PieceIndex(long[] offsets, int[] positions, long nextOffset, boolean isEncrypted) {
   private static final int INTERVAL_BYTES = 32 << 10;
 
-  private static final int BUFFER_BYTES = 1 << 20;
-
-  /** One for each check that has ever run at a time. Threads come and go too often to own one. */
-  private static final Deque<ByteBuffer> BUFFERS = new ConcurrentLinkedDeque<>();
-
   /**
    * Reads and checks all batches, which also brings them into the page cache.
    *
    * @throws DamagedLogException if they are not the batches that the range should have
    */
   static PieceIndex of(FileChannel file, Range range) throws IOException {
-    ByteBuffer buffer =
-        Objects.requireNonNullElseGet(
-            BUFFERS.poll(), () -> ByteBuffer.allocateDirect(BUFFER_BYTES));
+    ByteBuffer buffer = ReadBuffers.take();
     try {
       return of(BatchHeaders.forScan(file, 0, range.bytes(), buffer), range);
     } finally {
-      BUFFERS.push(buffer);
+      ReadBuffers.giveBack(buffer);
     }
   }
 

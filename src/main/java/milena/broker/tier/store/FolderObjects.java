@@ -42,13 +42,6 @@ public final class FolderObjects implements ObjectStore {
   /** A put forces its file in such parts. The force of a whole segment would delay producers. */
   private static final int PART_BYTES = 16 << 20;
 
-  /** A read past the page cache must begin at a block of the disk, and fill whole ones. */
-  private static final int BLOCK_BYTES = 4096;
-
-  private static final ThreadLocal<ByteBuffer> BLOCKS =
-      ThreadLocal.withInitial(
-          () -> ByteBuffer.allocateDirect((1 << 20) + BLOCK_BYTES).alignedSlice(BLOCK_BYTES));
-
   private final Path root;
 
   /** What the file system called the root when it last held something; null before that. */
@@ -178,10 +171,10 @@ public final class FolderObjects implements ObjectStore {
    */
   private static long readDirectly(Path path, long position, long length, FileChannel into) {
     long done = 0;
+    ByteBuffer blocks = ReadBuffers.take();
     try (FileChannel file = FileChannel.open(path, READ, ExtendedOpenOption.DIRECT)) {
-      ByteBuffer blocks = BLOCKS.get();
       while (done < length) {
-        int skipped = (int) ((position + done) % BLOCK_BYTES);
+        int skipped = (int) ((position + done) % ReadBuffers.BLOCK_BYTES);
         int count = file.read(blocks.clear(), position + done - skipped);
         if (count <= skipped) {
           break;
@@ -191,6 +184,8 @@ public final class FolderObjects implements ObjectStore {
       return done;
     } catch (IOException | UnsupportedOperationException e) {
       return done;
+    } finally {
+      ReadBuffers.giveBack(blocks);
     }
   }
 
