@@ -1,31 +1,46 @@
 package milena.log;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import milena.log.segment.Segment;
 
 /**
- * Segments that were removed from their log and renamed, and wait for deletion. Until then, older
- * views may still read them.
+ * Segments that were removed from their log and renamed, and wait for deletion. Until then, or
+ * until the log is closed, older views may still read them.
+ *
+ * <p>Thread-safe: each segment is either erased or released, once.
  */
 public final class DeletedSegments {
-  private final List<Segment> segments;
+  private final Queue<Segment> segments = new ConcurrentLinkedQueue<>();
 
-  DeletedSegments(List<Segment> segments) {
-    this.segments = List.copyOf(segments);
-  }
+  DeletedSegments() {}
 
+  /** Whether none waits, or waits any more. */
   public boolean isEmpty() {
     return segments.isEmpty();
   }
 
+  void add(Segment segment) {
+    segments.add(segment);
+  }
+
   /**
-   * Deletes the files. Call it once, on any thread. The next open deletes those that a crash
-   * leaves.
+   * Deletes the files, on any thread. Once the log is closed it does nothing, since the folder may
+   * be another log's by then. The next open deletes what is left.
    */
   public void erase() throws IOException {
-    for (Segment segment : segments) {
+    Segment segment;
+    while ((segment = segments.poll()) != null) {
       segment.erase();
+    }
+  }
+
+  /** Closes the files, because the log is closed. */
+  void release() {
+    Segment segment;
+    while ((segment = segments.poll()) != null) {
+      segment.file().releaseByLog();
     }
   }
 }

@@ -125,7 +125,7 @@ public final class LogCleanup {
   public DeletedSegments delete(RetentionPlan plan, long nowMs) throws IOException {
     status.ensureOpen();
     if (plan.isEmpty()) {
-      return new DeletedSegments(List.of());
+      return new DeletedSegments();
     }
     boolean keepsStart = leavesToStore(plan);
     if (!keepsStart) {
@@ -181,17 +181,14 @@ public final class LogCleanup {
   public DeletedSegments finishCompaction(Compaction done) throws IOException {
     status.ensureOpen();
     compaction = null;
-    List<Segment> sources = done.groups().stream().flatMap(g -> g.sources().stream()).toList();
-    if (sources.isEmpty() || done.isCancelled()) {
+    if (done.groups().isEmpty() || done.isCancelled()) {
       done.discard();
-      return new DeletedSegments(List.of());
+      return new DeletedSegments();
     }
     status.changes();
-    for (Compaction.Group group : done.groups()) {
-      segments.replace(group);
-    }
+    DeletedSegments sources = segments.replace(done.groups());
     cleanedUpTo = Math.max(cleanedUpTo, done.cleanedUpTo());
     snapshots.deleteStray(segments.all().stream().map(Segment::baseOffset).toList());
-    return new DeletedSegments(sources);
+    return sources;
   }
 }

@@ -20,6 +20,7 @@ final class LogSegments {
 
   private final Path directory;
   private final List<Segment> segments;
+  private final List<DeletedSegments> unerased = new ArrayList<>();
   private Segment[] published = NONE;
   private long sealedBytes;
 
@@ -140,17 +141,33 @@ final class LogSegments {
 
   /** Removes the oldest segments and renames their files. */
   DeletedSegments takeOldest(int count) throws IOException {
-    List<Segment> gone = List.copyOf(segments.subList(0, count));
-    for (Segment segment : gone) {
-      segment.rename(directory, LogFiles.DELETED);
-      segments.remove(0);
+    DeletedSegments gone = newDeletion();
+    for (int i = 0; i < count; i++) {
+      first().rename(directory, LogFiles.DELETED);
+      gone.add(segments.remove(0));
     }
     changed();
-    return new DeletedSegments(gone);
+    return gone;
   }
 
-  /** Replaces the sources of a compaction by the compacted segment. */
-  void replace(Compaction.Group group) throws IOException {
+  /** Replaces the sources of a compaction by the compacted segments, and returns the sources. */
+  DeletedSegments replace(List<Compaction.Group> groups) throws IOException {
+    DeletedSegments gone = newDeletion();
+    for (Compaction.Group group : groups) {
+      replace(group);
+      group.sources().forEach(gone::add);
+    }
+    return gone;
+  }
+
+  private DeletedSegments newDeletion() {
+    unerased.removeIf(DeletedSegments::isEmpty);
+    DeletedSegments deletion = new DeletedSegments();
+    unerased.add(deletion);
+    return deletion;
+  }
+
+  private void replace(Compaction.Group group) throws IOException {
     Segment compacted = group.compacted();
     compacted.rename(directory, LogFiles.SWAP);
     DurableFiles.forceDirectory(directory);
@@ -164,7 +181,9 @@ final class LogSegments {
     changed();
   }
 
+  /** Closes all files once their readers are done, also those that wait to be erased. */
   void release() {
     segments.forEach(segment -> segment.file().releaseByLog());
+    unerased.forEach(DeletedSegments::release);
   }
 }

@@ -1,5 +1,6 @@
 package milena.it;
 
+import static milena.testing.TieredOrders.VALUES;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -9,18 +10,11 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import milena.testing.TieredOrders;
 import milena.testkit.MilenaCluster;
 import milena.testkit.TopicRecord;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
@@ -32,44 +26,15 @@ import org.scalatestplus.junit.JUnitSuite;
 public class TieredToolsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FOLDER = new TemporaryFolder();
 
-  private static final List<String> VALUES =
-      IntStream.range(0, 30).mapToObj(i -> "order " + i + ".").toList();
-
   private static MilenaCluster cluster;
 
   @BeforeClass
   public static void moveRecordsToTheStore() throws Exception {
     cluster =
-        MilenaCluster.builder()
-            .config("milena.tier.store", FOLDER.newFolder("store").toString())
+        TieredOrders.cluster(FOLDER.newFolder("store").toPath())
             .config("milena.http.listener", "127.0.0.1:0")
-            .config("remote.log.manager.task.interval.ms", "50")
-            .config("log.retention.check.interval.ms", "50")
-            .config("log.initial.task.delay.ms", "0")
-            .topic(
-                "orders",
-                1,
-                Map.of(
-                    "remote.storage.enable",
-                    "true",
-                    "local.retention.bytes",
-                    "1",
-                    "internal.segment.bytes",
-                    "500"))
             .start();
-    Map<String, Object> servers = Map.of("bootstrap.servers", cluster.bootstrapServers());
-    try (var producer =
-            new KafkaProducer<>(servers, new StringSerializer(), new StringSerializer());
-        Admin admin = Admin.create(servers)) {
-      for (String value : VALUES) {
-        producer.send(new ProducerRecord<>("orders", value)).get();
-      }
-      TopicPartition orders = new TopicPartition("orders", 0);
-      var localStart = Map.of(orders, OffsetSpec.earliestLocal());
-      Await.until(
-          "most records have left the disk",
-          () -> admin.listOffsets(localStart).partitionResult(orders).get().offset() > 15);
-    }
+    TieredOrders.moveToTheStore(cluster);
   }
 
   @AfterClass

@@ -26,6 +26,7 @@ import milena.log.segment.DamagedLogException;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
+import milena.testing.OpenFiles;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -277,6 +278,23 @@ public class CompactionTest extends JUnitSuite {
       Assert.assertThrows(DamagedLogException.class, () -> due.run(TestBatches.NO_LIMITS));
       assertEquals(List.of(), List.of(directory().toFile().list((in, name) -> isNew(name))));
     }
+  }
+
+  @Test
+  public void aClosedLogHasNoOpenFilesOfItsCompactions() throws Exception {
+    try (PartitionLog log = openNew(segmentPerBatch())) {
+      for (int i = 0; i < 3; i++) {
+        put(log, "a", "" + i);
+      }
+      Compaction notErased = log.cleanup().planCompaction(NOW, 3).orElseThrow();
+      notErased.run(TestBatches.NO_LIMITS);
+      assertFalse(log.cleanup().finishCompaction(notErased).isEmpty());
+
+      put(log, "a", "3");
+      Compaction notFinished = log.cleanup().planCompaction(NOW, 4).orElseThrow();
+      notFinished.run(TestBatches.NO_LIMITS);
+    }
+    assertEquals(List.of(), OpenFiles.under(directory()));
   }
 
   @Test

@@ -15,12 +15,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
+import milena.log.disk.LogFiles;
 import milena.log.producer.AppendOutcome;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LogClosedException;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.record.AppendOrigin;
 import milena.record.RecordBatch;
+import milena.testing.OpenFiles;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.Assert;
@@ -288,6 +290,25 @@ public class PartitionLogTest extends JUnitSuite {
       assertEquals(1, log.view().logStartOffset());
       assertEquals(new AppendOutcome.Appended(1, 1), append(log, TestBatches.plain(NOW, "new")));
     }
+  }
+
+  @Test
+  public void closingReleasesDeletedSegmentsThatWaitToBeErased() throws Exception {
+    LogView before;
+    DeletedSegments deleted;
+    try (PartitionLog log = openNew()) {
+      append(log, TestBatches.plain(NOW - LogConfig.DEFAULT.retention().ms() - 1, "old"));
+      log.writeStaged();
+      before = log.view();
+      deleted = log.cleanup().delete(log.cleanup().planRetention(NOW, 1), NOW);
+    }
+    assertEquals(List.of(), OpenFiles.under(directory));
+    Assert.assertThrows(LogClosedException.class, () -> before.read(0, 1, 100, true));
+
+    // By now the folder may belong to a new topic of the same name.
+    Path ofAnotherLog = Files.createFile(directory.resolve(LogFiles.name(0, LogFiles.UNFORCED)));
+    deleted.erase();
+    assertTrue(Files.exists(ofAnotherLog));
   }
 
   @Test

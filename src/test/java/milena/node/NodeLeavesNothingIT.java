@@ -2,14 +2,9 @@ package milena.node;
 
 import static org.junit.Assert.assertEquals;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import milena.testing.OpenFiles;
 import milena.testing.OwnThreads;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
@@ -65,27 +60,6 @@ public class NodeLeavesNothingIT extends JUnitSuite {
 
   private void assertNothingIsLeft(Set<Thread> before) throws Exception {
     assertEquals(List.of(), OwnThreads.leftSince(before));
-    assertEquals(List.of(), openFiles(folder.getRoot().toPath()));
-  }
-
-  private static List<String> openFiles(Path under) throws IOException {
-    Path descriptors = Path.of("/proc/self/fd");
-    if (!Files.isDirectory(descriptors)) {
-      return List.of();
-    }
-    List<String> open = new ArrayList<>();
-    try (Stream<Path> all = Files.list(descriptors)) {
-      for (Path descriptor : all.collect(Collectors.toList())) {
-        try {
-          Path target = Files.readSymbolicLink(descriptor);
-          if (target.startsWith(under)) {
-            open.add(target.toString());
-          }
-        } catch (IOException closedMeanwhile) {
-          // It is not left, then.
-        }
-      }
-    }
-    return open;
+    assertEquals(List.of(), OpenFiles.under(folder.getRoot().toPath()));
   }
 }

@@ -6,15 +6,16 @@ import static org.junit.Assert.assertFalse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import milena.node.MilenaNode;
+import milena.testing.OpenFiles;
 import milena.testing.OwnThreads;
+import milena.testing.TieredOrders;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -28,41 +29,52 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** A closed cluster leaves no thread, no file and no open file, whatever happened to its nodes. */
 public class ClusterLeavesNothingIT extends JUnitSuite {
-  private static final String PREFIX = "milena-cluster";
-  private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
-  @ClassRule public static final TemporaryFolder FIRST = new TemporaryFolder();
+  @ClassRule public static final TemporaryFolder FOLDER = new TemporaryFolder();
 
   /** Netty, Akka and the JVM start a few threads once and keep them. */
   @BeforeClass
-  public static void warmUp() {
-    MilenaNode.builder().dataDir(FIRST.getRoot().toPath()).start().stop();
+  public static void warmUp() throws IOException {
+    MilenaNode.builder().dataDir(FOLDER.newFolder("first").toPath()).start().stop();
   }
 
   @Test
   public void afterStopsAndKills() throws Exception {
-    Set<Thread> threads = OwnThreads.now();
-    Set<Path> directories;
-    try (MilenaCluster cluster = MilenaCluster.builder().nodes(3).start()) {
-      directories = directoriesInUse();
-      use(cluster);
-      cluster.stopNode(2);
-      cluster.killNode(3);
-      cluster.startNode(2);
-    }
-    assertNothingIsLeft(threads, directories);
+    assertNothingIsLeft(
+        MilenaCluster.builder(),
+        cluster -> {
+          use(cluster);
+          cluster.stopNode(2);
+          cluster.killNode(3);
+          cluster.startNode(2);
+        });
   }
 
   @Test
   public void whileOneIsPausedAndOneIsCutOff() throws Exception {
-    Set<Thread> threads = OwnThreads.now();
-    Set<Path> directories;
-    try (MilenaCluster cluster = MilenaCluster.builder().nodes(3).start()) {
-      directories = directoriesInUse();
-      use(cluster);
-      cluster.pauseNode(1);
-      cluster.cutNode(2);
-    }
-    assertNothingIsLeft(threads, directories);
+    assertNothingIsLeft(
+        MilenaCluster.builder(),
+        cluster -> {
+          use(cluster);
+          cluster.pauseNode(1);
+          cluster.cutNode(2);
+        });
+  }
+
+  @Test
+  public void afterRecordsHaveMovedToTheStoreAndWereReadFromIt() throws Exception {
+    Path store = FOLDER.newFolder("store").toPath();
+    assertNothingIsLeft(
+        TieredOrders.cluster(store),
+        cluster -> {
+          TieredOrders.moveToTheStore(cluster);
+          assertEquals(TieredOrders.VALUES.size(), cluster.contents().records("orders").size());
+          cluster.killNode(3);
+        });
+    assertEquals(List.of(), OpenFiles.under(store));
+  }
+
+  private interface Story {
+    void run(MilenaCluster cluster) throws Exception;
   }
 
   private static void use(MilenaCluster cluster) throws Exception {
@@ -75,48 +87,30 @@ public class ClusterLeavesNothingIT extends JUnitSuite {
     }
   }
 
-  private static void assertNothingIsLeft(Set<Thread> threads, Set<Path> directories)
+  private static void assertNothingIsLeft(MilenaCluster.Builder builder, Story story)
       throws Exception {
+    Set<Thread> threads = OwnThreads.now();
+    Set<Path> others = directoriesInUse();
+    Set<Path> directories;
+    try (MilenaCluster cluster = builder.nodes(3).start()) {
+      directories = directoriesInUse();
+      directories.removeAll(others);
+      assertEquals(OpenFiles.ARE_KNOWN ? 1 : 0, directories.size());
+      story.run(cluster);
+    }
     assertEquals(List.of(), OwnThreads.leftSince(threads));
     for (Path directory : directories) {
       assertFalse(directory + " is left", Files.exists(directory));
+      assertEquals(List.of(), OpenFiles.under(directory));
     }
-    assertEquals(List.of(), openFiles());
   }
 
-  /**
-   * The clusters' directories with files that this process has open. Other processes may have
-   * clusters, too.
-   */
+  /** The clusters' directories with files that this process has open. */
   private static Set<Path> directoriesInUse() throws IOException {
-    Set<Path> directories = new HashSet<>();
-    for (String file : openFiles()) {
-      Path path = Path.of(file);
-      while (!path.getFileName().toString().startsWith(PREFIX)) {
-        path = path.getParent();
-      }
-      directories.add(path);
-    }
-    assertEquals(Files.isDirectory(DESCRIPTORS) ? 1 : 0, directories.size());
-    return directories;
-  }
-
-  /** Works on Linux only; elsewhere the list is empty. */
-  private static List<String> openFiles() throws IOException {
-    if (!Files.isDirectory(DESCRIPTORS)) {
-      return List.of();
-    }
-    List<String> open = new ArrayList<>();
-    try (Stream<Path> all = Files.list(DESCRIPTORS)) {
-      for (Path descriptor : all.toList()) {
-        try {
-          open.add(Files.readSymbolicLink(descriptor).toString());
-        } catch (IOException closedMeanwhile) {
-          // The file was closed meanwhile.
-        }
-      }
-    }
-    open.removeIf(target -> !target.contains("/" + PREFIX));
-    return open;
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toRealPath();
+    return OpenFiles.under(temporary).stream()
+        .map(file -> temporary.resolve(temporary.relativize(file).getName(0)))
+        .filter(directory -> directory.getFileName().toString().startsWith("milena-cluster"))
+        .collect(Collectors.toCollection(HashSet::new));
   }
 }

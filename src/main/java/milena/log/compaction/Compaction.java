@@ -248,6 +248,7 @@ public final class Compaction {
       TransactionIndex.write(target.aborted().path(), transactions.takeKept());
       target = target.sealedWithAborted(directory);
       target.force();
+      target.file().closeUntilNeeded(); // the log may close before it takes the segment
       whole = true;
       return target;
     } finally {
