@@ -14,6 +14,7 @@ import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -202,7 +203,9 @@ public class HelmChartTest extends JUnitSuite {
     script.environment().put("SETTINGS", settings.toString());
     script.environment().put("MILENA_HOME", home.toString());
     script.environment().put("TMPDIR", home.toString());
-    assertEquals(0, script.inheritIO().start().waitFor());
+    Process running = script.redirectErrorStream(true).start();
+    String said = new String(running.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(said, 0, running.waitFor());
     Path given = home.resolve("given.properties");
     assertEquals(List.of(), MilenaNode.builder().configFile(given).check().problems());
     Properties properties = new Properties();

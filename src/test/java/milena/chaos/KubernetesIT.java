@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -98,9 +99,12 @@ public class KubernetesIT extends JUnitSuite {
       whole.add(NodeProcess.PROJECT.resolve("bin/milena").toString());
       whole.addAll(List.of(command));
       whole.addAll(List.of("--bootstrap", address(0) + ":" + port));
-      ProcessBuilder process = new ProcessBuilder(whole).inheritIO();
+      ProcessBuilder process = new ProcessBuilder(whole).redirectErrorStream(true);
       process.environment().put("MILENA_OPTS", names());
-      assertEquals(String.join(" ", command), 0, process.start().waitFor());
+      Process running = process.start();
+      running.getOutputStream().close();
+      String said = new String(running.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertEquals(String.join(" ", command) + ": " + said, 0, running.waitFor());
     }
 
     private String names() {
