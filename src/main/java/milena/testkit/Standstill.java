@@ -18,11 +18,16 @@ import milena.node.NodeExecutors;
  * {@link MilenaCluster} does this for its nodes.
  */
 public final class Standstill {
-  /** Settings that a node needs for {@link #cut}: all remoting of Akka then uses one dispatcher. */
+  /**
+   * Settings that a node needs for {@link #cut}. All remoting of Akka then uses one dispatcher, and
+   * a few connections fill a listen queue.
+   */
   public static final Map<String, String> SETTINGS =
       Map.of(
           "milena.akka.remote.artery.advanced.use-control-stream-dispatcher",
-          "akka.remote.default-remote-dispatcher");
+          "akka.remote.default-remote-dispatcher",
+          "socket.listen.backlog.size",
+          "50");
 
   /** Time for busy threads to finish their present task. */
   private static final long PATIENCE_SECONDS = 5;

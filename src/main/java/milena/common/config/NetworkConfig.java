@@ -47,11 +47,18 @@ public record NetworkConfig(
      */
     private static final int SEND_BUFFER_BYTES = 768 << 10;
 
+    /**
+     * The default, which the system may lower. Many clients connect at once when another broker
+     * fails. With Kafka's 50, the system would make them wait for seconds or reset them, and the
+     * node would never learn of it.
+     */
+    private static final int BACKLOG = 4_096;
+
     private static Sockets of(ConfigLayers layers) {
       return new Sockets(
           layers.integerOr("socket.send.buffer.bytes", SEND_BUFFER_BYTES),
           layers.integerOr("socket.receive.buffer.bytes", -1),
-          layers.integer("socket.listen.backlog.size"),
+          layers.integerOr("socket.listen.backlog.size", BACKLOG),
           layers.wide("connections.max.idle.ms"));
     }
   }

@@ -30,7 +30,7 @@ final class NetworkSettings {
             .doc("The largest accepted request; a larger one closes its connection."),
         integer("socket.listen.backlog.size", 50)
             .atLeast(1)
-            .doc("How many connections may wait to be accepted."),
+            .doc("How many connections may wait to be accepted; default 4,096."),
         wide("socket.connection.setup.timeout.ms", 10_000L)
             .doc("Time limit for connecting to another node; default 3 s."),
         wide("socket.connection.setup.timeout.max.ms", 30_000L)

@@ -360,6 +360,13 @@ public class BrokerConfigTest extends JUnitSuite {
   }
 
   @Test
+  public void thousandsMayConnectAtOnceUnlessABacklogIsSet() {
+    assertEquals(4_096, BrokerConfig.parse(with(STOCK)).config().network().sockets().backlog());
+    BrokerConfig said = BrokerConfig.parse(with(STOCK, "socket.listen.backlog.size=50")).config();
+    assertEquals(50, said.network().sockets().backlog());
+  }
+
+  @Test
   public void theSystemSizesReceiveBuffersUnlessASizeIsSet() {
     BrokerConfig said = BrokerConfig.parse(with(STOCK)).config();
     assertEquals(102_400, said.network().sockets().receiveBufferBytes());
