@@ -31,6 +31,9 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** The controller lets a topic be tiered only with fitting settings, and if all nodes can tier. */
 public class TieredTopicsTest extends JUnitSuite {
+  /** The version that nodes without tiered storage announce at most. It is built into them. */
+  private static final int BEFORE_TIERING = 7;
+
   private static final ConfigResource TOPIC = new ConfigResource(Type.TOPIC, "t");
   private static final ConfigResource CLUSTER = new ConfigResource(Type.BROKER, "");
   private static final String ON = "remote.storage.enable=true";
@@ -108,7 +111,7 @@ public class TieredTopicsTest extends JUnitSuite {
 
   @Test
   public void aNodeOfAnEarlierReleaseIsNamed() {
-    run(2, ReadableMetadata.WITH_ENCRYPTION);
+    run(2, BEFORE_TIERING);
     assertRefused(Errors.UNSUPPORTED_VERSION, "first: 2.", create("new", ON));
     assertRefused(Errors.UNSUPPORTED_VERSION, "first: 2.", alter(TOPIC, false, ON));
     assertTrue(alter(TOPIC, false, "remote.storage.enable=false local.retention.ms=5").ok());
@@ -119,11 +122,8 @@ public class TieredTopicsTest extends JUnitSuite {
   public void earlierReleasesCanNeitherReadNorJoinOnceATopicIsTiered() {
     assertTrue(alter(TOPIC, false, "remote.storage.enable=TRUE").ok());
     ClusterImage stored = ImageCodec.decode(ImageCodec.encode(image));
-    assertEquals(ReadableMetadata.WITH_TIERING, EventCodec.versionOf(ImageCodec.events(stored)));
-    assertRefused(
-        Errors.DUPLICATE_BROKER_REGISTRATION,
-        "a later release",
-        run(2, ReadableMetadata.WITH_ENCRYPTION));
+    assertEquals(8, EventCodec.versionOf(ImageCodec.events(stored)));
+    assertRefused(Errors.DUPLICATE_BROKER_REGISTRATION, "a later release", run(2, BEFORE_TIERING));
   }
 
   private void assertRefusedEverywhere(String words, String settings) {
