@@ -7,11 +7,13 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 import milena.node.FreePorts;
 import org.junit.rules.TemporaryFolder;
 
@@ -31,8 +33,18 @@ public final class S3Server extends TemporaryFolder implements AutoCloseable {
           "AWS_SECRET_ACCESS_KEY", SECRET,
           "AWS_EC2_METADATA_DISABLED", "true");
 
+  private boolean hasTls;
+  private TestKeys keys;
   private Process process;
   private int port;
+  private int tlsPort;
+
+  /** A rule whose server also has a {@link #tlsEndpoint}. */
+  public static S3Server withTls() {
+    S3Server server = new S3Server();
+    server.hasTls = true;
+    return server;
+  }
 
   public static S3Server start() throws IOException {
     S3Server server = new S3Server();
@@ -51,7 +63,9 @@ public final class S3Server extends TemporaryFolder implements AutoCloseable {
   protected void before() throws IOException {
     logIn();
     create();
-    port = FreePorts.some(1).get(0);
+    List<Integer> ports = FreePorts.some(2);
+    port = ports.get(0);
+    tlsPort = ports.get(1);
     Path home = getRoot().toPath();
     Path settings =
         Files.write(
@@ -63,6 +77,16 @@ public final class S3Server extends TemporaryFolder implements AutoCloseable {
                 "s3proxy.credential=" + SECRET,
                 "jclouds.provider=filesystem-nio2",
                 "jclouds.filesystem.basedir=" + newFolder("buckets")));
+    if (hasTls) {
+      keys = TestKeys.make(home.resolve("keys.p12"), "CN=s3", "ip:127.0.0.1");
+      Files.write(
+          settings,
+          List.of(
+              "s3proxy.secure-endpoint=" + tlsEndpoint(),
+              "s3proxy.keystore-path=" + keys.file(),
+              "s3proxy.keystore-password=" + TestKeys.PASSWORD),
+          StandardOpenOption.APPEND);
+    }
     process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -98,6 +122,15 @@ public final class S3Server extends TemporaryFolder implements AutoCloseable {
 
   public URI endpoint() {
     return URI.create("http://127.0.0.1:" + port);
+  }
+
+  public URI tlsEndpoint() {
+    return URI.create("https://127.0.0.1:" + tlsPort);
+  }
+
+  /** Sockets that trust the certificate of the {@link #tlsEndpoint}. */
+  public SSLSocketFactory trustingSockets() {
+    return keys.context(keys).getSocketFactory();
   }
 
   /** The bucket's folder, with a file for each object. Creates the bucket if it is missing. */

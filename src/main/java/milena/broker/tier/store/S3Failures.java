@@ -5,6 +5,7 @@ import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.security.cert.CertPathBuilderException;
 import java.util.Objects;
 import javax.net.ssl.SSLHandshakeException;
 import milena.common.config.TierStore;
@@ -36,9 +37,8 @@ final class S3Failures {
         return new StoreException(server + " takes no connection", failure);
       } else if (each instanceof SocketTimeoutException) {
         return new StoreException(server + " doesn't answer", failure);
-      } else if (each instanceof SSLHandshakeException) {
-        return new StoreException(
-            "TLS with %s fails (%s)".formatted(server, each.getMessage()), failure);
+      } else if (each instanceof SSLHandshakeException tls) {
+        return new StoreException("TLS with %s fails (%s)".formatted(server, why(tls)), failure);
       }
       root = each;
     }
@@ -52,6 +52,17 @@ final class S3Failures {
                 ? "its region is unknown (set milena.tier.s3.region)"
                 : "a request to %s has failed (%s)".formatted(server, words),
         failure);
+  }
+
+  /** The JDK's words for an unknown issuer are only names of its classes. */
+  private static String why(SSLHandshakeException failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof CertPathBuilderException) {
+        return "Java doesn't trust the issuer of its certificate: name a trust store that has it"
+            + " with -Djavax.net.ssl.trustStore in MILENA_OPTS";
+      }
+    }
+    return failure.getMessage();
   }
 
   private static StoreException refusal(S3Exception answer, String key, String server) {

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import milena.broker.tier.store.ObjectStore.Content;
 import milena.common.config.TierStore;
 import milena.testing.FaultProxy;
@@ -30,7 +32,7 @@ import org.junit.function.ThrowingRunnable;
 
 /** A bucket of S3Proxy, directly and with faults. */
 public class S3ObjectsIT extends ObjectStoreContract {
-  @ClassRule public static final S3Server SERVER = new S3Server();
+  @ClassRule public static final S3Server SERVER = S3Server.withTls();
   private static int buckets;
 
   private final String bucket = "bucket-" + ++buckets;
@@ -60,6 +62,24 @@ public class S3ObjectsIT extends ObjectStoreContract {
     proxied.put("a/b", Content.of(BYTES));
     assertEquals(List.of("our/root/a/b"), SERVER.keys(bucket));
     assertEquals(List.of(new Request("PUT", "/" + bucket + "/our/root/a/b", "")), proxy.requests());
+  }
+
+  /** Over TLS, the SDK signs and frames the body of a PUT in another way. */
+  @Test
+  public void objectsPassOverTlsOnceTheCertificateIsTrusted() throws IOException {
+    TierStore.Bucket secure = at(bucket, SERVER.tlsEndpoint());
+    assertFails("-Djavax.net.ssl.trustStore", () -> new S3Objects(secure).list(""));
+    SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
+    HttpsURLConnection.setDefaultSSLSocketFactory(SERVER.trustingSockets());
+    try {
+      ObjectStore trusting = new S3Objects(secure);
+      trusting.put("a", Content.of(BYTES));
+      trusting.put("empty", text(""));
+      assertEquals(List.of("a", "empty"), trusting.list(""));
+      assertArrayEquals(BYTES, read(trusting, "a", 0, BYTES.length));
+    } finally {
+      HttpsURLConnection.setDefaultSSLSocketFactory(usual);
+    }
   }
 
   @Test
