@@ -155,7 +155,8 @@ public final class FolderObjects implements ObjectStore {
     try (FileChannel file = open(key)) {
       long done = readDirectly(fileOf(key), position, length, into);
       if (done < length) {
-        // Some file systems can't do that. A plain copy of the rest also tells which file fails.
+        // Some file systems can't do that, or have larger blocks. A plain copy of the rest also
+        // tells which file fails.
         file.position(position + done);
         Transfer.copy(
             key, Channels.newInputStream(file), length - done, into.position(start + done));
@@ -182,7 +183,8 @@ public final class FolderObjects implements ObjectStore {
         done += into.write(blocks.slice(skipped, (int) Math.min(count - skipped, length - done)));
       }
       return done;
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException | RuntimeException e) {
+      // The JDK refuses with several kinds, one for blocks whose size is no power of two.
       return done;
     } finally {
       ReadBuffers.giveBack(blocks);
