@@ -161,7 +161,10 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
       first = first.getCause();
     }
     String message = first.getMessage() == null ? "" : ": " + first.getMessage();
-    return ClientText.escaped("%.300s".formatted(first.getClass().getSimpleName() + message));
+    boolean hasMoved =
+        first instanceof ClassNotFoundException && message.startsWith(": org.apache.kafka.common.");
+    return ClientText.escaped("%.300s".formatted(first.getClass().getSimpleName() + message))
+        + (hasMoved ? " (put the kafka-clients that it was built for into its class.path)" : "");
   }
 
   private StoreException closed() {
