@@ -85,8 +85,11 @@ final class S3Failures {
           " (check the credentials)";
       case "RequestTimeTooSkewed" -> " (set this machine's clock)";
       case "AuthorizationHeaderMalformed", "PermanentRedirect" -> " (check milena.tier.s3.region)";
+      // A list has reached the server as the GET of an object.
+      case "NoSuchKey" -> " (take the bucket's name out of milena.tier.s3.endpoint)";
       default ->
           switch (status) {
+            case 400 -> code.isEmpty() ? " (check the region, and whether it needs https)" : "";
             case 401, 403 ->
                 " (check the credentials, and that they may list, get, put and delete)";
             case 301, 307 -> " (check milena.tier.s3.region)";

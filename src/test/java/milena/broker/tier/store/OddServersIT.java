@@ -104,6 +104,19 @@ public class OddServersIT extends JUnitSuite {
   }
 
   @Test
+  public void plainHttpAtAPortForTlsIsPointedOut() throws IOException {
+    ObjectStore store = new S3Objects(at("bucket", answering(400, "This port speaks TLS.")));
+    assertFails("answers 400 (check the region, and whether it needs https)", () -> store.list(""));
+  }
+
+  @Test
+  public void anEndpointThatNamesTheBucketIsPointedOut() throws IOException {
+    URI endpoint = answering(404, "<Error><Code>NoSuchKey</Code></Error>").resolve("/bucket");
+    ObjectStore store = new S3Objects(at("bucket", endpoint));
+    assertFails("(take the bucket's name out of milena.tier.s3.endpoint)", () -> store.list(""));
+  }
+
+  @Test
   public void anEndpointNeedsNoRegion() throws IOException {
     Optional<URI> endpoint = Optional.of(answering(200, "bytes"));
     new S3Objects(new TierStore.Bucket("bucket", "", endpoint, Optional.empty(), true))
