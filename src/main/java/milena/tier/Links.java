@@ -1,5 +1,6 @@
 package milena.tier;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +24,15 @@ public final class Links {
 
   private final NavigableMap<Long, Link> byStart = new TreeMap<>();
 
+  /** The links below {@link #addedFrom}. An array is copied much faster than a tree is walked. */
+  private final List<Link> ascending = new ArrayList<>();
+
+  /** The lowest start of the links that were added since the last chain. */
+  private long addedFrom = Long.MAX_VALUE;
+
+  private long tieredEnd;
+  private long bytes;
+
   /**
    * @param reach the offset up to which a segment counts
    */
@@ -34,26 +44,41 @@ public final class Links {
   void add(StoredSegment segment, long reach) {
     long from = segment.baseOffset();
     while (from < reach) {
-      Map.Entry<Long, Link> before = byStart.floorEntry(from);
-      if (before != null && before.getValue().to() > from) {
-        from = before.getValue().to();
+      Link serving = holding(from);
+      if (serving != null) {
+        from = serving.to();
       } else {
         Long taken = byStart.higherKey(from);
-        byStart.put(from, new Link(segment, from, taken == null ? reach : Math.min(reach, taken)));
+        Link link = new Link(segment, from, taken == null ? reach : Math.min(reach, taken));
+        byStart.put(from, link);
+        bytes += link.bytes();
+        addedFrom = Math.min(addedFrom, from);
       }
     }
   }
 
-  /** The chain from this log start on. Forgets the links below it. */
+  /** The chain from this log start on, which must not fall. Forgets the links below it. */
   public SegmentChain from(long logStart) {
-    byStart.headMap(logStart).values().removeIf(link -> link.to() <= logStart);
-    long tieredEnd = logStart;
-    for (Link link : byStart.values()) {
-      if (link.from() > tieredEnd) {
-        break;
-      }
-      tieredEnd = link.to();
+    while (!ascending.isEmpty() && ascending.get(ascending.size() - 1).from() > addedFrom) {
+      ascending.remove(ascending.size() - 1);
     }
-    return new SegmentChain(List.copyOf(byStart.values()), tieredEnd);
+    ascending.addAll(byStart.tailMap(addedFrom).values());
+    addedFrom = Long.MAX_VALUE;
+    int passed = 0;
+    for (; passed < ascending.size() && ascending.get(passed).to() <= logStart; passed++) {
+      bytes -= byStart.pollFirstEntry().getValue().bytes();
+    }
+    ascending.subList(0, passed).clear();
+    tieredEnd = Math.max(tieredEnd, logStart);
+    for (Link next = holding(tieredEnd); next != null; next = holding(tieredEnd)) {
+      tieredEnd = next.to();
+    }
+    return new SegmentChain(ascending, tieredEnd, -1, bytes);
+  }
+
+  /** The link that serves the offset; null for none. */
+  private Link holding(long offset) {
+    Map.Entry<Long, Link> before = byStart.floorEntry(offset);
+    return before != null && before.getValue().to() > offset ? before.getValue() : null;
   }
 }

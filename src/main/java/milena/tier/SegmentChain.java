@@ -11,13 +11,26 @@ import java.util.Optional;
  *     has not been listed
  * @param settledEnd at most the tiered end: replicas may remove the records below it from their
  *     disks, since any later leader will find them. It may fall; -1 if there is none
+ * @param bytes the sum of the links' {@link Link#bytes}
  */
-public record SegmentChain(List<Link> links, long tieredEnd, long settledEnd) {
+public record SegmentChain(List<Link> links, long tieredEnd, long settledEnd, long bytes) {
   /** Of a follower, a topic without tiering, and a leader that hasn't listed the store yet. */
   public static final SegmentChain UNLISTED = new SegmentChain(List.of(), -1);
 
   /** A segment, and the offsets {@code from} (inclusive) {@code to} (exclusive) that it serves. */
-  public record Link(StoredSegment segment, long from, long to) {}
+  public record Link(StoredSegment segment, long from, long to) {
+    /** The share of the segment's bytes that its offsets have. */
+    long bytes() {
+      return bytesWithin(from, to);
+    }
+
+    /** The same for those of its offsets that lie in this range. */
+    long bytesWithin(long start, long end) {
+      double offsets = Math.max(0, Math.min(to, end) - Math.max(from, start));
+      double share = offsets / (segment.nextOffset() - segment.baseOffset());
+      return Math.round(share * segment.logBytes());
+    }
+  }
 
   public SegmentChain {
     links = List.copyOf(links);
@@ -25,7 +38,16 @@ public record SegmentChain(List<Link> links, long tieredEnd, long settledEnd) {
 
   /** A chain of which nothing has settled. */
   public SegmentChain(List<Link> links, long tieredEnd) {
-    this(links, tieredEnd, -1);
+    this(links, tieredEnd, -1, links.stream().mapToLong(Link::bytes).sum());
+  }
+
+  public SegmentChain withSettledEnd(long end) {
+    return new SegmentChain(links, tieredEnd, end, bytes);
+  }
+
+  /** Whether the two are surely equal. Unlike {@code equals}, it looks at no link. */
+  public boolean isSameAs(SegmentChain other) {
+    return links == other.links && tieredEnd == other.tieredEnd && settledEnd == other.settledEnd;
   }
 
   public boolean isListed() {

@@ -2,32 +2,28 @@ package milena.tier;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import milena.log.segment.LeaderEpochs;
 
 /**
  * What a leader knows to be in the store, from its lists and its own tasks, and the chain that
- * follows from it. It leaves out what later leaders have put there: that is not its to delete.
+ * follows from it. It leaves out what later leaders have put there: that is not its to delete. Only
+ * {@link TierState} looks inside.
  */
-final class StoreContents {
+public final class StoreContents {
   private final int leaderEpoch;
   private final long settleMs;
 
-  /** Each with the time since which it is known. */
-  private final NavigableMap<StoredSegment, Long> segments =
-      new TreeMap<>(
-          Comparator.comparingLong(StoredSegment::nextOffset).thenComparing(StoredSegment::id));
+  private final StoredSegments segments = new StoredSegments();
 
+  /** Each with the time since which it is known. */
   private final Map<StartNote, Long> notes = new LinkedHashMap<>();
 
   /** The listed segments whose {@link Fit} only their trailers tell. */
@@ -37,6 +33,7 @@ final class StoreContents {
   private final Map<StoredSegment, Long> reaches = new HashMap<>();
 
   private boolean hasLaterLeader;
+  private boolean hasLost;
 
   /** Null from a list until its doubts are settled. */
   private Links links;
@@ -54,42 +51,60 @@ final class StoreContents {
   }
 
   /**
-   * Takes a list that was asked for at {@code askedMs}.
-   *
-   * @return false if it lacks a known segment that is too old for a list that merely lags
+   * The contents after a list that was asked for at {@code askedMs}, with this log. Many segments
+   * take long, so the thread that has listed calls this. It only reads what a task's result alone
+   * changes, and a leader has one task at a time.
    */
-  boolean onListed(Listing listing, long askedMs, LocalLog log, long nowMs) {
+  StoreContents after(Listing listing, long askedMs, LocalLog log) {
     List<StoredSegment> ours =
         listing.segments().stream().filter(each -> each.leaderEpoch() <= leaderEpoch).toList();
     List<StartNote> ourNotes =
         listing.notes().stream().filter(each -> each.leaderEpoch() <= leaderEpoch).toList();
-    hasLaterLeader |=
-        ours.size() < listing.segments().size() || ourNotes.size() < listing.notes().size();
-    merge(notes, ourNotes, askedMs, nowMs);
-    boolean complete = merge(segments, ours, askedMs, nowMs);
-    reaches.keySet().retainAll(segments.keySet());
+    StoreContents next = new StoreContents(leaderEpoch, settleMs);
+    next.listed = true;
+    next.hasLaterLeader =
+        hasLaterLeader
+            || ours.size() < listing.segments().size()
+            || ourNotes.size() < listing.notes().size();
+    next.notes.putAll(merged(notes, ourNotes, askedMs));
+    Map<StoredSegment, Long> merged = merged(segments.knownSinceMs(), ours, askedMs);
+    merged.forEach(next.segments::put);
+    next.hasLost = !merged.keySet().containsAll(segments.all());
+    next.fit(reaches, log);
+    next.segments.amountUpTo(log.offsets().logStart());
+    next.chain(log);
+    return next;
+  }
+
+  /** What was found, and what is known but so new that lists may lag behind it. */
+  private <T> Map<T, Long> merged(Map<T, Long> known, List<T> found, long askedMs) {
+    Set<T> present = new HashSet<>(found);
+    Map<T, Long> merged = new LinkedHashMap<>(known);
+    merged
+        .entrySet()
+        .removeIf(
+            each -> !present.contains(each.getKey()) && askedMs - each.getValue() >= settleMs);
+    found.forEach(each -> merged.putIfAbsent(each, askedMs));
+    return merged;
+  }
+
+  private void fit(Map<StoredSegment, Long> knownReaches, LocalLog log) {
     long logStart = Math.max(log.offsets().logStart(), notedStart(log.epochs()));
-    for (StoredSegment each : segments.keySet()) {
-      boolean matters = log.tiering().enabled() && each.nextOffset() > logStart;
-      if (matters && !reaches.containsKey(each)) {
+    for (StoredSegment each : segments.all()) {
+      Long known = knownReaches.get(each);
+      if (known != null) {
+        reaches.put(each, known);
+      } else if (log.tiering().enabled() && each.nextOffset() > logStart) {
         Fit.reach(each, log.epochs())
             .ifPresentOrElse(reach -> reaches.put(each, reach), () -> doubtful.add(each));
       }
     }
-    listed = true;
-    links = null;
-    return complete;
   }
 
-  private <T> boolean merge(Map<T, Long> known, List<T> found, long askedMs, long nowMs) {
-    Set<T> present = new HashSet<>(found);
-    boolean lost =
-        known
-            .entrySet()
-            .removeIf(
-                each -> !present.contains(each.getKey()) && askedMs - each.getValue() >= settleMs);
-    found.forEach(each -> known.putIfAbsent(each, nowMs));
-    return !lost;
+  /** Takes the place of the contents before its list, whose chain stays while there are doubts. */
+  StoreContents succeeding(StoreContents before) {
+    chain = links == null ? before.chain : chain;
+    return this;
   }
 
   /** The next segment whose epochs must be read; null for none. */
@@ -131,7 +146,7 @@ final class StoreContents {
   SegmentChain chain(LocalLog log) {
     if (listed && links == null && doubtful.isEmpty()) {
       int emptied = emptiedEpoch();
-      links = new Links(segments.keySet(), each -> reach(each, log, emptied));
+      links = new Links(segments.all(), each -> reach(each, log, emptied));
       chainStart = -1;
     }
     if (links != null && chainStart != log.offsets().logStart()) {
@@ -183,7 +198,16 @@ final class StoreContents {
 
   /** Duplicates and misfits, too; ascending by their ends. */
   Collection<StoredSegment> segments() {
-    return segments.keySet();
+    return segments.all();
+  }
+
+  TierSizes sizes(SegmentChain published, LocalLog log) {
+    return TierSizes.of(segments, published, log);
+  }
+
+  /** Whether the last list lacked a known segment that is too old for a list that merely lags. */
+  boolean hasLost() {
+    return hasLost;
   }
 
   Collection<StartNote> notes() {

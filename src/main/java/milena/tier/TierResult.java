@@ -4,7 +4,7 @@ import milena.log.segment.LeaderEpochs;
 
 /** How a {@link TierTask} has ended. */
 public sealed interface TierResult {
-  record Listed(Listing listing) implements TierResult {}
+  record Listed(Listing listing, StoreContents contents) implements TierResult {}
 
   record EpochsRead(LeaderEpochs epochs) implements TierResult {}
 

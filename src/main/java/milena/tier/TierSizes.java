@@ -1,6 +1,5 @@
 package milena.tier;
 
-import java.util.Collection;
 import java.util.List;
 
 /**
@@ -21,9 +20,12 @@ public record TierSizes(
   public record Amount(int segments, long bytes) {
     static final Amount NONE = new Amount(0, 0);
 
-    static Amount ofStored(Collection<StoredSegment> segments) {
-      return new Amount(
-          segments.size(), segments.stream().mapToLong(StoredSegment::logBytes).sum());
+    Amount plus(StoredSegment segment) {
+      return new Amount(segments + 1, bytes + segment.logBytes());
+    }
+
+    Amount minus(StoredSegment segment) {
+      return new Amount(segments - 1, bytes - segment.logBytes());
     }
 
     static Amount ofLocal(List<LocalLog.Segment> segments) {
@@ -33,15 +35,13 @@ public record TierSizes(
   }
 
   /** Until the store is listed, all closed segments count as not copied. */
-  static TierSizes of(Collection<StoredSegment> stored, SegmentChain chain, LocalLog log) {
+  static TierSizes of(StoredSegments stored, SegmentChain chain, LocalLog log) {
     long logStart = log.offsets().logStart();
-    long deleteUpTo = log.tiering().enabled() ? logStart : Long.MAX_VALUE;
     List<LocalLog.Segment> uncopied = log.closedFrom(Math.max(logStart, chain.tieredEnd()));
     return new TierSizes(
-        Amount.ofStored(stored),
+        stored.amount(),
         log.tiering().copies() ? Amount.ofLocal(uncopied) : Amount.NONE,
-        Amount.ofStored(
-            stored.stream().takeWhile(each -> each.nextOffset() <= deleteUpTo).toList()),
+        log.tiering().enabled() ? stored.amountUpTo(logStart) : stored.amount(),
         percent(new TotalRetention(chain, log).sizeInBytes(), log.retention().bytes()),
         percent(
             Amount.ofLocal(log.closed()).bytes() + log.activeBytes(),

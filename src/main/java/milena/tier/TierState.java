@@ -98,7 +98,7 @@ public final class TierState {
     }
     long settled = settledEnd.follow(found.tieredEnd(), nowMs);
     boolean isSure = lists.isConfirmed() && contents.doubtful() == null && !lagsNote(log);
-    chain = new SegmentChain(found.links(), found.tieredEnd(), isSure && !hasGap ? settled : -1);
+    chain = found.withSettledEnd(isSure && !hasGap ? settled : -1);
   }
 
   /** Whether the log start must still rise to a noted one, which waits for the high watermark. */
@@ -135,7 +135,8 @@ public final class TierState {
       return new ReadEpochs(contents.doubtful());
     }
     if (nowMs >= lists.dueAtMs() && listing.isOver(nowMs)) {
-      return new ListAll();
+      StoreContents known = contents;
+      return new ListAll(found -> new Listed(found, known.after(found, nowMs, log)));
     }
     if (!contents.isListed() || hasGap || lagsNote(log)) {
       return null;
@@ -212,7 +213,8 @@ public final class TierState {
     } else if (result instanceof Listed listed) {
       listing.succeeded();
       lists.onListed(runningSinceMs, nowMs);
-      if (!contents.onListed(listed.listing(), runningSinceMs, log, nowMs)) {
+      contents = listed.contents().succeeding(contents);
+      if (contents.hasLost()) {
         // One wrong list should not make the leader copy all again.
         lists.listSoon(nowMs);
         copying.pauseUntil(nowMs + ListSchedule.SOON_MS);
@@ -286,6 +288,6 @@ public final class TierState {
 
   /** For the log that was given last. */
   public TierSizes sizes(LocalLog log) {
-    return TierSizes.of(contents.segments(), chain, log);
+    return contents.sizes(chain, log);
   }
 }

@@ -1,9 +1,14 @@
 package milena.tier;
 
+import java.util.function.Function;
+
 /** A call to the store that a {@link TierState} asks for. Its {@link TierResult} must follow. */
 public sealed interface TierTask {
-  /** Answered by {@link TierResult.Listed}. */
-  record ListAll() implements TierTask {}
+  /**
+   * @param digest makes the answer. It takes long for many segments, so the thread that lists calls
+   *     it, and not the replica's actor
+   */
+  record ListAll(Function<Listing, TierResult.Listed> digest) implements TierTask {}
 
   /** Reads the segment's trailer. Answered by {@link TierResult.EpochsRead}. */
   record ReadEpochs(StoredSegment segment) implements TierTask {}

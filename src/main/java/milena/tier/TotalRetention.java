@@ -1,7 +1,7 @@
 package milena.tier;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import milena.common.config.LogConfig.Retention;
 import milena.tier.SegmentChain.Link;
 
@@ -14,42 +14,64 @@ final class TotalRetention {
   /** Offsets that expire together. */
   private record Part(long endOffset, long newestMs, long bytes) {}
 
+  private final SegmentChain chain;
   private final LocalLog log;
-  private final long tieredEnd;
-  private final List<Part> parts = new ArrayList<>();
+  private final List<LocalLog.Segment> local;
+
+  /** The store's offsets count from the log start up to here. */
+  private final long onDisk;
 
   TotalRetention(SegmentChain chain, LocalLog log) {
+    this.chain = chain;
     this.log = log;
-    this.tieredEnd = chain.tieredEnd();
-    long logStart = log.offsets().logStart();
-    List<LocalLog.Segment> local = log.closedFrom(logStart);
-    long onDisk = local.isEmpty() ? log.offsets().localStart() : local.get(0).baseOffset();
-    for (Link link : chain.links()) {
-      StoredSegment stored = link.segment();
-      long end = Math.min(link.to(), onDisk);
-      double offsets = end - Math.max(link.from(), logStart);
-      if (offsets > 0) {
-        double share = offsets / (stored.nextOffset() - stored.baseOffset());
-        parts.add(new Part(end, stored.newestMs(), Math.round(share * stored.logBytes())));
-      }
-    }
-    local.forEach(
-        each -> parts.add(new Part(each.nextOffset(), each.newestMs(), each.sizeInBytes())));
+    this.local = log.closedFrom(log.offsets().logStart());
+    this.onDisk = local.isEmpty() ? log.offsets().localStart() : local.get(0).baseOffset();
   }
 
-  /** The size of the whole log. */
+  /** The size of the whole log. A chain may be long, so this looks only at its two ends. */
   long sizeInBytes() {
-    return log.activeBytes() + parts.stream().mapToLong(Part::bytes).sum();
+    List<Link> links = chain.links();
+    long bytes = chain.bytes() + TierSizes.Amount.ofLocal(local).bytes() + log.activeBytes();
+    int first = 0;
+    for (; first < links.size() && links.get(first).from() < log.offsets().logStart(); first++) {
+      bytes -= uncountedBytes(links.get(first));
+    }
+    for (int last = links.size() - 1; last >= first && links.get(last).to() > onDisk; last--) {
+      bytes -= uncountedBytes(links.get(last));
+    }
+    return bytes;
+  }
+
+  private long uncountedBytes(Link link) {
+    return link.bytes() - partOf(link).bytes();
+  }
+
+  private Part partOf(Link link) {
+    long bytes = link.bytesWithin(log.offsets().logStart(), onDisk);
+    return new Part(Math.min(link.to(), onDisk), link.segment().newestMs(), bytes);
+  }
+
+  /** Oldest first. Each is made only when it is asked for. */
+  private Iterable<Part> parts() {
+    long logStart = log.offsets().logStart();
+    Stream<Part> stored =
+        chain.links().stream()
+            .filter(link -> Math.max(link.from(), logStart) < Math.min(link.to(), onDisk))
+            .map(this::partOf);
+    Stream<Part> own =
+        local.stream()
+            .map(each -> new Part(each.nextOffset(), each.newestMs(), each.sizeInBytes()));
+    return Stream.concat(stored, own)::iterator;
   }
 
   /** Where the log starts without what has expired. What still must be copied doesn't expire. */
   long logStart(long nowMs) {
     Retention limits = log.retention();
     long committed = log.offsets().highWatermark();
-    long limit = log.tiering().copies() ? Math.min(tieredEnd, committed) : committed;
+    long limit = log.tiering().copies() ? Math.min(chain.tieredEnd(), committed) : committed;
     long excess = sizeInBytes() - limits.bytes();
     long logStart = log.offsets().logStart();
-    for (Part part : parts) {
+    for (Part part : parts()) {
       boolean isOld = limits.ms() >= 0 && nowMs - part.newestMs() > limits.ms();
       boolean isExcess = limits.bytes() >= 0 && excess >= part.bytes();
       if (!limits.enabled() || part.endOffset() > limit || !isOld && !isExcess) {

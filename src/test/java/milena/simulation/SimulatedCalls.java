@@ -109,9 +109,9 @@ final class SimulatedCalls {
 
   private TierResult carryOut(TierTask task, Content copy, int leaderEpoch) {
     world.trace("the %s store does for broker %d: %s", name(), replica.id, task);
-    if (task instanceof TierTask.ListAll) {
+    if (task instanceof TierTask.ListAll list) {
       world.trace("it has %s", store);
-      return new TierResult.Listed(list(leaderEpoch));
+      return list.digest().apply(list(leaderEpoch));
     } else if (task instanceof TierTask.ReadEpochs read) {
       Content content = store.get(read.segment());
       return content == null ? FAILED : new TierResult.EpochsRead(content.epochs());

@@ -147,11 +147,12 @@ final class PaperLeader {
   }
 
   TierResult carryOut(TierTask task) {
-    if (task instanceof TierTask.ListAll) {
-      return new TierResult.Listed(
-          new Listing(
-              store.segments.keySet().stream().filter(store.listed).toList(),
-              List.copyOf(store.notes)));
+    if (task instanceof TierTask.ListAll list) {
+      return list.digest()
+          .apply(
+              new Listing(
+                  store.segments.keySet().stream().filter(store.listed).toList(),
+                  List.copyOf(store.notes)));
     } else if (task instanceof TierTask.ReadEpochs read) {
       return new TierResult.EpochsRead(store.segments.get(read.segment()));
     } else if (task instanceof TierTask.Copy copy) {

@@ -383,6 +383,61 @@ public class TierStateTest extends JUnitSuite {
     assertEquals("0-80@2", store.toString());
   }
 
+  // Long logs.
+
+  /** The sums stay right, though no step may look at all segments. */
+  @Test
+  public void manySegmentsExpireAtOnce() {
+    int count = 30_000;
+    for (long base = 0; base < count; base++) {
+      store.segments.put(
+          new StoredSegment("s", base, base + 1, 0, 10, FIRST.checksum(base, base + 1), false, 1),
+          FIRST);
+    }
+    PaperLeader leader = leader(2, count, count + 1);
+    leader.run();
+    leader.set("retention.bytes", 20).runUpTo("note");
+    leader.end(new TierResult.Done());
+    for (int left = count - 1; left > 0; left--) {
+      TierTask task = leader.begin();
+      assertEquals(new Amount(left, 10L * left), leader.state.sizes(leader.log()).toDelete());
+      leader.end(leader.carryOut(task));
+    }
+    assertEquals("29999-30000@1", store.toString());
+  }
+
+  @Test
+  public void whatALeaderKeepsUpToDateIsWhatANewListWouldGive() {
+    copiedUpTo(400);
+    store.segments.keySet().removeIf(segment -> segment.baseOffset() == 200);
+    PaperLeader leader = leader(2, 170, 260, 430, 520, 550).set("retention.bytes", 10_000);
+    leader.failing = task -> task.startsWith("delete");
+    for (long logStart : new long[] {0, 30, 100, 165, 300, 520}) {
+      leader.logStart = logStart;
+      leader.run();
+      SegmentChain chain = leader.state.chain();
+      TierSizes sizes = leader.state.sizes(leader.log());
+      leader.runAfter(ListSchedule.INTERVAL_MS);
+      assertEquals(chain.tieredEnd(), leader.state.chain().tieredEnd());
+      assertEquals(chain.bytes(), leader.state.chain().bytes());
+      assertEquals(sizes, leader.state.sizes(leader.log()));
+    }
+  }
+
+  @Test
+  public void aListChangesNothingUntilItsAnswerArrives() {
+    PaperLeader leader = copiedUpTo(200);
+    store.segments.clear();
+    store.nowMs += ListSchedule.INTERVAL_MS;
+    TierResult answer = leader.carryOut(leader.begin());
+    leader.logStart = 100;
+    leader.begin();
+    assertEquals("100-200@1", leader.links());
+    leader.end(answer);
+    assertEquals("", leader.links());
+    assertEquals(100, leader.state.chain().tieredEnd());
+  }
+
   // Switching off.
 
   @Test
@@ -399,6 +454,25 @@ public class TierStateTest extends JUnitSuite {
 
     assertEquals(
         "list, note 100, list, copy 100-200", leader.set("remote.storage.enable", true).run());
+  }
+
+  @Test
+  public void aReplicaThatMissedBothSwitchesHasAGapUntilAnotherOneLeads() {
+    PaperLeader first = copiedUpTo(200);
+    first.bounds = new long[] {100, 200, 250};
+    first.set("remote.storage.enable", false).run();
+    PaperLeader missed = leader(2, 200, 250);
+    missed.run();
+    assertTrue(missed.state.hasGap());
+    assertEquals(0, missed.logStart);
+
+    PaperLeader other = leader(3, 100, 200, 250);
+    other.logStart = 100;
+    other.run();
+    PaperLeader again = leader(4, 200, 250);
+    again.run();
+    assertFalse(again.state.hasGap());
+    assertEquals("100-200@3", again.links());
   }
 
   @Test

@@ -109,7 +109,7 @@ final class LeaderTier {
       local = read();
     }
     TierTask next = role.handle.lateDeletion == null ? state.next(local, nowMs).orElse(null) : null;
-    if (raised || !state.chain().equals(role.handle.stored)) {
+    if (raised || !state.chain().isSameAs(role.handle.stored)) {
       role.handle.stored = state.chain();
       role.publish();
     }

@@ -148,8 +148,8 @@ public final class TierWork implements Metrics.Source {
   }
 
   private TierResult run(TieredPartition partition, TierTask task) throws IOException {
-    if (task instanceof TierTask.ListAll) {
-      return new TierResult.Listed(store.list(partition));
+    if (task instanceof TierTask.ListAll list) {
+      return list.digest().apply(store.list(partition));
     } else if (task instanceof TierTask.ReadEpochs read) {
       return new TierResult.EpochsRead(store.trailer(partition, read.segment()).epochs());
     } else if (task instanceof TierTask.Note made) {
