@@ -56,6 +56,28 @@ public record SegmentChain(List<Link> links, long tieredEnd, long settledEnd, lo
 
   /** The link that serves the offset. */
   public Optional<Link> holding(long offset) {
+    int index = indexOf(offset);
+    return index < 0 ? Optional.empty() : Optional.of(links.get(index));
+  }
+
+  /**
+   * Passes over the links from this offset on whose records are all older than the time.
+   *
+   * @return where a newer link or a gap begins, or the links end
+   */
+  public long pastOlder(long offset, long timestampMs) {
+    long next = offset;
+    for (int i = indexOf(offset); i >= 0 && i < links.size(); i++) {
+      Link link = links.get(i);
+      if (link.from() > next || link.segment().newestMs() >= timestampMs) {
+        break;
+      }
+      next = link.to();
+    }
+    return next;
+  }
+
+  private int indexOf(long offset) {
     int low = 0;
     int high = links.size() - 1;
     while (low <= high) {
@@ -66,9 +88,9 @@ public record SegmentChain(List<Link> links, long tieredEnd, long settledEnd, lo
       } else if (offset >= link.to()) {
         low = middle + 1;
       } else {
-        return Optional.of(link);
+        return middle;
       }
     }
-    return Optional.empty();
+    return -1;
   }
 }

@@ -425,6 +425,18 @@ public class TierStateTest extends JUnitSuite {
   }
 
   @Test
+  public void aSearchByTimePassesOverOlderSegmentsButNoGap() {
+    copiedUpTo(500);
+    store.segments.keySet().removeIf(segment -> segment.baseOffset() == 300);
+    PaperLeader leader = leader(2, 500, 550);
+    leader.run();
+    assertEquals(100, leader.state.chain().pastOlder(50, 199));
+    assertEquals(300, leader.state.chain().pastOlder(50, 450));
+    assertEquals(300, leader.state.chain().pastOlder(300, 450));
+    assertEquals(500, leader.state.chain().pastOlder(400, 900));
+  }
+
+  @Test
   public void aListChangesNothingUntilItsAnswerArrives() {
     PaperLeader leader = copiedUpTo(200);
     store.segments.clear();

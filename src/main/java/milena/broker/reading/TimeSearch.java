@@ -62,7 +62,8 @@ public final class TimeSearch implements PatientRead.Attempt<Optional<TimestampA
           return found;
         }
       }
-      from = link.to();
+      long next = log.view().stored().pastOlder(link.to(), timestampMs);
+      from = Math.min(next, log.view().log().localStartOffset());
     }
     try {
       return log.view().log().offsetForTimestamp(timestampMs);
