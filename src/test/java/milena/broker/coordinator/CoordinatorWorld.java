@@ -195,8 +195,8 @@ public final class CoordinatorWorld implements AutoCloseable {
             0));
   }
 
-  boolean hasTopic(String name) {
-    return images.current.topicIds().containsKey(name);
+  Uuid topicId(String name) {
+    return images.current.topicIds().get(name);
   }
 
   /** Creates a topic with one partition. */

@@ -40,6 +40,7 @@ import milena.group.message.GroupType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
+import org.junit.Before;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -55,6 +56,16 @@ public class GroupCoordinatorsTest extends JUnitSuite {
               new ClassicConfig(0, 1_000, 100_000, 1_000, 300_000),
               GroupConfigs.DEFAULTS.offsets()));
 
+  /**
+   * Most commits here name no topic id, as in old records of the log. A coordinator removes such
+   * offsets if it lacked their topic when it was loaded, so the topics come first.
+   */
+  @Before
+  public void makeTopics() {
+    world.makeTopic("t");
+    world.makeTopic("u");
+  }
+
   @After
   public void stop() {
     world.close();
@@ -66,9 +77,8 @@ public class GroupCoordinatorsTest extends JUnitSuite {
     OffsetsConfig soon = new OffsetsConfig(100, 1_000, 10);
     try (CoordinatorWorld impatient =
         new CoordinatorWorld(GroupConfigs.of(GroupConfigs.DEFAULTS.classic(), soon))) {
-
-      impatient.lead(1, 1);
       impatient.makeTopic("t");
+      impatient.lead(1, 1);
       impatient.ask("g", commitOf("t", 1), OffsetsCommitted.class);
       impatient.clockMs.addAndGet(2_000);
       CoordinatorWorld.await(() -> impatient.groups().list().isEmpty());
@@ -145,7 +155,6 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   @Test
   public void aGroupWhoseChangeIsOverdueIsDescribedAsCommitted() throws Exception {
     world.lead(1, 1);
-    world.makeTopic("t");
     world.ask("g", joinOf("first"), ConsumerResponse.Heartbeat.class);
     CompletableFuture<GroupResponse> join = held("g", joinOf("second"));
 
@@ -184,7 +193,6 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   @Test
   public void thousandsOfMembersJoinWithinOneCommit() throws Exception {
     world.lead(1, 1);
-    world.makeTopic("t");
     List<CompletableFuture<GroupResponse>> joins = new ArrayList<>();
     joins.add(held("g", joinOf("first")));
     for (int i = 0; i < 5_000; i++) {
@@ -247,7 +255,7 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   @Test
   public void aNewTopicOfTheSameNameKeepsItsOffsets() {
     world.lead(1, 1);
-    Uuid old = world.makeTopic("t");
+    Uuid old = world.topicId("t");
     List<OffsetToCommit> two =
         List.of(
             new OffsetToCommit(old, "t", 0, 1, -1, ""), new OffsetToCommit(old, "t", 1, 1, -1, ""));
@@ -269,7 +277,7 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   @Test
   public void offsetsOfATopicThatWasMadeAgainUnderAnotherLeaderAreDeleted() {
     world.lead(1, 1);
-    world.ask("g", commitOf(world.makeTopic("t"), "t", 1), OffsetsCommitted.class);
+    world.ask("g", commitOf(world.topicId("t"), "t", 1), OffsetsCommitted.class);
     world.follow(2);
     world.deleteTopic("t");
     world.makeTopic("t");
@@ -472,9 +480,6 @@ public class GroupCoordinatorsTest extends JUnitSuite {
 
   /** Creates the topic if necessary, and commits an offset. */
   private Errors commit(String group, String topic, long offset) {
-    if (!world.hasTopic(topic)) {
-      world.makeTopic(topic);
-    }
     OffsetsCommitted committed = world.ask(group, commitOf(topic, offset), OffsetsCommitted.class);
     return committed.error() == Errors.NONE ? committed.partitions().get(0) : committed.error();
   }
