@@ -14,6 +14,7 @@ import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,7 +210,7 @@ public class HelmChartTest extends JUnitSuite {
     Path given = home.resolve("given.properties");
     assertEquals(List.of(), MilenaNode.builder().configFile(given).check().problems());
     Properties properties = new Properties();
-    properties.load(Files.newBufferedReader(given));
+    properties.load(new StringReader(Files.readString(given)));
     return properties;
   }
 }
