@@ -6,7 +6,6 @@ import static org.junit.Assert.assertFalse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,12 +89,10 @@ public class ClusterLeavesNothingIT extends JUnitSuite {
   private static void assertNothingIsLeft(MilenaCluster.Builder builder, Story story)
       throws Exception {
     Set<Thread> threads = OwnThreads.now();
-    Set<Path> others = directoriesInUse();
     Set<Path> directories;
     try (MilenaCluster cluster = builder.nodes(3).start()) {
       directories = directoriesInUse();
-      directories.removeAll(others);
-      assertEquals(OpenFiles.ARE_KNOWN ? 1 : 0, directories.size());
+      assertEquals("" + directories, OpenFiles.ARE_KNOWN ? 1 : 0, directories.size());
       story.run(cluster);
     }
     assertEquals(List.of(), OwnThreads.leftSince(threads));
@@ -103,14 +100,15 @@ public class ClusterLeavesNothingIT extends JUnitSuite {
       assertFalse(directory + " is left", Files.exists(directory));
       assertEquals(List.of(), OpenFiles.under(directory));
     }
+    assertEquals(Set.of(), directoriesInUse());
   }
 
-  /** The clusters' directories with files that this process has open. */
+  /** The clusters' directories with files that this process has open, also of earlier tests. */
   private static Set<Path> directoriesInUse() throws IOException {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toRealPath();
     return OpenFiles.under(temporary).stream()
         .map(file -> temporary.resolve(temporary.relativize(file).getName(0)))
         .filter(directory -> directory.getFileName().toString().startsWith("milena-cluster"))
-        .collect(Collectors.toCollection(HashSet::new));
+        .collect(Collectors.toSet());
   }
 }

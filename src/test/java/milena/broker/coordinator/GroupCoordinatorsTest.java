@@ -478,7 +478,6 @@ public class GroupCoordinatorsTest extends JUnitSuite {
 
   // -----------------------------------------------------------------------------------------
 
-  /** Creates the topic if necessary, and commits an offset. */
   private Errors commit(String group, String topic, long offset) {
     OffsetsCommitted committed = world.ask(group, commitOf(topic, offset), OffsetsCommitted.class);
     return committed.error() == Errors.NONE ? committed.partitions().get(0) : committed.error();

@@ -161,7 +161,9 @@ public class TierPluginsTest extends JUnitSuite {
     settings.put(
         STORAGE + "class.path",
         String.join(File.pathSeparator, "" + classes, "/missing/*", jars + File.separator + "*"));
-    refuses("utils.ByteBufferInputStream (put the kafka-clients that it was built for into its");
+    refuses(
+        "ClassNotFoundException: org.apache.kafka.common.utils.ByteBufferInputStream"
+            + " (put the kafka-clients that it was built for into its class.path)");
 
     for (File jar : OldestKafka.jars()) {
       Files.copy(jar.toPath(), jars.resolve(jar.getName()));
