@@ -45,6 +45,29 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A replica that was not in sync became a leader: records may be lost."
+      - alert: MilenaDataLoss
+        expr: milena_problems{kind="data_loss"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reports that acknowledged records were lost: `milena cluster health` has the details."
+      - alert: MilenaUnreadableRecords
+        expr: milena_problems{kind="unreadable"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has acknowledged records that consumers can't read: `milena cluster health` has the details."
+      - alert: MilenaDataAtRisk
+        expr: milena_problems{kind="data_at_risk"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} keeps data that it was told to destroy, and needs a decision: `milena cluster health` has the details."
+      - alert: MilenaUploadsStalled
+        expr: milena_problems{kind="upload_stalled"} > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has stopped uploading segments to remote storage: `milena cluster health` has the details."
       - alert: MilenaLogDirectoryFailed
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         labels: {severity: critical}

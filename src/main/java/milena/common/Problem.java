@@ -19,12 +19,20 @@ public record Problem(Kind kind, int node, String text) {
   /** The gravest first. Nodes and the command line exchange these names. */
   public enum Kind {
     NO_MAJORITY("no controller"),
+    /** Acknowledged records were lost recently. */
+    DATA_LOSS("data loss"),
+    /** Consumers can't read some acknowledged records. */
+    UNREADABLE("unreadable records"),
+    /** A step that destroys data was not taken, because its evidence is in doubt. */
+    DATA_AT_RISK("data at risk"),
     DISK_FAILED("disk failed"),
     NO_LINK("no connection"),
     NODE_DOWN("node down"),
     STARTING("starting"),
     KEY_MISSING("key missing"),
     TIERED_STORE("tiered store"),
+    /** Closed segments of a tiered topic are not being uploaded. */
+    UPLOAD_STALLED("uploads stalled"),
     /** Also stands for the kinds of later releases. */
     OTHER("fault"),
     DISK_LOW("disk nearly full"),

@@ -26,6 +26,7 @@ import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.Policies;
 import milena.metrics.Family;
+import milena.metrics.ProblemGauges;
 import milena.node.actors.BrokerActors;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.MetadataLogFactory;
@@ -193,6 +194,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     }
     nodes.serveTools(core, peers, network);
     core.metrics().add(disks);
+    core.metrics().add(new ProblemGauges(core.problems()));
     store.ifPresent(each -> each.addTo(core.metrics()));
     core.metrics().gauge(BROKER_STATE, state::number);
     if (config.showsJmx()) {

@@ -48,6 +48,9 @@ public final class ReadableMetadata {
   /** Releases that read this version also know tiered storage. */
   public static final int WITH_TIERING = EventCodec.TIERING_VERSION;
 
+  /** Releases that read this version verify replicas, remote segments and keys against the data. */
+  public static final int WITH_DATA_CHECKS = EventCodec.DATA_CHECKS_VERSION;
+
   /** The latest version that this release reads. */
   public static final int LATEST = EventCodec.LATEST_VERSION;
 

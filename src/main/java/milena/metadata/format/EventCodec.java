@@ -47,8 +47,11 @@ public final class EventCodec {
   /** The first version with {@link TieredTopics}. */
   public static final byte TIERING_VERSION = 8;
 
+  /** The first version of the releases that verify data before they destroy it. */
+  public static final byte DATA_CHECKS_VERSION = 9;
+
   /** The latest version that this release reads. */
-  public static final byte LATEST_VERSION = 8;
+  public static final byte LATEST_VERSION = 9;
 
   private static final Map<Class<?>, Kind> BY_TYPE =
       EventKinds.ALL.stream().collect(Collectors.toMap(Kind::type, kind -> kind));
