@@ -73,7 +73,7 @@ public final class Links {
     for (Link next = holding(tieredEnd); next != null; next = holding(tieredEnd)) {
       tieredEnd = next.to();
     }
-    return new SegmentChain(ascending, tieredEnd, -1, bytes);
+    return new SegmentChain(ascending, tieredEnd, -1, -1, bytes);
   }
 
   /** The link that serves the offset; null for none. */

@@ -2,17 +2,26 @@ package milena.tier;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a store holds of one partition.
  *
  * @param segments in any order; those of different leaders may overlap or contradict each other
  * @param notes in any order
+ * @param damaged those of the segments that are truncated or corrupt. They serve no offsets
  */
-public record Listing(List<StoredSegment> segments, List<StartNote> notes) {
+public record Listing(
+    List<StoredSegment> segments, List<StartNote> notes, Set<StoredSegment> damaged) {
   public Listing {
     segments = List.copyOf(segments);
     notes = List.copyOf(notes);
+    damaged = Set.copyOf(damaged);
+  }
+
+  /** A listing without damaged segments. */
+  public Listing(List<StoredSegment> segments, List<StartNote> notes) {
+    this(segments, notes, Set.of());
   }
 
   /** The log start that the newest leader has noted; -1 for none. */

@@ -53,6 +53,23 @@ public record LocalLog(
     return closed.subList(first, closed.size());
   }
 
+  /** Where the closed segments end that are past local retention; -1 if there are none. */
+  long locallyExpiredEnd(long nowMs) {
+    Retention limits = tiering.local();
+    long bytesAfter = activeBytes + closed.stream().mapToLong(Segment::sizeInBytes).sum();
+    long end = -1;
+    for (Segment each : closed) {
+      bytesAfter -= each.sizeInBytes();
+      boolean byTime = limits.ms() >= 0 && nowMs - each.newestMs() > limits.ms();
+      boolean bySize = limits.bytes() >= 0 && bytesAfter >= limits.bytes();
+      if (!byTime && !bySize && each.nextOffset() > offsets.logStart) {
+        break;
+      }
+      end = each.nextOffset();
+    }
+    return end;
+  }
+
   /** The segment to copy now, so that the store goes on at this offset; null for none. */
   Segment toCopy(long tieredEnd, long nowMs) {
     List<Segment> uncopied = closedFrom(tieredEnd);

@@ -9,11 +9,14 @@ import java.util.Optional;
  * @param links ascending, and without overlaps. A gap between two is damage
  * @param tieredEnd where the links end that follow each other from the log start; -1 if the store
  *     has not been listed
- * @param settledEnd at most the tiered end: replicas may remove the records below it from their
- *     disks, since any later leader will find them. It may fall; -1 if there is none
+ * @param settledEnd at most the tiered end: any later leader will find the records below it. It may
+ *     fall; -1 if there is none
+ * @param verifiedEnd at most the settled end: replicas may delete the records below it from their
+ *     disks ({@link Verification})
  * @param bytes the sum of the links' {@link Link#bytes}
  */
-public record SegmentChain(List<Link> links, long tieredEnd, long settledEnd, long bytes) {
+public record SegmentChain(
+    List<Link> links, long tieredEnd, long settledEnd, long verifiedEnd, long bytes) {
   /** Of a follower, a topic without tiering, and a leader that hasn't listed the store yet. */
   public static final SegmentChain UNLISTED = new SegmentChain(List.of(), -1);
 
@@ -38,16 +41,24 @@ public record SegmentChain(List<Link> links, long tieredEnd, long settledEnd, lo
 
   /** A chain of which nothing has settled. */
   public SegmentChain(List<Link> links, long tieredEnd) {
-    this(links, tieredEnd, -1, links.stream().mapToLong(Link::bytes).sum());
+    this(links, tieredEnd, -1, -1, links.stream().mapToLong(Link::bytes).sum());
   }
 
   public SegmentChain withSettledEnd(long end) {
-    return new SegmentChain(links, tieredEnd, end, bytes);
+    return new SegmentChain(links, tieredEnd, end, Math.min(verifiedEnd, end), bytes);
+  }
+
+  /** Call it after {@link #withSettledEnd}, which limits this end. */
+  public SegmentChain withVerifiedEnd(long end) {
+    return new SegmentChain(links, tieredEnd, settledEnd, Math.min(settledEnd, end), bytes);
   }
 
   /** Whether the two are surely equal. Unlike {@code equals}, it looks at no link. */
   public boolean isSameAs(SegmentChain other) {
-    return links == other.links && tieredEnd == other.tieredEnd && settledEnd == other.settledEnd;
+    return links == other.links
+        && tieredEnd == other.tieredEnd
+        && settledEnd == other.settledEnd
+        && verifiedEnd == other.verifiedEnd;
   }
 
   public boolean isListed() {

@@ -70,7 +70,7 @@ public final class StoreContents {
     Map<StoredSegment, Long> merged = merged(segments.knownSinceMs(), ours, askedMs);
     merged.forEach(next.segments::put);
     next.hasLost = !merged.keySet().containsAll(segments.all());
-    next.fit(reaches, log);
+    next.fit(reaches, listing.damaged(), log);
     next.segments.amountUpTo(log.offsets().logStart());
     next.chain(log);
     return next;
@@ -88,9 +88,13 @@ public final class StoreContents {
     return merged;
   }
 
-  private void fit(Map<StoredSegment, Long> knownReaches, LocalLog log) {
+  private void fit(
+      Map<StoredSegment, Long> knownReaches, Set<StoredSegment> damaged, LocalLog log) {
     long logStart = Math.max(log.offsets().logStart(), notedStart(log.epochs()));
     for (StoredSegment each : segments.all()) {
+      if (damaged.contains(each)) {
+        continue; // without a reach it serves nothing, but retention still deletes it
+      }
       Long known = knownReaches.get(each);
       if (known != null) {
         reaches.put(each, known);

@@ -11,6 +11,7 @@ import milena.tier.TierTask.Forget;
 import milena.tier.TierTask.ListAll;
 import milena.tier.TierTask.Note;
 import milena.tier.TierTask.ReadEpochs;
+import milena.tier.TierTask.Verify;
 
 /**
  * A leader's decisions about the store in one leader epoch. It has one task at a time. A leader
@@ -21,7 +22,8 @@ import milena.tier.TierTask.ReadEpochs;
  *   <li>It copies only records below the last stable offset, so leaders' copies agree.
  *   <li>It deletes a segment only after the log start has passed it, and is saved on disk and noted
  *       in the store. A replica that leads later takes its log start from that note.
- *   <li>It tells replicas that records may leave their disks only when lists show the copies.
+ *   <li>It tells replicas that records may leave their disks only when lists show the copies, and
+ *       it has read them back.
  *   <li>When tiering is off, it announces that it will empty the store ({@link ListSchedule}).
  *       Either it then sees a later leader and stops, or that one sees the announcement.
  * </ul>
@@ -68,6 +70,7 @@ public final class TierState {
   private Delayed settledNote;
   private Delayed overdueNote;
   private Delayed settledEnd;
+  private Verification verification;
 
   /**
    * @param settleMs how long a new object may be missing in the store's lists
@@ -85,6 +88,7 @@ public final class TierState {
     settledNote = new Delayed(settleMs);
     overdueNote = new Delayed(Math.max(settleMs, PATIENCE_MS));
     settledEnd = new Delayed(settleMs);
+    verification = new Verification();
   }
 
   private void follow(LocalLog log, long nowMs) {
@@ -99,6 +103,7 @@ public final class TierState {
     long settled = settledEnd.follow(found.tieredEnd(), nowMs);
     boolean isSure = lists.isConfirmed() && contents.doubtful() == null && !lagsNote(log);
     chain = found.withSettledEnd(isSure && !hasGap ? settled : -1);
+    chain = chain.withVerifiedEnd(verification.verifiedEnd(log));
   }
 
   /** Whether the log start must still rise to a noted one, which waits for the high watermark. */
@@ -145,6 +150,10 @@ public final class TierState {
     TierTask chore = enabled ? tidy(log, uncopied != null, nowMs) : empty(log, nowMs);
     if (chore != null && deleting.isOver(nowMs)) {
       return chore;
+    }
+    Verify verify = verification.next(chain, log, nowMs);
+    if (verify != null) {
+      return verify;
     }
     boolean isPaused = !copying.isOver(nowMs) || nowMs < damagedUntilMs && damaged.equals(uncopied);
     return uncopied != null && noted >= 0 && !isPaused ? new Copy(uncopied) : null;
@@ -224,6 +233,9 @@ public final class TierState {
     } else if (result instanceof Copied copied) {
       copying.succeeded();
       contents.onCopied(copied.segment(), nowMs);
+      verification.onUploaded(copied.segment(), log);
+    } else if (task instanceof Verify) {
+      verification.onVerified();
     } else {
       deleting.succeeded();
       onDone(task, nowMs);
@@ -256,6 +268,9 @@ public final class TierState {
     } else if (task instanceof ReadEpochs) {
       contents.onEpochsUnread();
       lists.listSoon(nowMs);
+    } else if (task instanceof Verify) {
+      verification.onFailed(nowMs);
+      lists.listSoon(nowMs); // the listing shows whether the segment is damaged or lost
     } else if (!(task instanceof Copy copy)) {
       deleting.failed(nowMs);
     } else if (failed.damaged()) {
@@ -266,9 +281,16 @@ public final class TierState {
     }
   }
 
+  /** A reader has found a damaged segment. The next listing shows whether it still counts. */
+  public void onDamageSuspected(LocalLog log, long nowMs) {
+    follow(log, nowMs);
+    lists.listSoon(nowMs);
+  }
+
   /** When the next pause after a failure ends; MAX_VALUE if there is none. */
   public long wakeAtMs(long nowMs) {
-    return Math.min(listing.endMs(nowMs), Math.min(copying.endMs(nowMs), deleting.endMs(nowMs)));
+    long readsAtMs = Math.min(listing.endMs(nowMs), verification.wakeAtMs(nowMs));
+    return Math.min(readsAtMs, Math.min(copying.endMs(nowMs), deleting.endMs(nowMs)));
   }
 
   /** What readers may use; it is unlisted at first, and while tiering is off. */

@@ -115,6 +115,8 @@ final class SimulatedCalls {
     } else if (task instanceof TierTask.ReadEpochs read) {
       Content content = store.get(read.segment());
       return content == null ? FAILED : new TierResult.EpochsRead(content.epochs());
+    } else if (task instanceof TierTask.Verify verify) {
+      return store.get(verify.segment()) == null ? FAILED : DONE;
     } else if (task instanceof TierTask.Copy) {
       store.put(copy, lateMs());
       return new TierResult.Copied(copy.segment());

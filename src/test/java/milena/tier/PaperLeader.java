@@ -22,6 +22,7 @@ final class PaperLeader {
   static final class Store {
     final Map<StoredSegment, LeaderEpochs> segments = new LinkedHashMap<>();
     final Set<StartNote> notes = new LinkedHashSet<>();
+    final Set<StoredSegment> damaged = new LinkedHashSet<>();
     Predicate<StoredSegment> listed = any -> true;
     long nowMs = 1_000;
 
@@ -31,6 +32,7 @@ final class PaperLeader {
           ObjectName.segment(
               base, next, next - 1, bytes, epochs.checksum(base, next), false, leaderEpoch);
       segments.put(segment, epochs.truncatedTo(next));
+      damaged.remove(segment);
       return segment;
     }
 
@@ -64,6 +66,9 @@ final class PaperLeader {
 
   /** The tasks that fail without an effect, by their text. */
   Predicate<String> failing = any -> false;
+
+  /** The segments that were read back, such as "0-100". These tasks are not in {@link #run}. */
+  final List<String> verified = new ArrayList<>();
 
   /** Begins an epoch at the end of a log with this history. */
   PaperLeader(Store store, int epoch, long settleMs, LeaderEpochs history, long... bounds) {
@@ -110,7 +115,15 @@ final class PaperLeader {
   /** Raises the log start and asks for a task; null for none. */
   TierTask begin() {
     logStart = state.logStart(log(), store.nowMs);
-    return state.next(log(), store.nowMs).orElse(null);
+    TierTask task = state.next(log(), store.nowMs).orElse(null);
+    if (task instanceof TierTask.Verify verify) {
+      StoredSegment segment = verify.segment();
+      boolean fails = failing.test("verify " + range(segment)) || store.damaged.contains(segment);
+      verified.add(range(segment) + (fails ? " fails" : ""));
+      end(fails ? new TierResult.Failed(false) : new TierResult.Done());
+      return begin();
+    }
+    return task;
   }
 
   void end(TierResult result) {
@@ -152,7 +165,8 @@ final class PaperLeader {
           .apply(
               new Listing(
                   store.segments.keySet().stream().filter(store.listed).toList(),
-                  List.copyOf(store.notes)));
+                  List.copyOf(store.notes),
+                  store.damaged));
     } else if (task instanceof TierTask.ReadEpochs read) {
       return new TierResult.EpochsRead(store.segments.get(read.segment()));
     } else if (task instanceof TierTask.Copy copy) {

@@ -74,6 +74,9 @@ final class LeaderTier {
       role.publish();
       role.log.flushWhenDue();
     }
+    if (work.hasNewDamage(partition)) {
+      state.onDamageSuspected(read(), role.host.nowMs());
+    }
     step();
   }
 

@@ -62,7 +62,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
 
   /** The store surely has this log's records below this offset; -1 if that is unknown. */
   long tieredEnd() {
-    return handle.view().stored().settledEnd();
+    return handle.view().stored().verifiedEnd();
   }
 
   /** Applies a decision if it leaves this role and its epoch in force; false otherwise. */

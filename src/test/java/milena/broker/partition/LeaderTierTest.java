@@ -17,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
@@ -110,12 +112,16 @@ public class LeaderTierTest extends JUnitSuite {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
+    public SortedMap<String, Long> sizes(String folder) throws IOException {
       ensureThere();
-      return objects.keySet().stream()
-          .filter(key -> key.startsWith(folder))
-          .map(key -> key.substring(folder.length()))
-          .toList();
+      SortedMap<String, Long> sizes = new TreeMap<>();
+      objects.forEach(
+          (key, bytes) -> {
+            if (key.startsWith(folder)) {
+              sizes.put(key.substring(folder.length()), (long) bytes.length);
+            }
+          });
+      return sizes;
     }
 
     @Override

@@ -40,7 +40,7 @@ final class LoadProblems {
             : ("Broker %d can't cache records from the store: %s. Readers of old records wait. See"
                     + " whether its first log directory is full.")
                 .formatted(problems.nodeId(), cause);
-    problems.update(KEY, new Problem(Problem.Kind.TIERED_STORE, problems.nodeId(), text));
+    problems.update(KEY, new Problem(Problem.Kind.UNREADABLE, problems.nodeId(), text));
     failed = key;
     long report = ++reports;
     inAMinute.execute(() -> expire(report));

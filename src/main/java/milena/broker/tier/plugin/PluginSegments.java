@@ -109,6 +109,11 @@ public final class PluginSegments implements SegmentStore {
   }
 
   @Override
+  public void verify(TieredPartition partition, StoredSegment segment) throws IOException {
+    reads.verify(record(partition, segment));
+  }
+
+  @Override
   public void noteLogStart(TieredPartition partition, StartNote note) {
     // The segments that are left tell it.
   }

@@ -80,6 +80,7 @@ final class SegmentChanges {
       var finished = started.createWithUpdates(finish);
       try {
         requireFits(finished);
+        new SegmentReads(storage, catalog).verify(finished);
         pace.await(0); // a deposed leader may have truncated the file meanwhile
       } catch (IOException e) {
         throw discard(finished, e);

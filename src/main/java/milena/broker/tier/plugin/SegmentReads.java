@@ -21,6 +21,7 @@ import milena.tier.TieredPartition;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
@@ -50,8 +51,34 @@ record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog 
       throw isMissing(e) ? new StoreException.Missing(SegmentRecords.name(segment)) : e;
     }
     if (written < length) {
-      throw new StoreException("it gives too few bytes of " + SegmentRecords.name(segment));
+      throw tooShort(segment);
     }
+  }
+
+  /** Reads the last byte of the segment, and the two indexes that every reader needs. */
+  void verify(RemoteLogSegmentMetadata segment) throws StoreException {
+    int last = segment.segmentSizeInBytes() - 1;
+    try {
+      if (last >= 0 && storage.call(plugin -> byteAt(last, segment, plugin)) < 0) {
+        throw tooShort(segment);
+      }
+    } catch (StoreException e) {
+      throw isMissing(e) ? new StoreException.Missing(SegmentRecords.name(segment)) : e;
+    }
+    index(segment, IndexType.OFFSET);
+    index(segment, IndexType.TIMESTAMP);
+  }
+
+  private static int byteAt(
+      int position, RemoteLogSegmentMetadata segment, RemoteStorageManager plugin)
+      throws IOException, RemoteStorageException {
+    try (InputStream in = plugin.fetchLogSegment(segment, position, position)) {
+      return in.read();
+    }
+  }
+
+  private static StoreException tooShort(RemoteLogSegmentMetadata segment) {
+    return new StoreException.Damaged("it gives too few bytes of " + SegmentRecords.name(segment));
   }
 
   static boolean isMissing(StoreException failure) {

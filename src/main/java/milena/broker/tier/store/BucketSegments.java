@@ -3,7 +3,9 @@ package milena.broker.tier.store;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import milena.log.ClosedSegment;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.SegmentFile;
@@ -23,8 +25,16 @@ public final class BucketSegments implements SegmentStore {
   /** Holds more than two million aborted transactions. A segment that needs more stays on disk. */
   private static final int TRAILER_BYTES_MAX = 64 << 20;
 
+  private static final int TRAILER_BYTES_MIN =
+      TrailerFormat.encode(new SegmentTrailer(LeaderEpochs.EMPTY, List.of(), 0, List.of())).length;
+
+  private record Upload(TieredPartition partition, StoredSegment segment) {}
+
   private final ObjectStore objects;
   private final Supplier<String> clusterId;
+
+  /** The last upload that could not be read back; null once a read has worked. */
+  private volatile Upload unread;
 
   /**
    * @param objects closed with this store
@@ -37,14 +47,46 @@ public final class BucketSegments implements SegmentStore {
 
   @Override
   public Listing list(TieredPartition partition) throws IOException {
-    List<String> names = objects.list(key(partition, ""));
+    SortedMap<String, Long> sizes = objects.sizes(key(partition, ""));
+    List<StoredSegment> segments =
+        sizes.keySet().stream().flatMap(name -> ObjectName.parseSegment(name).stream()).toList();
     return new Listing(
-        names.stream().flatMap(name -> ObjectName.parseSegment(name).stream()).toList(),
-        names.stream().flatMap(name -> ObjectName.parseNote(name).stream()).toList());
+        segments,
+        sizes.keySet().stream().flatMap(name -> ObjectName.parseNote(name).stream()).toList(),
+        segments.stream()
+            .filter(each -> sizes.get(each.id()) - each.logBytes() < TRAILER_BYTES_MIN)
+            .collect(Collectors.toSet()));
   }
 
   @Override
   public StoredSegment copy(
+      TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+      throws IOException {
+    requireReadAccess();
+    StoredSegment stored = upload(partition, segment, leaderEpoch, pace);
+    try {
+      verify(partition, stored);
+    } catch (StoreException e) {
+      unread = new Upload(partition, stored);
+      throw e;
+    }
+    return stored;
+  }
+
+  /** Without this, a node that may write but not read would upload the same segments forever. */
+  private void requireReadAccess() throws IOException {
+    Upload last = unread;
+    if (last != null) {
+      try {
+        verify(last.partition(), last.segment());
+      } catch (StoreException.Damaged e) {
+        // Reads work, and a new upload may succeed.
+      }
+      unread = null;
+    }
+  }
+
+  private StoredSegment upload(
       TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
       throws IOException {
     try (SegmentFile file = segment.open()) {
@@ -73,6 +115,12 @@ public final class BucketSegments implements SegmentStore {
           new SegmentObject(file.channel(), stored.logBytes(), trailerBytes, courteous));
       return stored;
     }
+  }
+
+  /** The trailer starts where the name says, and has a checksum, so it also proves the size. */
+  @Override
+  public void verify(TieredPartition partition, StoredSegment segment) throws IOException {
+    trailer(partition, segment);
   }
 
   /**
@@ -110,7 +158,7 @@ public final class BucketSegments implements SegmentStore {
     try {
       return TrailerFormat.decode(objects.get(key, segment.logBytes(), TRAILER_BYTES_MAX));
     } catch (IllegalArgumentException e) {
-      throw new StoreException("the trailer of " + key + " " + e.getMessage(), e);
+      throw new StoreException.Damaged("the trailer of " + key + " " + e.getMessage());
     }
   }
 

@@ -2,6 +2,8 @@ package milena.broker.tier.store;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 
 /**
  * Reads exactly the bytes that a content has announced. The content's failures leave as a {@link
@@ -28,6 +30,21 @@ class ContentStream extends InputStream {
   ContentStream(ObjectStore.Content content) {
     this.content = content;
     this.bytesLeft = content.sizeInBytes();
+  }
+
+  static byte[] md5(ObjectStore.Content content) throws IOException {
+    try (ContentStream bytes = new ContentStream(content)) {
+      MessageDigest md5 = MessageDigest.getInstance("MD5");
+      byte[] buffer = new byte[Transfer.PIECE_BYTES];
+      for (int count = bytes.read(buffer); count >= 0; count = bytes.read(buffer)) {
+        md5.update(buffer, 0, count);
+      }
+      return md5.digest();
+    } catch (Failure own) {
+      throw own.getCause();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IOException("this JVM has no MD5 for the Content-MD5 header", e);
+    }
   }
 
   @Override

@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import milena.common.FileErrors;
 import milena.log.disk.DurableFiles;
@@ -203,13 +205,18 @@ public final class FolderObjects implements ObjectStore {
   }
 
   @Override
-  public List<String> list(String folder) throws IOException {
-    List<String> names = new ArrayList<>();
+  public SortedMap<String, Long> sizes(String folder) throws IOException {
+    SortedMap<String, Long> sizes = new TreeMap<>();
     try {
       for (Path entry : entries(root.resolve(ObjectKeys.folder(folder)))) {
         try {
           if (!isUnfinished(entry)) {
-            names.add(entry.getFileName() + (attributes(entry).isDirectory() ? "/" : ""));
+            BasicFileAttributes found = attributes(entry);
+            if (found.isDirectory()) {
+              sizes.put(entry.getFileName() + "/", 0L);
+            } else {
+              sizes.put(entry.getFileName().toString(), found.size());
+            }
           }
         } catch (NoSuchFileException e) {
           // It was deleted meanwhile.
@@ -219,8 +226,7 @@ public final class FolderObjects implements ObjectStore {
       throw failure(e);
     }
     requireRoot();
-    names.sort(null);
-    return names;
+    return sizes;
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * Named, unchangeable objects below one root: a folder, or a prefix in a bucket. Keys have "/"
@@ -18,6 +19,11 @@ public interface ObjectStore extends AutoCloseable {
     long sizeInBytes();
 
     InputStream open() throws IOException;
+
+    /** The checksum by which a server checks an upload. Reads all bytes. */
+    default byte[] md5() throws IOException {
+      return ContentStream.md5(this);
+    }
 
     static Content of(byte[] bytes) {
       return new Content() {
@@ -53,7 +59,15 @@ public interface ObjectStore extends AutoCloseable {
    *
    * @param folder empty for the root, else it ends with "/"
    */
-  List<String> list(String folder) throws IOException;
+  default List<String> list(String folder) throws IOException {
+    return List.copyOf(sizes(folder).keySet());
+  }
+
+  /**
+   * The names of {@link #list}, each with its size in bytes; 0 for a directory. A server that
+   * crashed during an upload, or an interrupted copy of the store, can leave a truncated object.
+   */
+  SortedMap<String, Long> sizes(String folder) throws IOException;
 
   /** Deletes an object, if it is there. */
   void delete(String key) throws IOException;

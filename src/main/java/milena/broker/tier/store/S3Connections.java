@@ -13,6 +13,10 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -25,6 +29,15 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 final class S3Connections {
   /** The second is for a connection that has died at rest. Callers try again later anyway. */
   private static final int ATTEMPTS = 2;
+
+  /** After "Expect: 100-continue", the JDK drops the body of an error response, with its code. */
+  private static final class NoExpectHeader implements ExecutionInterceptor {
+    @Override
+    public SdkHttpRequest modifyHttpRequest(
+        Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
+      return context.httpRequest().toBuilder().removeHeader("Expect").build();
+    }
+  }
 
   private final Duration silence;
   private final ThreadLocal<HttpURLConnection> current = new ThreadLocal<>();
@@ -44,15 +57,16 @@ final class S3Connections {
         S3Client.builder()
             .httpClient(UrlConnectionHttpClient.create(uri -> open(uri, tls)))
             .forcePathStyle(bucket.pathStyle())
-            // Many servers refuse the checksums that the SDK would add.
+            // Many servers refuse the checksums that the SDK would add; all take Content-MD5.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .overrideConfiguration(
                 all ->
-                    all.retryStrategy(
-                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                            .maxAttempts(ATTEMPTS)
-                            .build()));
+                    all.addExecutionInterceptor(new NoExpectHeader())
+                        .retryStrategy(
+                            AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                .maxAttempts(ATTEMPTS)
+                                .build()));
     bucket.endpoint().ifPresent(builder::endpointOverride);
     // Other servers take Amazon's first region, and their users have no cloud to ask.
     bucket

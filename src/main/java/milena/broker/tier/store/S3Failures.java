@@ -80,18 +80,24 @@ final class S3Failures {
   }
 
   private static String advice(int status, String code) {
+    if (code.startsWith("KMS.")) {
+      return " (check the state and the policy of the bucket's KMS key)";
+    }
     return switch (code) {
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
           " (check the credentials)";
       case "RequestTimeTooSkewed" -> " (set this machine's clock)";
       case "AuthorizationHeaderMalformed", "PermanentRedirect" -> " (check milena.tier.s3.region)";
+      case "BadDigest" -> " (the upload was corrupted in transit: check proxies and the network)";
+      case "InvalidRequest" -> " (check what the bucket's policy and settings require of requests)";
       // A list has reached the server as the GET of an object.
       case "NoSuchKey" -> " (take the bucket's name out of milena.tier.s3.endpoint)";
       default ->
           switch (status) {
             case 400 -> code.isEmpty() ? " (check the region, and whether it needs https)" : "";
             case 401, 403 ->
-                " (check the credentials, and that they may list, get, put and delete)";
+                " (check the credentials, and that they may list, get, put and delete; a KMS"
+                    + " key also needs kms:GenerateDataKey and kms:Decrypt)";
             case 301, 307 -> " (check milena.tier.s3.region)";
             case 404 -> " (create the bucket, or check its name)";
             case 429, 503 -> " (it is overloaded or unavailable)";

@@ -3,16 +3,18 @@ package milena.broker.tier.store;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.Base64;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import milena.common.config.TierStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -32,8 +34,11 @@ public final class S3Objects implements ObjectStore {
 
   private static final String NO_S3 = "its server doesn't answer as S3 does (check the endpoint)";
 
+  private static final Logger LOG = LoggerFactory.getLogger(S3Objects.class);
+
   private final TierStore.Bucket bucket;
   private final S3Connections connections;
+  private final AtomicBoolean hasSeenVersioning = new AtomicBoolean();
   private S3Client client;
   private volatile boolean isClosed;
 
@@ -50,6 +55,8 @@ public final class S3Objects implements ObjectStore {
   @Override
   public void put(String key, Content content) throws IOException {
     String name = nameOf(key);
+    // The server rejects a body that doesn't match. Buckets with Object Lock require the header.
+    String md5 = Base64.getEncoder().encodeToString(content.md5());
     PutObjectResponse answer =
         call(
             key,
@@ -57,7 +64,7 @@ public final class S3Objects implements ObjectStore {
               S3Upload upload = new S3Upload(content, connections);
               try (upload) {
                 return s3.putObject(
-                    request -> request.bucket(bucket.name()).key(name),
+                    request -> request.bucket(bucket.name()).key(name).contentMD5(md5),
                     RequestBody.fromContentProvider(
                         upload::open, content.sizeInBytes(), "application/octet-stream"));
               } catch (RuntimeException e) {
@@ -134,24 +141,32 @@ public final class S3Objects implements ObjectStore {
   }
 
   @Override
-  public List<String> list(String folder) throws IOException {
+  public SortedMap<String, Long> sizes(String folder) throws IOException {
     String prefix = bucket.prefix() + ObjectKeys.folder(folder);
     ListObjectsV2Request.Builder request =
         ListObjectsV2Request.builder().bucket(bucket.name()).prefix(prefix).delimiter("/");
-    SortedSet<String> names = new TreeSet<>();
+    SortedMap<String, Long> sizes = new TreeMap<>();
+    BiConsumer<String, Long> add =
+        (name, size) -> {
+          if (name != null && name.startsWith(prefix) && !name.equals(prefix)) {
+            sizes.put(name.substring(prefix.length()), size);
+          }
+        };
     for (int pages = 0; pages < PAGES_MAX; pages++) {
       ListObjectsV2Response page = call(null, s3 -> s3.listObjectsV2(request.build()));
       // The SDK reads any other page of XML as an empty list.
       if (page.isTruncated() == null) {
         throw new StoreException(NO_S3);
       }
-      Stream.concat(
-              page.contents().stream().map(S3Object::key),
-              page.commonPrefixes().stream().map(CommonPrefix::prefix))
-          .filter(name -> name != null && name.startsWith(prefix) && !name.equals(prefix))
-          .forEach(name -> names.add(name.substring(prefix.length())));
+      page.commonPrefixes().forEach(each -> add.accept(each.prefix(), 0L));
+      for (S3Object each : page.contents()) {
+        if (each.size() == null) {
+          throw new StoreException("its listing of " + prefix + " has no object sizes");
+        }
+        add.accept(each.key(), each.size());
+      }
       if (!page.isTruncated()) {
-        return new ArrayList<>(names);
+        return sizes;
       }
       String next = page.nextContinuationToken();
       if (next == null || next.equals(request.build().continuationToken())) {
@@ -166,7 +181,15 @@ public final class S3Objects implements ObjectStore {
   public void delete(String key) throws IOException {
     String name = nameOf(key);
     try {
-      call(key, s3 -> s3.deleteObject(request -> request.bucket(bucket.name()).key(name)));
+      DeleteObjectResponse response =
+          call(key, s3 -> s3.deleteObject(request -> request.bucket(bucket.name()).key(name)));
+      if (Boolean.TRUE.equals(response.deleteMarker()) && !hasSeenVersioning.getAndSet(true)) {
+        LOG.warn(
+            "The bucket of {} has versioning, so deleted objects remain as noncurrent versions."
+                + " Retention frees no space unless a lifecycle rule expires noncurrent versions"
+                + " and delete markers.",
+            bucket);
+      }
     } catch (StoreException.Missing e) {
       // Some servers say so; Amazon's doesn't.
     }

@@ -24,6 +24,12 @@ record SegmentObject(FileChannel file, int logBytes, byte[] trailer, Pace pace)
     return new SequenceInputStream(new Batches(), new ByteArrayInputStream(trailer));
   }
 
+  /** These bytes are not sent, so they use none of the upload quota. */
+  @Override
+  public byte[] md5() throws IOException {
+    return ContentStream.md5(new SegmentObject(file, logBytes, trailer, bytes -> pace.await(0)));
+  }
+
   private final class Batches extends InputStream {
     private int position;
 

@@ -19,12 +19,24 @@ public interface SegmentStore extends AutoCloseable {
   Listing list(TieredPartition partition) throws IOException;
 
   /**
-   * Copies a segment that ends at or below the last stable offset.
+   * Copies a segment that ends at or below the last stable offset, and verifies the upload.
    *
    * @throws milena.log.segment.DamagedLogException if one of its batches is damaged
    */
   StoredSegment copy(TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
       throws IOException;
+
+  /**
+   * Reads the end of a segment, which shows that it is complete and that this node may read it.
+   *
+   * @throws StoreException.Damaged if it is truncated, corrupt or missing
+   */
+  void verify(TieredPartition partition, StoredSegment segment) throws IOException;
+
+  /** Whether a read has found a damaged segment since the last {@link #list}. Doesn't block. */
+  default boolean hasNewDamage(TieredPartition partition) {
+    return false;
+  }
 
   /** Notes that the log starts here or later. Call it before the first copy and each deletion. */
   void noteLogStart(TieredPartition partition, StartNote note) throws IOException;

@@ -39,12 +39,23 @@ public final class StoreCounters implements Metrics.Source {
     }
   }
 
+  private static final Family DAMAGED =
+      Family.own(
+          Family.Kind.COUNTER,
+          "milena_tier_damaged_segments_total",
+          "Remote segments that this node has found truncated or corrupt.");
+
   private final long[] all = new long[Count.values().length];
   private final Map<String, long[]> topics = new TreeMap<>();
+  private long damaged;
 
   synchronized void add(Count what, String topic, long amount) {
     all[what.ordinal()] += amount;
     topics.computeIfAbsent(topic, name -> new long[all.length])[what.ordinal()] += amount;
+  }
+
+  synchronized void addDamaged() {
+    damaged++;
   }
 
   /** Forgets the other topics. The sums of all keep their counts. */
@@ -54,6 +65,7 @@ public final class StoreCounters implements Metrics.Source {
 
   @Override
   public synchronized void read(Samples samples) {
+    samples.add(DAMAGED, damaged);
     for (Count what : Count.values()) {
       topics.forEach((topic, counts) -> samples.add(what.family, counts[what.ordinal()], topic));
       samples.add(what.family, all[what.ordinal()]);

@@ -16,15 +16,22 @@ public class StoreException extends IOException {
   }
 
   static StoreException tooShort(String key) {
-    return new StoreException("it gives too few bytes of the object " + key);
+    return new Damaged("it gives too few bytes of the object " + key);
   }
 
   static StoreException tooLong(String key) {
-    return new StoreException("its object " + key + " is longer than it can be");
+    return new Damaged("its object " + key + " is longer than it can be");
+  }
+
+  /** The store responds, but one object is truncated, corrupt or missing. */
+  public static class Damaged extends StoreException {
+    public Damaged(String reason) {
+      super(reason);
+    }
   }
 
   /** The store answers, and lacks the object. */
-  public static final class Missing extends StoreException {
+  public static final class Missing extends Damaged {
     public Missing(String key) {
       super("it has no object " + key);
     }

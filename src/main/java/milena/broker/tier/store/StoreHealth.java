@@ -48,6 +48,7 @@ public final class StoreHealth implements Metrics.Source {
   enum Work {
     LIST("lists"),
     COPY("writes"),
+    VERIFY("read-backs of uploads"),
     READ("reads"),
     DELETE("deletions");
 
@@ -124,12 +125,17 @@ public final class StoreHealth implements Metrics.Source {
       note(call, call.isOverdue(clockMs.getAsLong()) ? SLOW : null);
       return result;
     } catch (StoreException e) {
-      boolean isLost = e instanceof StoreException.Missing;
+      boolean isLost = e instanceof StoreException.Missing && work == Work.READ;
       note(call, e.getMessage() + (isLost ? " (put it back, or delete its records)" : ""));
       throw e;
     } finally {
       running.remove(call);
     }
+  }
+
+  /** Other work has shown that this work no longer fails. */
+  synchronized void succeeded(Work work, Object subject) {
+    failures.remove(new Task(work, subject));
   }
 
   /**
@@ -182,7 +188,7 @@ public final class StoreHealth implements Metrics.Source {
                 meaning(works));
     troubledMs = nowMs;
     if (!isReported || !text.equals(told) && nowMs - toldMs >= RETELL_MS) {
-      problems.report(KEY, new Problem(Problem.Kind.TIERED_STORE, problems.nodeId(), text));
+      problems.report(KEY, new Problem(kind(works), problems.nodeId(), text));
       isReported = true;
       told = text;
       toldMs = nowMs;
@@ -194,9 +200,18 @@ public final class StoreHealth implements Metrics.Source {
     samples.add(FAILING, isReported ? 1 : 0);
   }
 
+  private static Problem.Kind kind(Set<Work> works) {
+    if (works.contains(Work.READ)) {
+      return Problem.Kind.UNREADABLE;
+    }
+    return works.equals(Set.of(Work.DELETE))
+        ? Problem.Kind.TIERED_STORE
+        : Problem.Kind.UPLOAD_STALLED;
+  }
+
   private static String meaning(Set<Work> works) {
     boolean lists = works.contains(Work.LIST);
-    return (lists || works.contains(Work.COPY)
+    return (lists || works.contains(Work.COPY) || works.contains(Work.VERIFY)
             ? " Producers go on and nothing uncopied is deleted, so watch its disks."
             : "")
         + (lists || works.contains(Work.READ) ? " Consumers of old records wait." : "")

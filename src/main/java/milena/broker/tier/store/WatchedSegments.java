@@ -12,21 +12,32 @@ import milena.tier.StartNote;
 import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 
-/** Counts the calls to a store, and tells its {@link StoreHealth} how they end. */
+/**
+ * Counts the calls to a store, and reports their outcomes to {@link StoreHealth} and {@link
+ * DamagedSegments}.
+ */
 public final class WatchedSegments implements SegmentStore {
   private final SegmentStore store;
   private final StoreCounters counters;
   private final StoreHealth health;
+  private final DamagedSegments damaged;
 
   public WatchedSegments(SegmentStore store, StoreCounters counters, StoreHealth health) {
     this.store = store;
     this.counters = counters;
     this.health = health;
+    this.damaged = new DamagedSegments(store, counters);
   }
 
   @Override
   public Listing list(TieredPartition partition) throws IOException {
-    return health.watch(Work.LIST, partition, call -> store.list(partition));
+    return health.watch(
+        Work.LIST, partition, call -> damaged.confirm(partition, store.list(partition)));
+  }
+
+  @Override
+  public boolean hasNewDamage(TieredPartition partition) {
+    return damaged.hasSuspect(partition);
   }
 
   @Override
@@ -40,7 +51,23 @@ public final class WatchedSegments implements SegmentStore {
             segment.baseOffset(),
             call -> store.copy(partition, segment, leaderEpoch, call.during(pace)));
     counters.add(Count.COPY_BYTES, partition.topic(), copy.logBytes());
+    damaged.forget(partition, copy);
+    health.succeeded(Work.VERIFY, partition); // the upload may replace what failed
     return copy;
+  }
+
+  @Override
+  public void verify(TieredPartition partition, StoredSegment segment) throws IOException {
+    health.watch(
+        Work.VERIFY,
+        partition,
+        suspecting(
+            partition,
+            segment,
+            call -> {
+              store.verify(partition, segment);
+              return null;
+            }));
   }
 
   @Override
@@ -62,6 +89,7 @@ public final class WatchedSegments implements SegmentStore {
         segment.id(),
         call -> {
           store.delete(partition, segment);
+          damaged.forget(partition, segment);
           return null;
         });
   }
@@ -80,7 +108,11 @@ public final class WatchedSegments implements SegmentStore {
   @Override
   public SegmentTrailer trailer(TieredPartition partition, StoredSegment segment)
       throws IOException {
-    return counted(Work.READ, partition, segment, call -> store.trailer(partition, segment));
+    return counted(
+        Work.READ,
+        partition,
+        segment,
+        suspecting(partition, segment, call -> store.trailer(partition, segment)));
   }
 
   @Override
@@ -91,11 +123,26 @@ public final class WatchedSegments implements SegmentStore {
         Work.READ,
         partition,
         segment.id(),
-        call -> {
-          store.read(partition, segment, position, length, into);
-          return null;
-        });
+        suspecting(
+            partition,
+            segment,
+            call -> {
+              store.read(partition, segment, position, length, into);
+              return null;
+            }));
     counters.add(Count.FETCH_BYTES, partition.topic(), length);
+  }
+
+  private <T> StoreHealth.Action<T> suspecting(
+      TieredPartition partition, StoredSegment segment, StoreHealth.Action<T> read) {
+    return call -> {
+      try {
+        return read.in(call);
+      } catch (StoreException.Damaged e) {
+        damaged.suspect(partition, segment);
+        throw e;
+      }
+    };
   }
 
   /**

@@ -1,17 +1,21 @@
 package milena.broker.tier.upkeep;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.ObjectStore.Content;
 import milena.broker.tier.store.StoreException;
 import milena.tier.ObjectName;
 import milena.tier.TieredPartition;
 import milena.tier.upkeep.WholeCopy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One cluster's part of a store. Its calls block and fail as those of {@link ObjectStore}. */
 public record ClusterFolder(ObjectStore objects, String clusterId) {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterFolder.class);
 
   /** The folder with the copies of the metadata, the owners and the marks. */
   public String metadata() {
@@ -53,13 +57,42 @@ public record ClusterFolder(ObjectStore objects, String clusterId) {
     }
   }
 
-  /** Puts a copy into a folder with these names, and deletes the copies that it replaces. */
-  void add(String folder, List<String> names, WholeCopy copy, Content content) throws IOException {
+  /** The names of a listing, without the copies whose size is not the one in their name. */
+  static List<String> intact(Map<String, Long> sizes) {
+    return sizes.keySet().stream()
+        .filter(name -> WholeCopy.parse(name).stream().allMatch(copy -> isWhole(copy, sizes)))
+        .toList();
+  }
+
+  private static boolean isWhole(WholeCopy copy, Map<String, Long> sizes) {
+    return sizes.get(copy.name()) == copy.sizeInBytes();
+  }
+
+  /**
+   * Uploads a copy and reads its last byte back. Only then it deletes the copies that it replaces.
+   *
+   * @param sizes the listing of the directory
+   */
+  void add(String folder, Map<String, Long> sizes, WholeCopy copy, Content content)
+      throws IOException {
     objects.put(folder + copy.name(), content);
-    List<String> now = new ArrayList<>(names);
-    now.add(copy.name());
-    for (WholeCopy old : WholeCopy.surplus(now)) {
+    objects.get(folder + copy.name(), Math.max(0, copy.sizeInBytes() - 1), 1);
+    Map<String, Long> now = new HashMap<>(sizes);
+    now.put(copy.name(), (long) copy.sizeInBytes());
+    for (WholeCopy old : WholeCopy.surplus(intact(now))) {
       objects.delete(folder + old.name());
+    }
+    for (WholeCopy old : WholeCopy.among(List.copyOf(now.keySet()))) {
+      if (!isWhole(old, now) && old.compareTo(copy.owner(), copy.epoch(), copy.end()) <= 0) {
+        LOG.warn(
+            "The object {}{} in {} was damaged: it had {} bytes. {} replaces it.",
+            folder,
+            old.name(),
+            objects,
+            now.get(old.name()),
+            copy.name());
+        objects.delete(folder + old.name());
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package milena.broker.tier.upkeep;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -45,7 +46,8 @@ record MetadataCopies(
     }
     ClusterFolder cluster = new ClusterFolder(objects, clusterId.get());
     List<String> folders = cluster.names();
-    List<String> names = objects.list(cluster.metadata());
+    Map<String, Long> sizes = objects.sizes(cluster.metadata());
+    List<String> names = ClusterFolder.intact(sizes);
     ClusterImage image = newest.get().orElse(null);
     if (image == null) {
       return false;
@@ -68,7 +70,7 @@ record MetadataCopies(
             nowMs,
             deletedTopicsMs);
     try {
-      copy(cluster, names, sweep, lead < 0 ? image : null);
+      copy(cluster, sizes, sweep, lead < 0 ? image : null);
     } catch (StoreException e) {
       empty(cluster, sweep.toEmpty()); // a full store takes nothing before it has room again
       throw e;
@@ -79,7 +81,7 @@ record MetadataCopies(
   /**
    * @param image null if the store has it
    */
-  private void copy(ClusterFolder cluster, List<String> names, Sweep sweep, ClusterImage image)
+  private void copy(ClusterFolder cluster, Map<String, Long> sizes, Sweep sweep, ClusterImage image)
       throws IOException {
     for (UnusedMark mark : sweep.toMark()) {
       cluster.note(mark.name());
@@ -92,7 +94,7 @@ record MetadataCopies(
       byte[] bytes = StoredImage.encode(image);
       WholeCopy copy =
           new WholeCopy(owner, 0, image.lastSequence(), wallMs.getAsLong(), bytes.length);
-      cluster.add(cluster.metadata(), names, copy, Content.of(bytes));
+      cluster.add(cluster.metadata(), sizes, copy, Content.of(bytes));
     }
   }
 

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -123,9 +124,9 @@ public final class OwnedObjects implements ObjectStore {
   }
 
   @Override
-  public List<String> list(String folder) throws IOException {
+  public SortedMap<String, Long> sizes(String folder) throws IOException {
     check(false);
-    return objects.list(folder);
+    return objects.sizes(folder);
   }
 
   @Override

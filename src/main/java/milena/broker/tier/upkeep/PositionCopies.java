@@ -61,14 +61,15 @@ public final class PositionCopies {
     }
     ClusterFolder cluster = new ClusterFolder(objects, image.clusterId().orElseThrow());
     String folder = cluster.of(partition);
-    List<String> names = objects.list(folder);
+    Map<String, Long> sizes = objects.sizes(folder);
+    List<String> names = ClusterFolder.intact(sizes);
     WholeCopy newest = WholeCopy.among(names).stream().findFirst().filter(isEnough).orElse(null);
     if (newest == null) {
       try (CommittedBatches batches = new CommittedBatches()) {
         batches.take(log, highWatermark);
         int bytes = (int) batches.sizeInBytes();
         newest = new WholeCopy(owner, epoch, highWatermark, wallMs.getAsLong(), bytes);
-        cluster.add(folder, names, newest, batches);
+        cluster.add(folder, sizes, newest, batches);
       }
     }
     known.put(partition, newest);

@@ -103,6 +103,11 @@ public final class TierWork implements Metrics.Source {
     return !isConfirmed.getAsBoolean();
   }
 
+  /** Whether a reader has found a damaged remote segment that no listing has shown yet. */
+  public boolean hasNewDamage(TieredPartition partition) {
+    return store.hasNewDamage(partition);
+  }
+
   public long tickMs() {
     return config.tickMs();
   }
@@ -152,6 +157,8 @@ public final class TierWork implements Metrics.Source {
       return list.digest().apply(store.list(partition));
     } else if (task instanceof TierTask.ReadEpochs read) {
       return new TierResult.EpochsRead(store.trailer(partition, read.segment()).epochs());
+    } else if (task instanceof TierTask.Verify verify) {
+      store.verify(partition, verify.segment());
     } else if (task instanceof TierTask.Note made) {
       store.noteLogStart(partition, made.note());
     } else if (task instanceof TierTask.Forget forget) {

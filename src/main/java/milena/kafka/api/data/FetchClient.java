@@ -37,7 +37,7 @@ record FetchClient(
 
   /** The offset below which a follower may delete its copies; -1 for none, and for a consumer. */
   long tieredEnd(PartitionView view) {
-    return isFollower() ? view.stored().settledEnd() : -1;
+    return isFollower() ? view.stored().verifiedEnd() : -1;
   }
 
   /** Whether a fetch from this offset may be answered from the new view, if not from the old. */

@@ -66,7 +66,17 @@ public class PluginSegmentsTest extends PluginFixture {
     storage.custom = Optional.of(new CustomMetadata(new byte[4]));
     StoredSegment stored = copy(1);
 
-    assertEquals(List.of("COPY_SEGMENT_STARTED", "copy", "COPY_SEGMENT_FINISHED"), calls.take());
+    assertEquals(
+        List.of(
+            "COPY_SEGMENT_STARTED",
+            "copy",
+            "range 155-155",
+            "fetch",
+            "stream closed",
+            "OFFSET 2",
+            "TIMESTAMP 2",
+            "COPY_SEGMENT_FINISHED"),
+        calls.take());
     assertEquals(List.of(stored), store.list(PARTITION).segments());
     assertEquals(log.view().epochs().checksum(2, 4), stored.epochsCrc());
     assertEquals(3, record(2).endOffset());

@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
@@ -167,18 +169,19 @@ public class S3ObjectsIT extends ObjectStoreContract {
   public void theTimeOfAPacedContentIsNoSilence() throws IOException {
     Duration silence = Duration.ofSeconds(2);
     store.put("warm", text(""));
-    InputStream paced =
-        new ByteArrayInputStream(BYTES) {
-          @Override
-          public synchronized int read(byte[] into, int offset, int length) {
-            if (pos < 500_000 && pos + length >= 500_000) {
-              LockSupport.parkNanos(silence.toNanos() * 3 / 2);
-            }
-            return super.read(into, offset, length);
-          }
-        };
-    new S3Objects(at(bucket, SERVER.endpoint()), silence)
-        .put("a", content(BYTES.length, () -> paced));
+    AtomicInteger passes = new AtomicInteger(); // the first is for the checksum
+    Supplier<InputStream> paced =
+        () ->
+            new ByteArrayInputStream(BYTES) {
+              @Override
+              public synchronized int read(byte[] into, int offset, int length) {
+                if (pos < 500_000 && pos + length >= 500_000 && passes.incrementAndGet() > 1) {
+                  LockSupport.parkNanos(silence.toNanos() * 3 / 2);
+                }
+                return super.read(into, offset, length);
+              }
+            };
+    new S3Objects(at(bucket, SERVER.endpoint()), silence).put("a", content(BYTES.length, paced));
     assertArrayEquals(BYTES, store.get("a", 0, BYTES.length));
   }
 

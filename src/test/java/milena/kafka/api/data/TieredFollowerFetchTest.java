@@ -165,7 +165,7 @@ public class TieredFollowerFetchTest extends JUnitSuite {
         250,
         250,
         tiered.log.view(),
-        new SegmentChain(List.of(), 250).withSettledEnd(settledEnd),
+        new SegmentChain(List.of(), 250).withSettledEnd(settledEnd).withVerifiedEnd(settledEnd),
         false,
         false);
   }
