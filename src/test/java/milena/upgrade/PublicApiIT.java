@@ -20,11 +20,16 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Programs that were written against a release still compile and link. */
 public class PublicApiIT extends JUnitSuite {
-  private static final File RELEASED =
-      new File("src/test/resources/milena/upgrade/dd49d62/api.jar");
+  private static final List<String> RELEASES = List.of("dd49d62", "06480e9");
 
   @Test
   public void nothingPublicIsTakenAwayOrChanged() {
+    for (String release : RELEASES) {
+      assertCompatible(new File("src/test/resources/milena/upgrade/" + release + "/api.jar"));
+    }
+  }
+
+  private static void assertCompatible(File released) {
     Options options = Options.newDefault();
     options.addIncludeFromArgument(
         Optional.of("milena.node.MilenaNode;milena.testkit;milena.streams"), false);
@@ -37,7 +42,7 @@ public class PublicApiIT extends JUnitSuite {
     List<JApiClass> compared =
         new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
             .compare(
-                new JApiCmpArchive(RELEASED, "released"),
+                new JApiCmpArchive(released, "released"),
                 new JApiCmpArchive(new File("target/milena.jar"), "today"));
 
     assertFalse("no class was compared", compared.isEmpty());

@@ -1,6 +1,7 @@
 package milena.upgrade;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import milena.it.Await;
+import milena.node.MilenaNode;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -68,6 +70,61 @@ public class ReleasedDataIT extends JUnitSuite {
     opensWhole("dd49d62/3-kill.zip", 3);
   }
 
+  @Test
+  public void oneNodeOf06480e9ThatWasStopped() throws Exception {
+    opensWhole("06480e9/1-stop.zip", 1);
+  }
+
+  @Test
+  public void oneNodeOf06480e9ThatWasKilled() throws Exception {
+    opensWhole("06480e9/1-kill.zip", 1);
+  }
+
+  @Test
+  public void threeNodesOf06480e9ThatWereStopped() throws Exception {
+    opensWhole("06480e9/3-stop.zip", 3);
+  }
+
+  @Test
+  public void threeNodesOf06480e9ThatWereKilled() throws Exception {
+    opensWhole("06480e9/3-kill.zip", 3);
+  }
+
+  @Test
+  public void aBackupOf06480e9IsRestored() throws Exception {
+    Path directory = folder.getRoot().toPath();
+    unpack("06480e9/1-stop.zip", directory);
+    Path config =
+        Files.write(
+            directory.resolve("restored.properties"),
+            List.of(
+                "process.roles=broker,controller",
+                "node.id=1",
+                "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                "controller.listener.names=CONTROLLER",
+                "controller.quorum.voters=1@127.0.0.1:0",
+                "offsets.topic.replication.factor=1",
+                "offsets.retention.minutes=" + Integer.MAX_VALUE,
+                "log.retention.ms=-1",
+                "milena.encryption.key-file=" + directory.resolve(StoredTiers.KEY_FILE),
+                "log.dirs=" + directory.resolve("restored")));
+    String backup = directory.resolve(StoredTiers.BACKUP).toString();
+    StoredTiers.milena("restore", backup, "--config", config.toString());
+    try (MilenaNode node = MilenaNode.builder().configFile(config).start()) {
+      List<String> records = recordsOf(Files.readAllLines(directory.resolve(StoredCluster.FACTS)));
+      assertFalse(records.isEmpty());
+      assertEquals(records, recordsOf(StoredCluster.facts(node.bootstrapServers())));
+    }
+  }
+
+  /** The facts about records, without their leader epochs, which a backup doesn't keep. */
+  private static List<String> recordsOf(List<String> facts) {
+    return facts.stream()
+        .filter(fact -> fact.matches("\\S+-\\d+ \\d+ .*"))
+        .map(fact -> fact.replaceFirst(" Optional\\S+", ""))
+        .toList();
+  }
+
   private void opensWhole(String archive, int nodes) throws Exception {
     Path directory = folder.getRoot().toPath();
     unpack(archive, directory);
@@ -81,6 +138,21 @@ public class ReleasedDataIT extends JUnitSuite {
       if (Files.exists(directory.resolve(StoredFeatures.FACTS))) {
         goesOn(servers, Files.readAllLines(directory.resolve(StoredFeatures.FACTS)));
       }
+      if (Files.exists(directory.resolve(StoredTiers.REMOTE))) {
+        uploadsAndEncryptsMore(servers, facts);
+      }
+    }
+  }
+
+  private static void uploadsAndEncryptsMore(String servers, String facts) throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+      StoredTiers.write(admin, servers);
+    }
+    List<String> now = StoredCluster.facts(servers);
+    assertTrue(recordsOf(now).containsAll(recordsOf(facts.lines().toList())));
+    for (String topic : List.of("secret", "history", "secret-history")) {
+      assertTrue(topic, now.contains(topic + "-0 from 0 to 60"));
+      assertEquals(topic, 61, now.stream().filter(fact -> fact.startsWith(topic + "-0 ")).count());
     }
   }
 

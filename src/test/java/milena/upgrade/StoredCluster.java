@@ -54,12 +54,17 @@ final class StoredCluster {
   public static void main(String[] args) throws Exception {
     Path directory = Files.createDirectories(Path.of(args[0]));
     int nodes = Integer.parseInt(args[1]);
+    StoredTiers.prepare(directory);
     MilenaCluster cluster = plan(directory, nodes).start();
     fill(cluster, nodes);
+    StoredTiers.fill(cluster.bootstrapServers(), (short) nodes);
     StoredFeatures.fill(cluster.bootstrapServers(), (short) nodes);
     Files.write(directory.resolve(FACTS), facts(cluster.bootstrapServers()));
     Files.write(
         directory.resolve(StoredFeatures.FACTS), StoredFeatures.facts(cluster.bootstrapServers()));
+    if (nodes == 1 && args[2].equals("stop")) {
+      StoredTiers.backUp(directory, cluster.bootstrapServers());
+    }
     if (args[2].equals("stop")) {
       cluster.nodeIds().parallelStream().forEach(cluster::stopNode);
       cluster.close();
@@ -71,6 +76,7 @@ final class StoredCluster {
   static MilenaCluster.Builder plan(Path directory, int nodes) {
     MilenaCluster.Builder plan = MilenaCluster.builder();
     StoredFeatures.SETTINGS.forEach(plan::config);
+    StoredTiers.settings(directory).forEach(plan::config);
     return plan.nodes(nodes)
         .directory(directory)
         .config("offsets.topic.num.partitions", "2")
@@ -125,7 +131,7 @@ final class StoredCluster {
     }
   }
 
-  private static AlterConfigOp set(String name, String value) {
+  static AlterConfigOp set(String name, String value) {
     return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
   }
 
