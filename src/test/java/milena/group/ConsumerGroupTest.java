@@ -190,6 +190,22 @@ public class ConsumerGroupTest extends JUnitSuite {
     assertEquals(Set.of("t.*"), toBeMatched(3));
   }
 
+  @Test
+  public void aPatternIsMatchedAtOnceWhenAMemberReturnsToIt() {
+    group.play(
+        "topic t 1",
+        "topic u 1",
+        "a joins /t.*/              -> 1 none",
+        "match",
+        "a at 1                     -> 2 t0",
+        "a leaves                   -> -1",
+        "a joins u                  -> 4 u0",
+        "a leaves                   -> -1",
+        "a joins /t.*/              -> 6 none",
+        "match",
+        "a at 6                     -> 7 t0");
+  }
+
   private Set<String> toBeMatched(int epoch) {
     Heartbeat heartbeat =
         new Heartbeat("a", epoch, null, null, "client", "/127.0.0.1", -1, null, null, null, null);

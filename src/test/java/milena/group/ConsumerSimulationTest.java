@@ -25,9 +25,10 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
- * Consumers join, leave, die, hang, lose answers and return, while topics grow and the coordinator
- * moves, finds only some of its older records, or can't store a change. No partition ever has two
- * owners. After the faults, the group comes to rest with everything assigned and balanced.
+ * Consumers join, leave, die, hang, lose answers, change subscriptions and return, while topics
+ * grow and the coordinator moves, finds only some of its older records, or can't store a change. No
+ * partition ever has two owners. After the faults, the group comes to rest with everything assigned
+ * and balanced.
  */
 public class ConsumerSimulationTest extends JUnitSuite {
   private static final int ROUNDS = 150;

@@ -1,26 +1,38 @@
 package milena.group;
 
+import static org.junit.Assert.assertTrue;
+
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.consumer.ConsumerRequest.Heartbeat;
+import milena.group.consumer.ConsumerRequest.PatternsMatched;
 import milena.group.consumer.ConsumerResponse;
+import milena.group.consumer.PatternStored;
+import milena.group.message.GroupEvent;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A consumer with the consumer protocol, as Kafka's clients are. It lets go of partitions some time
- * after it was told to, and says what it has when that has changed or after an answer was lost.
+ * after it was told to, and says what it has when that has changed or after an answer was lost. It
+ * changes between names and patterns that all stand for the same topics.
  */
 final class SimulatedConsumer implements SimulatedMember {
+  /** The empty one stands for a subscription by names. */
+  private static final List<String> PATTERNS = List.of("", "[tu]", "t|u");
+
   private final GroupDriver driver;
   private final Random random;
   private final String name;
   private final String instanceId;
 
+  private String pattern = "";
   private int life;
   private int epoch;
   private Set<TopicIdPartition> owned = new HashSet<>();
@@ -67,6 +79,10 @@ final class SimulatedConsumer implements SimulatedMember {
         }
         case 3 -> hangsUntilMs = driver.nowMs + random.nextInt(150_000);
         case 4 -> isUnsure = true;
+        case 5, 6, 7, 8, 9, 10, 11, 12, 13, 14 -> {
+          pattern = PATTERNS.get(random.nextInt(PATTERNS.size()));
+          isUnsure = true;
+        }
         default -> {}
       }
     }
@@ -78,6 +94,9 @@ final class SimulatedConsumer implements SimulatedMember {
       hasNews = true;
     }
     GroupResponse answer = send(epoch);
+    if (answer instanceof ConsumerResponse.Heartbeat beat) {
+      match(beat.unmatched());
+    }
     if (answer == null || mayFail && random.nextInt(10) == 0) {
       isUnsure = true; // the answer is lost
       return;
@@ -93,6 +112,26 @@ final class SimulatedConsumer implements SimulatedMember {
         assigned = beat.assignment();
       }
     }
+  }
+
+  /** Does the broker's part. No member has to wait for the topics of its pattern after that. */
+  private void match(Set<String> patterns) {
+    Map<String, Set<String>> matches = new HashMap<>();
+    patterns.forEach(each -> matches.put(each, driver.topics.names()));
+    boolean isLost =
+        !matches.isEmpty()
+            && driver.ask(new PatternsMatched(matches, driver.topics.version())) == null;
+    assertTrue(pattern + " is not matched", isLost || pattern.isEmpty() || isMatched());
+  }
+
+  private boolean isMatched() {
+    List<GroupEvent> journal = driver.journal();
+    for (int i = journal.size() - 1; i >= 0; i--) {
+      if (journal.get(i) instanceof PatternStored stored && stored.pattern().equals(pattern)) {
+        return stored.value() != null;
+      }
+    }
+    return false;
   }
 
   private void onError(Errors error) {
@@ -118,6 +157,7 @@ final class SimulatedConsumer implements SimulatedMember {
 
   private GroupResponse send(int withEpoch) {
     boolean saysAll = isUnsure || withEpoch == Heartbeat.JOINS;
+    List<String> names = pattern.isEmpty() ? List.of("t", "u") : List.of();
     return driver.ask(
         new Heartbeat(
             memberId(),
@@ -127,8 +167,8 @@ final class SimulatedConsumer implements SimulatedMember {
             name,
             "/127.0.0.1",
             saysAll ? 60_000 : -1,
-            saysAll ? List.of("t", "u") : null,
-            saysAll ? "" : null,
+            saysAll ? names : null,
+            saysAll ? pattern : null,
             null,
             saysAll || hasNews ? Set.copyOf(owned) : null));
   }

@@ -1,5 +1,7 @@
 package milena.group.consumer;
 
+import static java.util.stream.Collectors.toSet;
+
 import java.util.Map.Entry;
 import java.util.Set;
 import java.util.TreeMap;
@@ -76,8 +78,12 @@ final class Patterns {
     }
   }
 
-  /** Removes the results for patterns that no member is subscribed to any more. */
+  /**
+   * Removes the results for patterns that no member is subscribed to any more. Such a pattern is
+   * due at once when a member subscribes to it again.
+   */
   void forgetUnused(Draft<?, ?> draft) {
+    asked = asked.stream().filter(state.subscribedPatterns()::contains).collect(toSet());
     state.patternRemoval(each -> !state.subscribedPatterns().contains(each)).forEach(draft::write);
   }
 
