@@ -256,10 +256,7 @@ public final class BatchValidator implements AutoCloseable {
       return null;
     }
     boolean hasKeys = invalidError == Errors.INVALID_TIMESTAMP;
-    String message =
-        hasKeys
-            ? "Records were refused for their timestamps"
-            : "Records were refused, the first because: " + invalid.get(0).message();
+    String message = "Records were refused, the first because: " + invalid.get(0).message();
     Flaw flaw = hasKeys ? null : Flaw.MISSING_KEY;
     return new Outcome(invalidError, flaw, message, invalid, null, 0, -1, -1);
   }

@@ -126,7 +126,8 @@ public class GroupPluginsIT extends JUnitSuite {
                 "group.share.assignors",
                 FirstOnly.class.getName(),
                 "group.streams.assignors",
-                "sticky," + LastTask.class.getName(),
+                "org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor,"
+                    + LastTask.class.getName(),
                 "group.streams.topology.description.plugin.class",
                 Descriptions.class.getName()),
             Map.of("CLASSPATH", FOLDER.getRoot().getPath()));
@@ -249,6 +250,11 @@ public class GroupPluginsIT extends JUnitSuite {
   public void aStreamsGroupChoosesOneOfTheBrokersAssignors() throws Exception {
     var refusal = Assert.assertThrows(ExecutionException.class, choose("choosing", "other")::get);
     assertEquals(Errors.INVALID_CONFIG, Errors.forException(refusal.getCause()));
+    assertTrue(refusal.getMessage(), refusal.getMessage().contains("'other'"));
+    ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "choosing");
+    var settings = admin.describeConfigs(List.of(group)).all().get().get(group);
+    assertEquals(
+        "its name, not its class", "sticky", settings.get("streams.assignor.name").value());
     assertEquals(List.of(0, 1, 2), joinStreams("choosing").activeTasks().get(0).partitions());
     assertEquals("sticky", describe("choosing").assignorName());
     choose("chosen", "last").get();

@@ -149,7 +149,13 @@ public final class BrokerWiring {
             DataWiring.apis(parts, verifier, node.throttle(), readAhead),
             TransactionWiring.apis(parts, transactions, markers),
             TopicWiring.apis(parts),
-            ConfigWiring.apis(parts, false, LogbackLevels.ofThisProcess(), certificates, brokers()),
+            ConfigWiring.apis(
+                parts,
+                false,
+                LogbackLevels.ofThisProcess(),
+                certificates,
+                brokers(),
+                coordinators.plugins().streams().nameOrDefault(null)),
             ClusterWiring.apis(parts, new DescribeClusterHandler(parts.nodeId(), parts.images())),
             ClusterWiring.ofDirectories(
                 parts, node.directories(), node.reconciler(), core.problems()),

@@ -84,7 +84,12 @@ final class ControllerWiring {
             LoginWiring.apis(),
             ClusterWiring.apis(parts, controllers),
             ConfigWiring.apis(
-                parts, true, LogbackLevels.ofThisProcess(), UNCHANGED, RequestSender.NONE),
+                parts,
+                true,
+                LogbackLevels.ofThisProcess(),
+                UNCHANGED,
+                RequestSender.NONE,
+                core.config().layers().list("group.streams.assignors").get(0)),
             UserWiring.apis(parts));
     return new ApiTable(announced(), subjects, parts).forClients();
   }

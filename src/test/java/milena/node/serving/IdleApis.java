@@ -52,7 +52,7 @@ final class IdleApis {
             DataWiring.apis(parts, null, null, null),
             TransactionWiring.apis(parts, new TransactionAccess(null, null), null),
             TopicWiring.apis(parts),
-            ConfigWiring.apis(parts, false, null, null, RequestSender.NONE),
+            ConfigWiring.apis(parts, false, null, null, RequestSender.NONE, "sticky"),
             ClusterWiring.apis(parts, null),
             ClusterWiring.ofDirectories(parts, List.of(), null, null),
             GroupWiring.apis(parts, null, null, null, null, null),

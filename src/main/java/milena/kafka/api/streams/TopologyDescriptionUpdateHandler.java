@@ -45,8 +45,10 @@ record TopologyDescriptionUpdateHandler(GroupCoordinators groups, GroupProtocols
   /** Null if the request is sound. */
   private static String fault(StreamsGroupTopologyDescriptionUpdateRequestData request) {
     TopologyDescription description = request.topologyDescription();
-    if (request.memberId().isEmpty() || request.groupId().isEmpty()) {
-      return "The member id and the group id must not be empty.";
+    if (request.memberId().isEmpty()) {
+      return "The member id is empty.";
+    } else if (request.groupId().isEmpty()) {
+      return "The group id is empty.";
     } else if (description.subtopologies().stream()
         .flatMap(each -> each.nodes().stream())
         .anyMatch(node -> node.nodeType() < SOURCE || node.nodeType() > SINK)) {

@@ -124,7 +124,8 @@ final class AdminFixture {
     List<List<Api<?>>> subjects =
         List.of(
             TopicWiring.apis(parts),
-            ConfigWiring.apis(parts, false, loggers(), certificates(), RequestSender.NONE),
+            ConfigWiring.apis(
+                parts, false, loggers(), certificates(), RequestSender.NONE, "sticky"),
             ClusterWiring.apis(parts, new DescribeClusterHandler(1, images)),
             ClusterWiring.ofDirectories(parts, directories, null, new Problems(1)));
     Set<ApiKeys> keys =

@@ -240,6 +240,28 @@ public class ConfigHandlersTest extends JUnitSuite {
   }
 
   @Test
+  public void listsTheGroupsThatHaveSettings() {
+    changed(Type.GROUP, "g", "share.auto.offset.reset", SET, "earliest", Errors.NONE);
+    assertEquals(List.of("g"), listed(Type.GROUP));
+    changed(Type.GROUP, "g", "share.auto.offset.reset", DELETE, null, Errors.NONE);
+    assertEquals(List.of(), listed(Type.GROUP));
+  }
+
+  @Test
+  public void listsFencedBrokers() {
+    long epoch = admin.images.current().brokers().get(1).epoch();
+    admin.images.apply(new BrokerEvent.BrokerStateChanged(1, epoch, true, false));
+    assertTrue(listed(Type.BROKER).contains("1"));
+    assertTrue(listed(Type.BROKER_LOGGER).contains("1"));
+  }
+
+  private List<String> listed(Type type) {
+    ListConfigResourcesResponseData response =
+        admin.call(1, new ListConfigResourcesRequestData().setResourceTypes(List.of(type.id())));
+    return response.configResources().stream().map(each -> each.resourceName()).toList();
+  }
+
+  @Test
   public void validatesWithoutChanging() {
     IncrementalAlterConfigsRequestData request =
         change(Type.TOPIC, "words", "retention.ms", SET, "1").setValidateOnly(true);

@@ -155,8 +155,10 @@ public final class ConfigDescriptions {
    * The settings of a group; by default the broker's.
    *
    * @param own the settings of the group itself
+   * @param taskAssignor the name of the default assignor of streams groups
    */
-  static List<Described> ofGroup(Map<String, String> own, ConfigLayers broker) {
+  static List<Described> ofGroup(
+      Map<String, String> own, ConfigLayers broker, String taskAssignor) {
     List<Described> described = new ArrayList<>();
     for (Setting setting : GroupDefaults.all()) {
       String name = setting.name();
@@ -177,7 +179,7 @@ public final class ConfigDescriptions {
       }
       String value =
           isAssignor && !own.containsKey(name)
-              ? broker.list(above).get(0)
+              ? taskAssignor
               : normal(setting, sources.get(0).value());
       described.add(described(name, setting, value, false, sources));
     }

@@ -22,13 +22,15 @@ public final class ConfigWiring {
    * @param isForAnyBroker true at a controller listener, which takes changes of any broker's
    *     settings
    * @param brokers asks them whether a change has reached them
+   * @param taskAssignor the name of the default assignor of streams groups
    */
   public static List<Api<?>> apis(
       ApiParts parts,
       boolean isForAnyBroker,
       LogLevels logLevels,
       Certificates certificates,
-      RequestSender brokers) {
+      RequestSender brokers,
+      String taskAssignor) {
     IncrementalAlterConfigsHandler incremental =
         new IncrementalAlterConfigsHandler(
             parts.nodeId(),
@@ -42,7 +44,8 @@ public final class ConfigWiring {
     return List.of(
         Api.of(
             ApiKeys.DESCRIBE_CONFIGS,
-            new DescribeConfigsHandler(parts.nodeId(), parts.images(), parts.settings(), logLevels),
+            new DescribeConfigsHandler(
+                parts.nodeId(), parts.images(), parts.settings(), logLevels, taskAssignor),
             ConfigPermissions::describe),
         Api.of(
                 ApiKeys.ALTER_CONFIGS,

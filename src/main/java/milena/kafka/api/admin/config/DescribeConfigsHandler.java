@@ -31,9 +31,15 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * DescribeConfigs: the settings of topics, groups, this broker and its loggers, with their sources.
+ *
+ * @param taskAssignor the name of the default assignor of streams groups
  */
 record DescribeConfigsHandler(
-    int nodeId, ImageSource images, EffectiveSettings settings, LogLevels logLevels)
+    int nodeId,
+    ImageSource images,
+    EffectiveSettings settings,
+    LogLevels logLevels,
+    String taskAssignor)
     implements ApiHandler<DescribeConfigsRequestData> {
   @Override
   public CompletionStage<DescribeConfigsResponseData> handle(
@@ -86,7 +92,7 @@ record DescribeConfigsHandler(
       }
       case GROUP -> {
         requireName(name, "Group name");
-        yield ConfigDescriptions.ofGroup(own, broker);
+        yield ConfigDescriptions.ofGroup(own, broker, taskAssignor);
       }
       default ->
           throw new InvalidRequestException(

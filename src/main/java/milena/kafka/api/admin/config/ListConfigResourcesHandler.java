@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.config.ConfigResource.Type;
@@ -57,14 +56,9 @@ record ListConfigResourcesHandler(ImageSource images)
     Set<String> names = new TreeSet<>();
     switch (type) {
       case TOPIC -> names.addAll(image.topicIds().keySet());
-      case BROKER, BROKER_LOGGER -> {
-        for (BrokerImage broker : image.brokers().values()) {
-          if (!broker.fenced()) {
-            names.add(Integer.toString(broker.id()));
-          }
-        }
-      }
-      case CLIENT_METRICS ->
+      case BROKER, BROKER_LOGGER ->
+          image.brokers().keySet().forEach(id -> names.add(Integer.toString(id)));
+      case CLIENT_METRICS, GROUP ->
           image.configs().keySet().stream()
               .filter(resource -> resource.type() == type)
               .forEach(resource -> names.add(resource.name()));
