@@ -83,6 +83,7 @@ public class HonouredSettingsTest extends JUnitSuite {
           example("log.dirs", "/b"),
           example("log.dir", "/b", "log.dirs", null),
           example("metadata.log.dir", "/m"),
+          example("cordoned.log.dirs", "*"),
           example("log.cleanup.policy", "compact"),
           example("log.message.timestamp.type", "LogAppendTime"),
           example("compression.type", "gzip"),

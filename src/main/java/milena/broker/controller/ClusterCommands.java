@@ -9,6 +9,7 @@ import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.TieredTopics;
 import milena.metadata.decision.ControllerRegistrations;
+import milena.metadata.decision.CordonDecisions;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.Proposal;
@@ -77,6 +78,37 @@ public final class ClusterCommands {
 
   /** The result of {@link AnnounceKeys}. */
   public record KeysAnnounced(Outcome outcome) implements CborSerializable {}
+
+  /** Tells the controller a broker's log directories; see {@link CordonDecisions#announce}. */
+  public record AnnounceLogDirs(
+      int brokerId,
+      long brokerEpoch,
+      Map<String, String> announcement,
+      ActorRef<LogDirsAnnounced> replyTo)
+      implements DecidingCommand<LogDirsAnnounced> {
+    public AnnounceLogDirs {
+      announcement = Map.copyOf(announcement);
+    }
+
+    @Override
+    public Proposal<LogDirsAnnounced> decide(ClusterImage image, Deciders deciders) {
+      return CordonDecisions.announce(image, brokerId, brokerEpoch, announcement)
+          .map(LogDirsAnnounced::new);
+    }
+
+    @Override
+    public void refuse(Outcome outcome) {
+      replyTo.tell(new LogDirsAnnounced(outcome));
+    }
+
+    @Override
+    public int since() {
+      return ReadableMetadata.WITH_DATA_CHECKS;
+    }
+  }
+
+  /** The result of {@link AnnounceLogDirs}. */
+  public record LogDirsAnnounced(Outcome outcome) implements CborSerializable {}
 
   /** Offers the {@link TieredTopics#seal} that a node has put into its store. The first counts. */
   public record SealStore(String seal, ActorRef<StoreSealed> replyTo)

@@ -1,5 +1,7 @@
 package milena.broker.reconciler;
 
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +16,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * Chooses the log directory for a new replica: where its data already is, where an operator asked
  * for it, or the directory with the fewest replicas. Among equals it takes the one that the
- * controller assigned, which saves a change of the metadata.
+ * controller assigned, which saves a change of the metadata. A cordoned directory gets a new
+ * replica only if no other is online.
  */
 final class DirectoryChoice {
   private final int brokerId;
@@ -37,18 +40,26 @@ final class DirectoryChoice {
     preferred.put(name, target);
   }
 
-  /** The directory for a new replica; empty when no directory is online. */
+  /**
+   * The directory for a new replica; empty when no directory is online.
+   *
+   * @param cordoned the paths of the cordoned directories
+   */
   Optional<ReplicaDirectory> of(
-      TopicIdPartition id, TopicPartition name, PartitionImage partition) {
+      TopicIdPartition id, TopicPartition name, PartitionImage partition, List<Path> cordoned) {
     Uuid assigned = partition.directoryOf(brokerId);
     Optional<ReplicaDirectory> onDisk = found.take(id);
     if (onDisk.isPresent()) {
       return onDisk;
     }
     ReplicaDirectory chosen = preferred.remove(name);
-    if (chosen != null && chosen.isOnline()) {
+    if (chosen != null && chosen.isOnline() && !cordoned.contains(chosen.path())) {
       return Optional.of(chosen);
     }
+    Comparator<ReplicaDirectory> order =
+        Comparator.<ReplicaDirectory, Boolean>comparing(each -> cordoned.contains(each.path()))
+            .thenComparingInt(ReplicaDirectory::replicas)
+            .thenComparing(each -> !each.id().equals(assigned));
     ReplicaDirectory emptiest = null;
     ReplicaDirectory unread = null;
     for (ReplicaDirectory directory : directories) {
@@ -58,9 +69,7 @@ final class DirectoryChoice {
         if (directory.id().equals(assigned)) {
           return Optional.of(directory); // it may have been created there
         }
-      } else if (emptiest == null
-          || directory.replicas() < emptiest.replicas()
-          || directory.replicas() == emptiest.replicas() && directory.id().equals(assigned)) {
+      } else if (emptiest == null || order.compare(directory, emptiest) < 0) {
         emptiest = directory;
       }
     }

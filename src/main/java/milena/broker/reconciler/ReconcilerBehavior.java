@@ -177,7 +177,8 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
       if (!names.take(name, id)) {
         return; // the replica that has the name must stop first
       }
-      Optional<ReplicaDirectory> directory = placement.of(id, name, partition);
+      Optional<ReplicaDirectory> directory =
+          placement.of(id, name, partition, setup.cordoned().apply(image));
       if (directory.isEmpty()) {
         names.release(name, id);
         return; // no directory is online, so the node is about to stop

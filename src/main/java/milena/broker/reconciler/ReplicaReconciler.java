@@ -3,9 +3,11 @@ package milena.broker.reconciler;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.Stopped;
 import milena.broker.partition.ReplicaDirectory;
@@ -83,6 +85,7 @@ public final class ReplicaReconciler {
    * @param images the source of cluster images
    * @param tell sends a message to a replica on this node, starting it if needed
    * @param configs a topic's effective settings in an image
+   * @param cordoned the paths of the cordoned directories in an image
    * @param throttles limits the speed of moves between directories
    * @param found called with a replica's directory when the image has another one
    * @param allDirectoriesFailed called when no directory is online any more
@@ -93,6 +96,7 @@ public final class ReplicaReconciler {
       ImageSource images,
       BiConsumer<TopicIdPartition, PartitionReplica.Command> tell,
       BiFunction<ClusterImage, String, LogConfig> configs,
+      Function<ClusterImage, List<Path>> cordoned,
       Upkeep upkeep,
       ReplicationThrottles throttles,
       BiConsumer<TopicIdPartition, Uuid> found,

@@ -92,10 +92,12 @@ public record BrokerConfig(
    *
    * @param logs each log directory once, in the given order
    * @param metadata the directory of the metadata log, by default one of {@code logs}
+   * @param cordoned those of {@code logs} that get no new replicas
    */
-  public record Directories(List<Path> logs, Path metadata) {
+  public record Directories(List<Path> logs, Path metadata, List<Path> cordoned) {
     public Directories {
       logs = List.copyOf(logs);
+      cordoned = List.copyOf(cordoned);
     }
   }
 

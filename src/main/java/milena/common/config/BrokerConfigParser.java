@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.common.Cordon;
 import milena.common.config.BrokerConfig.Role;
 import milena.common.config.ListenersConfig.Listener;
 import org.apache.kafka.common.config.ConfigException;
@@ -109,6 +110,7 @@ final class BrokerConfigParser {
                         listeners.controllerProtocol(),
                         roles.contains(Role.CONTROLLER))));
     TierConfig tier = TierConfig.parse(layers, problems);
+    BrokerConfig.Directories directories = directories();
     SettingsChecks.check(layers, problems, warnings);
     SecurityChecks.check(layers, listeners, security, problems, warnings);
     failOnProblems();
@@ -124,7 +126,7 @@ final class BrokerConfigParser {
         listeners,
         security,
         quorum,
-        directories(),
+        directories,
         NetworkConfig.of(layers, listeners),
         BrokerConfig.Topics.of(layers),
         BrokerConfig.Upkeep.of(layers),
@@ -225,7 +227,20 @@ final class BrokerConfigParser {
     }
     Optional<String> metadata = layers.optional("metadata.log.dir");
     return new BrokerConfig.Directories(
-        List.copyOf(logs), metadata.map(this::path).orElseGet(() -> logs.iterator().next()));
+        List.copyOf(logs),
+        metadata.map(this::path).orElseGet(() -> logs.iterator().next()),
+        cordoned(logs));
+  }
+
+  /**
+   * A dynamic value may name a directory that has been removed from log.dirs since. Its other
+   * entries still apply.
+   */
+  private List<Path> cordoned(Set<Path> logs) {
+    Cordon cordon = Cordon.of(layers.text(Cordon.SETTING));
+    boolean isDynamic = layers.ofBroker().containsKey(Cordon.SETTING);
+    cordon.problem(logs).ifPresent(isDynamic ? warnings::add : problems::add);
+    return logs.stream().filter(cordon::covers).toList();
   }
 
   /**

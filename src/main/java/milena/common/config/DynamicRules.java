@@ -1,9 +1,7 @@
 package milena.common.config;
 
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import milena.common.Cordon;
 import milena.common.Outcome;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -70,7 +68,7 @@ final class DynamicRules {
               + " JAAS entries can");
     }
     Optional<String> problem = setting.problem(name, value);
-    if (problem.isPresent() && !Cordon.isIn(Map.of(name, value))) {
+    if (problem.isPresent()) {
       return invalid(problem.get());
     }
     if (NEVER_ZERO.contains(setting.name()) && ((Number) setting.parse(value)).longValue() == 0) {

@@ -129,8 +129,7 @@ final class NodeSettings {
         list("log.dirs").filled().unset().doc("The directories of the partitions' logs."),
         list(Cordon.SETTING)
             .perBroker()
-            .refused("the one exception is *, set at run time for one broker")
-            .doc("Log directories that get no new replicas."),
+            .doc("The entries of log.dirs that get no new replicas; * for all."),
         text("metadata.log.dir", null)
             .doc("The directory of the metadata log; default the first log directory."),
         wide("metadata.log.max.record.bytes.between.snapshots", 20L * 1024 * 1024)

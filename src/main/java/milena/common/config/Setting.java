@@ -20,7 +20,7 @@ import org.apache.kafka.common.config.ConfigException;
  *
  * @param defaultValue {@link ConfigDef#NO_DEFAULT_VALUE} if a value is required; null for none
  * @param validator null if all values of the type are valid
- * @param note the reason for {@link Support#IDLE} and {@link Support#REFUSED}; else ""
+ * @param note the reason for {@link Support#IDLE}; else ""
  * @param hidden left out of descriptions unless it was set
  */
 public record Setting(
@@ -53,9 +53,7 @@ public record Setting(
     /** Works as in Kafka. */
     HONOURED,
     /** Accepted without effect; clients can't see a difference. */
-    IDLE,
-    /** Only the default is accepted, since Milena lacks the feature. */
-    REFUSED
+    IDLE
   }
 
   static Setting integer(String name, Integer defaultValue) {
@@ -156,11 +154,6 @@ public record Setting(
     return new Setting(name, type, defaultValue, validator, scope, Support.IDLE, why, hidden, doc);
   }
 
-  Setting refused(String why) {
-    return new Setting(
-        name, type, defaultValue, validator, scope, Support.REFUSED, why, hidden, doc);
-  }
-
   Setting internal() {
     return new Setting(name, type, defaultValue, validator, scope, support, note, true, doc);
   }
@@ -214,9 +207,6 @@ public record Setting(
       return Optional.of("Null value not supported for : " + name);
     }
     try {
-      if (support == Support.REFUSED && !isDefault(text)) {
-        return Optional.of(name + "=" + text + " is not supported: " + note);
-      }
       parse(text);
       return Optional.empty();
     } catch (ConfigException e) {
@@ -234,7 +224,6 @@ public record Setting(
     return switch (support) {
       case HONOURED -> doc;
       case IDLE -> doc + " Accepted without effect: " + note + ".";
-      case REFUSED -> doc + " Only the default is supported: " + note + ".";
     };
   }
 }

@@ -5,8 +5,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import milena.common.Cordon;
 import milena.common.Outcome;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
@@ -70,7 +72,8 @@ public record SettingsRules(BrokerConfig node, Collection<String> taskAssignors)
     if (assignor != null && !taskAssignors.contains(assignor.trim())) {
       return Outcome.of(
           Errors.INVALID_CONFIG,
-          GroupDefaults.STREAMS_ASSIGNOR + " must be one of " + taskAssignors);
+          "%s must be one of %s, not '%s'"
+              .formatted(GroupDefaults.STREAMS_ASSIGNOR, taskAssignors, assignor));
     }
     return GroupDefaults.validate(name, settings, changed, node.layers().with(ofCluster, Map.of()));
   }
@@ -114,6 +117,11 @@ public record SettingsRules(BrokerConfig node, Collection<String> taskAssignors)
     String self = Integer.toString(node.nodeId());
     if (!node.isBroker() || (forOne && !name.equals(self))) {
       return Outcome.SUCCESS;
+    }
+    Optional<String> cordonProblem =
+        Cordon.of(changed.get(Cordon.SETTING)).problem(node.directories().logs());
+    if (cordonProblem.isPresent()) {
+      return Outcome.of(Errors.INVALID_REQUEST, cordonProblem.get());
     }
     Map<String, String> ofCluster = stored.apply(EVERY_BROKER);
     Map<String, String> ofBroker = stored.apply(new ConfigResource(Type.BROKER, self));

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import milena.common.Cordon;
 import milena.common.Outcome;
 import milena.metadata.AnnouncedKeys;
+import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerEvent.BrokerDirectoriesChanged;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
@@ -232,6 +233,7 @@ public record BrokerDecisions(ElectionRules rules) {
     delta.add(new BrokerUnregistered(id, broker.epoch()));
     ReadableMetadata.forget(delta, id);
     delta.replaceConfig(AnnouncedKeys.resource(id), Map.of());
+    delta.replaceConfig(AnnouncedLogDirs.resource(id), Map.of());
     ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, "" + id);
     Map<String, String> settings = new HashMap<>(delta.image().config(resource));
     // A later broker with this id is to get partitions.

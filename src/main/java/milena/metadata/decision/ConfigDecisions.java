@@ -26,6 +26,9 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
         outcome = KeyDecisions.check(before, change.resource(), verdict.settings());
       }
       if (outcome.ok()) {
+        outcome = CordonDecisions.check(before, change.resource(), verdict.settings());
+      }
+      if (outcome.ok()) {
         outcome = ReadableMetadata.check(before, change.resource(), verdict.settings());
       }
       if (outcome.ok()) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.Uuid;
@@ -29,7 +30,7 @@ final class PartitionPlans {
 
   /** A partition on brokers that the client chose. */
   PartitionImage byHand(int index, List<Integer> brokers, int replicationFactor) {
-    requireSound(image, brokers);
+    requireSound(image, brokers, List.of());
     if (brokers.size() != replicationFactor) {
       throw unsound(
           "a partition with %d replica(s), but this is not consistent with previous partitions, which have %d replica(s)."
@@ -59,8 +60,12 @@ final class PartitionPlans {
     return image.brokers().get(broker).active();
   }
 
-  /** Checks a client's list of brokers. */
-  static void requireSound(ClusterImage image, List<Integer> brokers) {
+  /**
+   * Checks a client's list of brokers.
+   *
+   * @param present the brokers that have a replica already, and may keep it if they are cordoned
+   */
+  static void requireSound(ClusterImage image, List<Integer> brokers, List<Integer> present) {
     if (brokers.isEmpty()) {
       throw unsound("an empty replica list.");
     }
@@ -71,6 +76,10 @@ final class PartitionPlans {
       }
       if (!seen.add(broker)) {
         throw unsound("the broker " + broker + " more than once.");
+      }
+      if (!present.contains(broker)
+          && AnnouncedLogDirs.isCordoned(image, image.brokers().get(broker))) {
+        throw unsound("broker " + broker + ", whose log directories are all cordoned.");
       }
     }
   }

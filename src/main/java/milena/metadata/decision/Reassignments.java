@@ -70,7 +70,7 @@ public record Reassignments(ElectionRules rules) {
       PartitionImage partition,
       boolean mayChangeFactor) {
     List<Integer> brokers = wanted.brokers().orElseThrow();
-    PartitionPlans.requireSound(image, brokers);
+    PartitionPlans.requireSound(image, brokers, partition.replicas());
     int factor = partition.replicasWanted().size();
     if (!mayChangeFactor && brokers.size() != factor) {
       throw Errors.INVALID_REPLICATION_FACTOR.exception(

@@ -8,15 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import milena.common.Cordon;
+import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicTotals;
 import milena.metadata.decision.Balance.Part;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -33,6 +31,9 @@ final class ReplicaPlacement {
   private final Map<Integer, String> racks = new HashMap<>();
   private final Map<Integer, Integer> placedOn = new HashMap<>();
 
+  /** The log directories of each broker that may get new replicas. */
+  private final Map<Integer, List<Uuid>> uncordoned = new HashMap<>();
+
   /** What all topics have, with those placed here. */
   private final Load cluster = new Load();
 
@@ -44,7 +45,9 @@ final class ReplicaPlacement {
   ReplicaPlacement(ClusterImage image, int start) {
     cluster.addAll(image.totals());
     for (BrokerImage broker : image.brokers().values()) {
-      if (Cordon.isIn(image.config(new ConfigResource(Type.BROKER, "" + broker.id())))) {
+      uncordoned.put(
+          broker.id(), new AnnouncedLogDirs(image, broker.id()).uncordoned(broker.directories()));
+      if (AnnouncedLogDirs.isCordoned(image, broker)) {
         hasCordoned = true;
       } else if (broker.active()) {
         active.add(broker.id());
@@ -70,7 +73,10 @@ final class ReplicaPlacement {
       throw unreachable(
           replicationFactor,
           "The target replication factor of %d cannot be reached because only %d broker(s) are registered%s."
-              .formatted(replicationFactor, known, hasCordoned ? " and not cordoned" : ""));
+              .formatted(
+                  replicationFactor,
+                  known,
+                  hasCordoned ? " and have a log directory that is not cordoned" : ""));
     }
     if (active.isEmpty()) {
       throw unreachable(
@@ -93,7 +99,7 @@ final class ReplicaPlacement {
   /** The log directory for a broker's next replica; they take turns. */
   Uuid directoryOn(BrokerImage broker) {
     int earlier = placedOn.merge(broker.id(), 1, Integer::sum) - 1;
-    List<Uuid> directories = broker.directories();
+    List<Uuid> directories = uncordoned.get(broker.id());
     return directories.isEmpty()
         ? Uuid.ZERO_UUID
         : directories.get(Math.floorMod(start + earlier, directories.size()));

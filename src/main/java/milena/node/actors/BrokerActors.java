@@ -6,11 +6,14 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.javadsl.Entity;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import milena.broker.controller.BrokerLifecycle;
+import milena.broker.controller.LogDirsAnnouncer;
 import milena.broker.controller.RegistrationState;
 import milena.broker.fetcher.FetcherConnection;
 import milena.broker.fetcher.ReplicaFetchers;
@@ -32,10 +35,12 @@ import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottles;
 import milena.broker.tier.upkeep.TierUpkeep;
 import milena.broker.tier.work.TierWork;
+import milena.common.Cordon;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
 import milena.group.GroupPlugins;
+import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.node.keys.KeyWatch;
@@ -198,6 +203,7 @@ public final class BrokerActors {
                             new ShardingEnvelope<>(
                                 PartitionReplica.entityId(broker.nodeId(), id), command)),
                     core.settings()::topic,
+                    image -> core.settings().broker(image).directories().cordoned(),
                     broker.upkeep(),
                     throttles,
                     (id, directory) -> assignments.tell(new DirectoryAssignment(id, directory)),
@@ -237,12 +243,13 @@ public final class BrokerActors {
   void register() {
     BrokerConfig broker = config.broker();
     ActorRef<NodeGuardian.Command> self = context.getSelf();
+    Uuid incarnation = Uuid.randomUuid();
     lifecycle =
         spawn(
             BrokerLifecycle.create(
                 new BrokerIdentity(
                     broker.nodeId(),
-                    Uuid.randomUuid(),
+                    incarnation,
                     directories.clusterId(),
                     endpoints.advertised(),
                     broker.rack(),
@@ -256,7 +263,20 @@ public final class BrokerActors {
                 core.images(),
                 registration),
             "lifecycle");
+    spawn(LogDirsAnnouncer.create(announcing(incarnation)), "log-dirs");
     registration.whenActive().thenAccept(epoch -> self.tell(new NodeGuardian.Unfenced(epoch)));
+  }
+
+  private LogDirsAnnouncer.Setup announcing(Uuid incarnation) {
+    Map<Path, Uuid> ids = new HashMap<>();
+    loaded.directories().forEach(directory -> ids.put(directory.path(), directory.id()));
+    Cordon inFile = Cordon.of(config.broker().layers().given().get(Cordon.SETTING));
+    return new LogDirsAnnouncer.Setup(
+        config.broker().nodeId(),
+        incarnation,
+        AnnouncedLogDirs.announcement(ids, inFile),
+        core.images(),
+        core.controller());
   }
 
   /** Called when the controller has unfenced this broker: replicas now follow the image. */

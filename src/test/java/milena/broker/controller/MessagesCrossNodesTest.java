@@ -174,6 +174,9 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             true,
             ref(ClusterCommands.KeysAnnounced.class)),
         new ClusterCommands.KeysAnnounced(FAILED),
+        new ClusterCommands.AnnounceLogDirs(
+            2, 5, Map.of("cordoned.log.dirs", "/b"), ref(ClusterCommands.LogDirsAnnounced.class)),
+        new ClusterCommands.LogDirsAnnounced(FAILED),
         new ClusterCommands.SealStore("seal-1", ref(ClusterCommands.StoreSealed.class)),
         new ClusterCommands.StoreSealed(Outcome.SUCCESS, "seal-1"),
         new Controller.AllocateProducerIds(1, 5, ref(Controller.ProducerIdBlock.class)),

@@ -36,6 +36,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
   private LogDirectory first;
   private LogDirectory second;
   private boolean knewThisNode = true;
+  private List<Path> cordoned = List.of();
 
   @Before
   public void lock() throws IOException {
@@ -60,6 +61,18 @@ public class DirectoryChoiceTest extends JUnitSuite {
     hold(first, TOPIC);
     assertEquals(Optional.of(FIRST), choice(bothDirectories(), FIRST));
     assertEquals(List.of("stray"), folders(second));
+  }
+
+  @Test
+  public void aCordonedDirectoryKeepsItsReplicasAndGetsNewOnesOnlyAsALastResort()
+      throws IOException {
+    cordoned = List.of(second.path());
+    assertEquals(Optional.of(FIRST), choice(bothDirectories(), SECOND));
+    cordoned = List.of(first.path(), second.path());
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), SECOND));
+    cordoned = List.of(second.path());
+    hold(second, TOPIC);
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
   }
 
   @Test
@@ -159,7 +172,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
             ClusterImage.EMPTY.apply(new TopicEvent.TopicCreated(TOPIC, "t", List.of(image))),
             knewThisNode);
     return choice
-        .of(new TopicIdPartition(TOPIC, 0), new TopicPartition("t", 0), image)
+        .of(new TopicIdPartition(TOPIC, 0), new TopicPartition("t", 0), image, cordoned)
         .map(ReplicaDirectory::id);
   }
 }

@@ -92,6 +92,7 @@ public class ReplicaReconcilerTest extends JUnitSuite {
             images,
             this::tell,
             ReplicaReconcilerTest::config,
+            image -> List.of(),
             UPKEEP,
             new ReplicationThrottles(1, ThrottleConfig.of(ConfigLayers.of(Map.of())), () -> 0),
             (id, directory) -> places.add(directory),

@@ -69,7 +69,8 @@ public class BrokerConfigTest extends JUnitSuite {
     assertEquals(List.of(new Address("localhost", 9093)), config.quorum().bootstrap());
     assertEquals(List.of(), config.quorum().voters());
     Path logs = Path.of("/tmp/kraft-combined-logs");
-    assertEquals(new BrokerConfig.Directories(List.of(logs), logs), config.directories());
+    assertEquals(
+        new BrokerConfig.Directories(List.of(logs), logs, List.of()), config.directories());
     assertEquals(1, config.offsetsTopic().replicationFactor());
     assertEquals(50, config.offsetsTopic().partitions());
     assertEquals(LogConfig.DEFAULT, config.logConfig(Map.of()));

@@ -94,6 +94,20 @@ public class ReassignmentsTest extends JUnitSuite {
   }
 
   @Test
+  public void aCordonedBrokerKeepsItsReplicasAndGetsNoOthers() {
+    for (String broker : List.of("2", "3")) {
+      image =
+          image.apply(
+              new ClusterEvent.ConfigsReplaced(
+                  new ConfigResource(ConfigResource.Type.BROKER, broker),
+                  Map.of("cordoned.log.dirs", "*")));
+    }
+    assertEquals(Errors.INVALID_REPLICA_ASSIGNMENT, move(1, 3));
+    assertEquals(List.of(1, 2), partition().replicas());
+    assertEquals(Errors.NONE, move(4, 2));
+  }
+
+  @Test
   public void newReplicasReplaceTheOldOnesOnceInSync() {
     assertEquals(Errors.NONE, move(3, 4));
     assertPlan(List.of(3, 4, 1, 2), List.of(3, 4), List.of(1, 2));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.common.TopicIdPartition;
@@ -37,6 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
 record AlterReplicaLogDirsHandler(
     ImageSource images,
     List<ReplicaDirectory> directories,
+    Predicate<ReplicaDirectory> isCordoned,
     ActorRef<ReplicaReconciler.Command> replicas,
     Scheduler scheduler)
     implements ApiHandler<AlterReplicaLogDirsRequestData> {
@@ -85,6 +87,9 @@ record AlterReplicaLogDirsHandler(
       Optional<ReplicaDirectory> target, String name, int partition) {
     if (target.isEmpty()) {
       return CompletableFuture.completedFuture(Errors.LOG_DIR_NOT_FOUND);
+    }
+    if (target.get().isOnline() && isCordoned.test(target.get())) {
+      return CompletableFuture.completedFuture(Errors.INVALID_REPLICA_ASSIGNMENT);
     }
     TopicImage topic = images.current().topic(name);
     if (topic == null || topic.partition(partition) == null) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.broker.partition.ReplicaDirectory;
@@ -109,16 +110,18 @@ public final class ClusterWiring {
       List<ReplicaDirectory> directories,
       ActorRef<ReplicaReconciler.Command> reconciler,
       Problems problems) {
+    Predicate<ReplicaDirectory> isCordoned =
+        each -> parts.settings().broker().directories().cordoned().contains(each.path());
     return List.of(
         Api.onCluster(
             ApiKeys.DESCRIBE_LOG_DIRS,
             new ProblemsQuestion(
-                new DescribeLogDirsHandler(parts.replicas(), directories), problems),
+                new DescribeLogDirsHandler(parts.replicas(), directories, isCordoned), problems),
             AclOperation.DESCRIBE),
         Api.onCluster(
                 ApiKeys.ALTER_REPLICA_LOG_DIRS,
                 new AlterReplicaLogDirsHandler(
-                    parts.images(), directories, reconciler, parts.scheduler()),
+                    parts.images(), directories, isCordoned, reconciler, parts.scheduler()),
                 AclOperation.ALTER)
             .logged(TopicChanges::movedToDirectory));
   }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionView;
@@ -26,7 +27,10 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeLogDirs: the replicas and free space of this broker's log directories. */
-record DescribeLogDirsHandler(PartitionRegistry registry, List<ReplicaDirectory> directories)
+record DescribeLogDirsHandler(
+    PartitionRegistry registry,
+    List<ReplicaDirectory> directories,
+    Predicate<ReplicaDirectory> isCordoned)
     implements ApiHandler<DescribeLogDirsRequestData> {
   DescribeLogDirsHandler {
     directories = List.copyOf(directories);
@@ -58,6 +62,7 @@ record DescribeLogDirsHandler(PartitionRegistry registry, List<ReplicaDirectory>
       DescribeLogDirsResult result = describe(directory);
       if (result.errorCode() == Errors.NONE.code()) {
         result.topics().addAll(topics.getOrDefault(directory, Map.of()).values());
+        result.setIsCordoned(isCordoned.test(directory));
         EncryptionQuestion.answer(request, directory.path(), result);
       }
       response.results().add(result);

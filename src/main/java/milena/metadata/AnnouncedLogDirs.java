@@ -1,0 +1,87 @@
+package milena.metadata;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import milena.common.Cordon;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * What the controller knows of a broker's configuration file to apply {@code cordoned.log.dirs}:
+ * the path and id of each log directory, and the static value. So a dynamic value applies to
+ * placement as soon as it is committed. Stored as settings of a resource that no API reaches.
+ */
+public final class AnnouncedLogDirs {
+  /** Followed by a log directory's path; the value is its id. */
+  private static final String DIRECTORY = "directory:";
+
+  private static final String BASE = "base";
+
+  private final Map<String, String> announced;
+  private final Map<String, String> dynamic;
+
+  public AnnouncedLogDirs(ClusterImage image, int brokerId) {
+    this.announced = image.config(resource(brokerId));
+    this.dynamic =
+        image.config(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId)));
+  }
+
+  /** Where a broker's announcement is stored. */
+  public static ConfigResource resource(int brokerId) {
+    return new ConfigResource(ConfigResource.Type.UNKNOWN, "log-dirs-" + brokerId);
+  }
+
+  /** The announcement of a broker with these log directories and this static value. */
+  public static Map<String, String> announcement(Map<Path, Uuid> directories, Cordon inFile) {
+    Map<String, String> settings = new HashMap<>();
+    directories.forEach((path, id) -> settings.put(DIRECTORY + path, id.toString()));
+    settings.put(Cordon.SETTING, String.join(",", inFile.entries()));
+    settings.put(BASE, inFile.base().toString());
+    return settings;
+  }
+
+  /** Whether all online log directories of the broker are cordoned. */
+  public static boolean isCordoned(ClusterImage image, BrokerImage broker) {
+    AnnouncedLogDirs its = new AnnouncedLogDirs(image, broker.id());
+    return its.inForce().isAll()
+        || !broker.directories().isEmpty() && its.uncordoned(broker.directories()).isEmpty();
+  }
+
+  /** Those of the broker's log directories that may get new replicas. */
+  public List<Uuid> uncordoned(List<Uuid> ids) {
+    Cordon cordon = inForce();
+    if (cordon.entries().isEmpty()) {
+      return ids;
+    }
+    List<String> cordoned =
+        paths().stream()
+            .filter(cordon::covers)
+            .map(path -> announced.get(DIRECTORY + path))
+            .toList();
+    return ids.stream().filter(id -> !cordoned.contains(id.toString())).toList();
+  }
+
+  /** Why a value is invalid for the broker; empty if it is valid, or nothing was announced. */
+  public Optional<String> problem(String value) {
+    return announced.isEmpty() ? Optional.empty() : cordon(value).problem(paths());
+  }
+
+  private Cordon inForce() {
+    return cordon(dynamic.getOrDefault(Cordon.SETTING, announced.get(Cordon.SETTING)));
+  }
+
+  private Cordon cordon(String value) {
+    return Cordon.of(value, Path.of(announced.getOrDefault(BASE, "")));
+  }
+
+  private List<Path> paths() {
+    return announced.keySet().stream()
+        .filter(key -> key.startsWith(DIRECTORY))
+        .map(key -> Path.of(key.substring(DIRECTORY.length())))
+        .sorted()
+        .toList();
+  }
+}
