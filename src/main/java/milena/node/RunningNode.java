@@ -1,6 +1,5 @@
 package milena.node;
 
-import akka.actor.Address;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import milena.broker.membership.ActorAddresses;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RaftSettings;
 import milena.common.Problem;
@@ -229,8 +229,7 @@ final class RunningNode implements NodeGuardian.EndListener {
 
   /** The address for members of the Akka cluster. */
   String memberAddress() {
-    Address own = Cluster.get(system).selfMember().address();
-    return own.getHost().orElseThrow() + ":" + own.getPort().orElseThrow();
+    return ActorAddresses.nameOf(Cluster.get(system).selfMember().address()).toString();
   }
 
   NodeExecutors executors() {

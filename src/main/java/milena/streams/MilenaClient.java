@@ -1,6 +1,5 @@
 package milena.streams;
 
-import akka.actor.Address;
 import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.setup.ActorSystemSetup;
@@ -9,6 +8,8 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import milena.broker.membership.ActorAddresses;
+import milena.broker.membership.ControllerNames;
+import milena.broker.membership.DialingMailbox;
+import milena.broker.membership.NodeGreeting;
+import milena.common.config.QuorumConfig.Address;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ClientGuardian;
 import milena.streams.link.ClientTls;
@@ -43,10 +49,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class MilenaClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MilenaClient.class);
-  private static final String SYSTEM = "milena";
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
 
   private final List<Address> doors;
+  private final ControllerNames names;
   private final Config config;
 
   /** Null for plain connections. */
@@ -57,8 +63,10 @@ public final class MilenaClient implements AutoCloseable {
   private CompletableFuture<BrokerLink> link;
   private boolean isClosed;
 
-  private MilenaClient(List<Address> doors, Config config, SSLEngineProviderSetup tls) {
+  private MilenaClient(
+      List<Address> doors, ControllerNames names, Config config, SSLEngineProviderSetup tls) {
     this.doors = doors;
+    this.names = names;
     this.config = config;
     this.tls = tls;
   }
@@ -97,11 +105,13 @@ public final class MilenaClient implements AutoCloseable {
     link = joined;
     ActorSystemSetup setup =
         ActorSystemSetup.create(
-            BootstrapSetup.create(config).withClassloader(MilenaClient.class.getClassLoader()));
+            BootstrapSetup.create(config).withClassloader(MilenaClient.class.getClassLoader()),
+            names);
+    names.refresh();
     system =
         ActorSystem.create(
             ClientGuardian.create(doors, joined),
-            SYSTEM,
+            ActorAddresses.SYSTEM,
             tls == null ? setup : setup.withSetup(tls));
     system.getWhenTerminated().thenRun(this::beginAgain);
     return joined;
@@ -218,20 +228,20 @@ public final class MilenaClient implements AutoCloseable {
       List<Address> doors = new ArrayList<>();
       boolean isHere = true;
       for (String each : members.split(",")) {
-        int colon = each.lastIndexOf(':');
-        if (colon < 0) {
-          throw new IllegalArgumentException("A member's address must be host:port, not " + each);
-        }
-        String name = each.substring(0, colon).trim();
-        isHere &= name.equals("127.0.0.1") || name.equals("localhost");
-        doors.add(
-            new Address("akka", SYSTEM, name, Integer.parseInt(each.substring(colon + 1).trim())));
+        Address door =
+            Address.parse(each.replaceAll("\\s", ""))
+                .orElseThrow(
+                    () ->
+                        new IllegalArgumentException(
+                            "A member's address must be host:port, not " + each));
+        isHere &= door.host().equals("127.0.0.1") || door.host().equalsIgnoreCase("localhost");
+        doors.add(door);
       }
       SSLEngineProviderSetup engines =
-          tls.isEmpty()
-              ? null
-              : ClientTls.setup(tls, doors.stream().map(door -> door.getHost().get()).toList());
-      MilenaClient client = new MilenaClient(doors, config(isHere), engines);
+          tls.isEmpty() ? null : ClientTls.setup(tls, doors.stream().map(Address::host).toList());
+      ControllerNames names =
+          new ControllerNames(doors, tls.isEmpty() ? NodeGreeting.PLAIN : ClientTls.lookup(tls));
+      MilenaClient client = new MilenaClient(doors, names, config(isHere), engines);
       CompletableFuture<BrokerLink> joined = client.begin();
       failAtWrongPorts(doors, joined);
       try {
@@ -263,15 +273,25 @@ public final class MilenaClient implements AutoCloseable {
       startDaemon("milena-client-ports", probe);
     }
 
+    private static String machineName() {
+      try {
+        return InetAddress.getLocalHost().getHostName();
+      } catch (UnknownHostException e) {
+        throw new IllegalStateException("This machine's name can't be resolved: set host(...)", e);
+      }
+    }
+
     private Config config(boolean isHere) {
-      String own = host;
+      String own = host == null ? null : host.replaceAll("[\\[\\]]", "");
       if (own == null) {
-        own = isHere ? "127.0.0.1" : "<getHostName>";
+        own = isHere ? "127.0.0.1" : machineName();
       }
       ClassLoader loader = MilenaClient.class.getClassLoader();
       return ConfigFactory.parseMap(
               Map.of(
                   "akka.remote.artery.canonical.hostname",
+                  ActorAddresses.encode(own),
+                  "akka.remote.artery.bind.hostname",
                   own,
                   "akka.remote.artery.canonical.port",
                   port,
@@ -280,6 +300,7 @@ public final class MilenaClient implements AutoCloseable {
                   "akka.cluster.roles",
                   List.of(ClientGuardian.ROLE)),
               "this client's place")
+          .withFallback(ConfigFactory.parseMap(DialingMailbox.settings(DialingMailbox.class)))
           .withFallback(
               ConfigFactory.parseResources(loader, "milena-defaults.conf")
                   .getConfig("milena")

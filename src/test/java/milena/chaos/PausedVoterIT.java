@@ -36,8 +36,8 @@ public class PausedVoterIT extends JUnitSuite {
   private static final int NODES = 3;
   private static final long SESSION_MS = 800;
 
-  /** After ten sessions it counts as dead, and its run is struck off. */
-  private static final long PAUSE_MS = 10 * SESSION_MS + 3_000;
+  /** After 15 seconds it counts as dead, and its run is removed. */
+  private static final long PAUSE_MS = 18_000;
 
   @Rule public final SeedRule seeds = new SeedRule();
 

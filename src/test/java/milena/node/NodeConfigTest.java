@@ -58,6 +58,15 @@ public class NodeConfigTest extends JUnitSuite {
   }
 
   @Test
+  public void votersThatEachCallThemselvesLocalhostAreNamedAsAdvertised() {
+    Map<String, String> settings = with("controller.quorum.voters", "1@localhost:9093,2@b:9093");
+    settings.put("advertised.listeners", "PLAINTEXT://a:9092,CONTROLLER://a:9093");
+    assertEquals("a", NodeConfig.of(Settings.of(settings)).remoting().host());
+    settings.put("controller.quorum.voters", "1@localhost:9093,2@127.0.0.2:9093");
+    assertEquals("localhost", NodeConfig.of(Settings.of(settings)).remoting().host());
+  }
+
+  @Test
   public void aBrokerAloneIsReachedWhereBrokersTalk() {
     Map<String, String> settings = brokerOnly();
     settings.put("milena.remote.port", "7777");

@@ -204,7 +204,8 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   private void forwardToLeader(Command command) {
     Outcome known = ReadableMetadata.check(log.image(), List.of(leader), command.since());
     if (known.ok()) {
-      forward(command, leaderGateway::tell);
+      // The leader may have turned out to have another name than its address.
+      forward(command, gateways.apply(leader).orElse(leaderGateway)::tell);
     } else {
       command.refuse(known);
     }

@@ -25,6 +25,12 @@ public record ControllerSettings(
     List<MetadataEvent> founding,
     Policies policies,
     Map<String, String> shared) {
+  /**
+   * Short sessions are meant to speed up failover. Removal restarts a node, so it must not follow
+   * from a GC pause or a busy start.
+   */
+  private static final long DEAD_AFTER_MIN_MS = 15_000;
+
   public ControllerSettings {
     founding = List.copyOf(founding);
     shared = Map.copyOf(shared);
@@ -48,6 +54,6 @@ public record ControllerSettings(
 
   /** After this silence an unreachable node is dead. */
   long deadAfterMs() {
-    return session().toMillis() * 10;
+    return Math.max(session().toMillis() * 10, DEAD_AFTER_MIN_MS);
   }
 }

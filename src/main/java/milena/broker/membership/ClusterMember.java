@@ -1,6 +1,5 @@
 package milena.broker.membership;
 
-import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -19,6 +18,7 @@ import milena.broker.controller.Controller;
 import milena.broker.controller.Controller.AnnounceNode;
 import milena.broker.controller.Controller.NodeAnnounced;
 import milena.common.Outcome;
+import milena.common.config.QuorumConfig.Address;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
@@ -106,12 +106,8 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   /** This run of the node, as other nodes know it. */
   public static MemberNode runOf(int nodeId, Cluster cluster) {
     UniqueAddress unique = cluster.selfMember().uniqueAddress();
-    return new MemberNode(
-        nodeId,
-        unique.address().host().get(),
-        (Integer) unique.address().port().get(),
-        unique.longUid(),
-        false);
+    Address name = ActorAddresses.nameOf(unique.address());
+    return new MemberNode(nodeId, name.host(), name.port(), unique.longUid(), false);
   }
 
   private ClusterMember(
@@ -214,12 +210,8 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
         membership.contactPoints().stream().filter(node -> node.id() != self.id()).toList();
     if (!contacts.isEmpty()) {
       MemberNode contact = contacts.get(attempts++ % contacts.size());
-      Address own = cluster.selfMember().address();
-      cluster
-          .manager()
-          .tell(
-              Join.create(
-                  new Address(own.protocol(), own.system(), contact.host(), contact.port())));
+      Address name = new Address(contact.host(), contact.port());
+      cluster.manager().tell(Join.create(ActorAddresses.of(name)));
       timers.startSingleTimer(Due.JOIN, timing.join());
     }
   }

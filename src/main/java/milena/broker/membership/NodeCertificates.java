@@ -1,6 +1,8 @@
 package milena.broker.membership;
 
+import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -35,7 +37,9 @@ public final class NodeCertificates {
   public NodeCertificates(
       Collection<String> controllers, Set<String> superUsers, String subjectRules) {
     this.controllers =
-        controllers.stream().map(NodeCertificates::lower).collect(Collectors.toUnmodifiableSet());
+        controllers.stream()
+            .map(NodeCertificates::normalized)
+            .collect(Collectors.toUnmodifiableSet());
     this.superUsers = superUsers;
     this.subjects = SslPrincipalMapper.fromRules(subjectRules);
   }
@@ -70,13 +74,17 @@ public final class NodeCertificates {
       return names != null
           && names.stream()
               .filter(each -> HOSTS.contains(each.get(0)))
-              .anyMatch(each -> controllers.contains(lower(each.get(1).toString())));
+              .anyMatch(each -> controllers.contains(normalized(each.get(1).toString())));
     } catch (CertificateParsingException e) {
       return false;
     }
   }
 
-  private static String lower(String host) {
-    return host.toLowerCase(Locale.ROOT);
+  /** The same for all spellings of a host name or an IPv6 address. */
+  private static String normalized(String host) {
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    return literal != null
+        ? literal.getHostAddress()
+        : host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
   }
 }

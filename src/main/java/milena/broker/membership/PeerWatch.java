@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import milena.broker.controller.Controller;
+import milena.common.config.QuorumConfig.Address;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
@@ -116,9 +117,13 @@ public final class PeerWatch extends AbstractActor {
     }
 
     private void connect() {
+      Address address =
+          ControllerNames.of(getContext().getSystem().settings())
+              .addressOf(new Address(peer.host(), peer.port()));
       Tcp.get(getContext().getSystem())
           .manager()
-          .tell(TcpMessage.connect(new InetSocketAddress(peer.host(), peer.port())), getSelf());
+          .tell(
+              TcpMessage.connect(new InetSocketAddress(address.host(), address.port())), getSelf());
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -65,18 +66,32 @@ public record NodeDialer(EventLoop loop, ClientSecurity security, Trust trust, E
     void metEarlierRelease();
   }
 
-  /** A secure channel that is ready for the bytes of Akka's remoting. */
-  public CompletionStage<Channel> connect(Address address) {
+  /**
+   * A secure channel that is ready for the bytes of Akka's remoting.
+   *
+   * @param check gets the node's {@code id@host:port}, and throws if it is not the wanted one
+   */
+  public CompletionStage<Channel> connect(Address address, Consumer<String> check) {
     return openToNode(address)
         .thenCompose(
             channel ->
                 greet(channel, address)
-                    .thenApply(name -> channel)
+                    .thenApply(name -> checked(channel, name, check))
                     .exceptionallyCompose(
                         failure ->
                             knowsNoGreeting(channel, failure.getCause())
                                 ? openWithoutGreeting(address)
                                 : CompletableFuture.failedFuture(failure)));
+  }
+
+  private static Channel checked(Channel channel, String name, Consumer<String> check) {
+    try {
+      check.accept(name);
+      return channel;
+    } catch (RuntimeException e) {
+      channel.close();
+      throw e;
+    }
   }
 
   /** Nodes of earlier releases, and programs that are members, close the connection instead. */

@@ -18,6 +18,7 @@ import milena.broker.controller.ControllerGauges;
 import milena.broker.controller.ControllerSettings;
 import milena.broker.controller.ControllerWarmUp;
 import milena.broker.controller.MetadataSubscriber;
+import milena.broker.controller.NodeProbe;
 import milena.broker.membership.PortProbe;
 import milena.broker.membership.QuorumJoin;
 import milena.broker.membership.VoterAdmission;
@@ -34,6 +35,7 @@ import milena.broker.raft.RatisMetadataLog;
 import milena.common.Problem;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.QuorumConfig.Address;
 import milena.common.config.SettingsRules;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
@@ -149,7 +151,12 @@ final class MetadataActors {
             founding,
             setup.policies(),
             SharedSettings.of(config));
-    PortProbe probe = new PortProbe(blocking);
+    PortProbe ports = new PortProbe(blocking);
+    NodeProbe probe =
+        (host, port) -> {
+          Address address = peers.names().addressOf(new Address(host, port));
+          return ports.probe(address.host(), address.port());
+        };
     return ControllerGateway.create(
         log,
         ControllerFactory.of(

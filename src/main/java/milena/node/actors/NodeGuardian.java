@@ -169,7 +169,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             ? List.of(NodeSystem.BROKER_ROLE, PinnedShards.role(node.broker().nodeId()))
             : List.of();
     Behavior<Command> guardian = Behaviors.setup(context -> new NodeGuardian(context, setup));
-    return NodeSystem.start(guardian, node.own(), node.remoting(), roles, port);
+    return NodeSystem.start(
+        guardian, node.own(), node.remoting(), roles, port, setup.peers().names());
   }
 
   private NodeGuardian(ActorContext<Command> context, Setup setup) {

@@ -10,10 +10,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import milena.broker.membership.ActorAddresses;
 import milena.common.Problem;
 import milena.common.Problems;
+import milena.common.config.QuorumConfig.Address;
 import milena.metadata.MemberNode;
-import milena.node.network.NodeSystem;
 
 /**
  * Tells the other nodes this one's problems, every second while it has some, and hears theirs. So
@@ -108,10 +109,9 @@ final class ProblemExchange extends AbstractBehavior<Object> {
     String message = problems.nodeId() + "\n" + Problem.encode(own);
     for (MemberNode node : core.images().current().membership().nodes().values()) {
       if (node.id() != problems.nodeId()) {
-        String host = node.host().matches("[^\\[].*:.*") ? "[" + node.host() + "]" : node.host();
         system
             .actorSelection(
-                "akka://%s@%s:%d/user/%s".formatted(NodeSystem.NAME, host, node.port(), NAME))
+                ActorAddresses.of(new Address(node.host(), node.port())) + "/user/" + NAME)
             .tell(message, akka.actor.ActorRef.noSender());
       }
     }

@@ -142,13 +142,17 @@ public final class NodePort implements NodeConnections, AutoCloseable {
     remoting.thenAccept(arrivals -> arrivals.accept(accepted));
   }
 
-  /** Opens a connection to another node. A refusal by either side goes to the board of problems. */
-  CompletionStage<RemotingChannel> connect(Address address) {
+  /**
+   * Opens a connection to another node. A refusal by either side goes to the board of problems.
+   *
+   * @param check as in {@link NodeDialer#connect}
+   */
+  CompletionStage<RemotingChannel> connect(Address address, Consumer<String> check) {
     return server.thenCompose(
         bound -> {
           NodeDialer dialer = dialer(bound);
           return dialer
-              .connect(address)
+              .connect(address, check)
               .whenCompleteAsync(
                   (channel, failure) -> refused.dialled(address, failure, dialer.loop()),
                   dialer.loop())

@@ -12,12 +12,15 @@ import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.broker.membership.ActorAddresses;
+import milena.broker.membership.ControllerNames;
+import milena.broker.membership.DialingMailbox;
 import milena.common.StartFailure;
 import milena.node.settings.Remoting;
 
 /** Starts a node's actor system, named {@code milena}. */
 public final class NodeSystem {
-  public static final String NAME = "milena";
+  public static final String NAME = ActorAddresses.SYSTEM;
 
   /** The role of all brokers. Each has another, too, with its id. */
   public static final String BROKER_ROLE = "broker";
@@ -47,11 +50,22 @@ public final class NodeSystem {
     }
   }
 
+  /** Starts a system that reaches every node by its name. */
+  public static <T> ActorSystem<T> start(
+      Behavior<T> guardian,
+      Config config,
+      Remoting remoting,
+      List<String> roles,
+      Optional<NodePort> port) {
+    return start(guardian, config, remoting, roles, port, ControllerNames.none());
+  }
+
   /**
    * @param config the settings under {@code milena}, with defaults
    * @param remoting the addresses of Akka's remoting
    * @param roles the node's roles in the Akka cluster
    * @param port carries remoting; without one, Akka opens a plain port itself
+   * @param names where remoting finds the controllers
    * @throws StartFailure when the port is taken
    */
   public static <T> ActorSystem<T> start(
@@ -59,16 +73,19 @@ public final class NodeSystem {
       Config config,
       Remoting remoting,
       List<String> roles,
-      Optional<NodePort> port) {
+      Optional<NodePort> port,
+      ControllerNames names) {
     if (port.isEmpty()) {
       remoting.requireFreePort();
     }
     Config whole =
-        ConfigFactory.parseMap(port.isPresent() ? RemotingMailbox.SETTINGS : Map.of())
+        ConfigFactory.parseMap(
+                DialingMailbox.settings(
+                    port.isPresent() ? RemotingMailbox.class : DialingMailbox.class))
             .withFallback(forAkka(config, remoting, roles))
             .resolve();
     ActorSystemSetup setup =
-        ActorSystemSetup.create(BootstrapSetup.create(whole).withClassloader(CLASS_PATH));
+        ActorSystemSetup.create(BootstrapSetup.create(whole).withClassloader(CLASS_PATH), names);
     ActorSystem<T> system =
         ActorSystem.create(
             guardian,
@@ -85,7 +102,7 @@ public final class NodeSystem {
   private static Config forAkka(Config config, Remoting remoting, List<String> roles) {
     return ConfigFactory.parseMap(
             Map.of(
-                "akka.remote.artery.canonical.hostname", remoting.host(),
+                "akka.remote.artery.canonical.hostname", ActorAddresses.encode(remoting.host()),
                 "akka.remote.artery.canonical.port", remoting.port(),
                 "akka.remote.artery.bind.hostname", remoting.bindHost(),
                 "akka.remote.artery.bind.port", remoting.bindPort(),

@@ -3,6 +3,8 @@ package milena.node.network;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
+import java.util.AbstractMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import milena.broker.controller.Controller;
 import milena.broker.controller.ControllerGateway;
 import milena.broker.controller.RemoteGateway;
+import milena.broker.membership.ActorAddresses;
+import milena.broker.membership.ControllerNames;
 import milena.broker.membership.FounderChoice;
+import milena.broker.membership.NodeGreeting;
 import milena.broker.membership.VoterAdmission;
 import milena.broker.raft.FollowedMetadataLog;
 import milena.broker.raft.MetadataFeed;
@@ -24,17 +29,28 @@ import milena.common.config.QuorumConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
 import milena.node.settings.NodeConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds other voters' actors by configured address, even before the cluster exists. A voter that
- * was added while the cluster ran may not be in the settings; its address is in the metadata.
+ * was added while the cluster ran may not be in the settings; its name is in the metadata. {@link
+ * ControllerNames} explains names and addresses.
  */
 public final class QuorumPeers {
+  private static final Logger LOG = LoggerFactory.getLogger(QuorumPeers.class);
+
   private final int nodeId;
   private final List<Voter> voters;
 
-  private final BootstrapServers bootstrap;
+  /** False if the voters are those of a formatted directory, whose addresses may be outdated. */
+  private final boolean areVotersConfigured;
+
+  private final List<Address> bootstrap;
+  private final ControllerNames names;
   private final Address own;
+  private final Set<Voter> misplaced = ConcurrentHashMap.newKeySet();
+  private final Map<Address, RemoteGateway> gateways = new ConcurrentHashMap<>();
   private final Map<String, ActorRef<?>> known = new ConcurrentHashMap<>();
   private volatile MetadataLog log = new FollowedMetadataLog(failure -> {});
 
@@ -42,17 +58,29 @@ public final class QuorumPeers {
   private Map.Entry<Integer, Address> feed;
 
   /**
-   * @param port asks the bootstrap servers; a node that has a list of voters needs none
+   * @param port secures the connections to other nodes, if they are secure
    */
   public QuorumPeers(NodeConfig config, Optional<NodePort> port) {
     this.nodeId = config.broker().nodeId();
     this.voters = config.voters();
     QuorumConfig quorum = config.broker().quorum();
-    this.bootstrap =
-        new BootstrapServers(
-            quorum.voters().isEmpty() ? quorum.bootstrap() : List.of(),
-            address -> port.orElseThrow().identify(address));
+    this.areVotersConfigured = !quorum.voters().isEmpty();
+    this.bootstrap = areVotersConfigured ? List.of() : quorum.bootstrap();
     this.own = new Address(config.remoting().host(), config.remoting().port());
+    Stream<Address> others =
+        voters.stream().filter(each -> each.id() != nodeId).map(Voter::address);
+    this.names =
+        new ControllerNames(
+            Stream.concat(others, bootstrap.stream().filter(each -> !each.equals(own))).toList(),
+            port.filter(NodePort::isSecure)
+                .<ControllerNames.Lookup>map(secure -> secure::identify)
+                .orElse(NodeGreeting.PLAIN));
+    names.refresh();
+  }
+
+  /** The names of the controllers in this node's settings. */
+  public ControllerNames names() {
+    return names;
   }
 
   /** Provides the metadata log, as soon as it is open. */
@@ -77,10 +105,16 @@ public final class QuorumPeers {
 
   /** The gateway of another voter, for commands of any size. */
   public Optional<RemoteGateway> gateway(ActorSystem<?> system, int voter) {
-    Optional<ActorRef<Controller.Command>> large =
-        find(system, voter, ControllerGateway.NAME + "/" + ControllerGateway.REMOTE_LARGE);
-    return remoteCommands(system, voter)
-        .map(remoteCommands -> new RemoteGateway(system, remoteCommands, large.orElseThrow()));
+    return nameOfOther(voter)
+        .map(name -> gateways.computeIfAbsent(name, same -> gateway(system, name)));
+  }
+
+  private RemoteGateway gateway(ActorSystem<?> system, Address name) {
+    String parent = "user/" + ControllerGateway.NAME + "/";
+    return new RemoteGateway(
+        system,
+        resolve(system, name, parent + ControllerGateway.REMOTE),
+        resolve(system, name, parent + ControllerGateway.REMOTE_LARGE));
   }
 
   /** The metadata feed of a voter; {@code turn} cycles through the voters. */
@@ -95,10 +129,10 @@ public final class QuorumPeers {
   /** The first voters or the bootstrap servers, and the voters that were added since. */
   private List<Address> feeds() {
     Set<Address> all = new LinkedHashSet<>();
-    voters.forEach(voter -> all.add(voter.address()));
-    new TreeSet<>(log.voters().keySet()).forEach(id -> address(id).ifPresent(all::add));
+    voters.forEach(voter -> name(voter.id()).ifPresent(all::add));
+    new TreeSet<>(log.voters().keySet()).forEach(id -> name(id).ifPresent(all::add));
     if (voters.isEmpty()) {
-      all.addAll(bootstrap.addresses());
+      bootstrap.forEach(address -> all.add(names.nameAt(address)));
     }
     if (all.size() > 1) {
       all.remove(own);
@@ -113,44 +147,81 @@ public final class QuorumPeers {
         id -> find(system, id, VoterAdmission.NAME));
   }
 
-  /** The other voters' {@link FounderChoice} actors. */
+  /** The other voters' {@link FounderChoice} actors, as a view that follows their names. */
   public Map<Integer, ActorRef<FounderChoice.Ask>> founderChoices(ActorSystem<?> system) {
-    return voters.stream()
-        .filter(voter -> voter.id() != nodeId)
-        .collect(
-            Collectors.toMap(
-                Voter::id,
-                voter -> resolve(system, voter.address(), "system/" + FounderChoice.NAME)));
+    return new AbstractMap<>() {
+      @Override
+      public Set<Entry<Integer, ActorRef<FounderChoice.Ask>>> entrySet() {
+        Map<Integer, ActorRef<FounderChoice.Ask>> now = new HashMap<>();
+        for (int id : ids()) {
+          nameOfOther(id)
+              .ifPresent(
+                  name -> now.put(id, resolve(system, name, "system/" + FounderChoice.NAME)));
+        }
+        return now.entrySet();
+      }
+    };
   }
 
   /** An actor of another voter, if there is such a voter. */
   private <T> Optional<ActorRef<T>> find(ActorSystem<?> system, int voter, String path) {
-    return voter == nodeId
-        ? Optional.empty()
-        : address(voter).map(address -> resolve(system, address, "user/" + path));
+    return nameOfOther(voter).map(name -> resolve(system, name, "user/" + path));
   }
 
-  /**
-   * A voter's address: as configured, or that of its present run, or as stored with the voters, or
-   * as it tells.
-   */
+  private Optional<Address> nameOfOther(int voter) {
+    return voter == nodeId ? Optional.empty() : name(voter);
+  }
+
+  /** Where this node connects to a voter. */
   public Optional<Address> address(int voter) {
-    return voters.stream()
-        .filter(each -> each.id() == voter)
-        .map(Voter::address)
-        .findFirst()
-        .or(
-            () ->
-                Optional.ofNullable(log.image().membership().nodes().get(voter))
-                    .map(run -> new Address(run.host(), run.port())))
-        .or(() -> Address.parse(log.voters().getOrDefault(voter, "")))
-        .or(() -> bootstrap.address(voter));
+    return name(voter).map(names::addressOf);
+  }
+
+  /** A voter's name, from the most recent source that has one. */
+  private Optional<Address> name(int voter) {
+    Optional<Address> listed =
+        voters.stream().filter(each -> each.id() == voter).findFirst().map(this::nameOfListed);
+    if (areVotersConfigured && listed.isPresent()) {
+      return listed;
+    }
+    Optional<Address> name =
+        names
+            .nameOf(voter)
+            .or(
+                () ->
+                    Optional.ofNullable(log.image().membership().nodes().get(voter))
+                        .map(run -> new Address(run.host(), run.port())))
+            .or(() -> listed)
+            .or(() -> Address.parse(log.voters().getOrDefault(voter, "")));
+    if (name.isEmpty() && voter >= 0) {
+      names.refresh();
+    }
+    return name;
+  }
+
+  /** Another node at a voter's address is not that voter: it would vote twice. */
+  private Address nameOfListed(Voter voter) {
+    Voter there = names.nodeAt(voter.address()).orElse(voter);
+    if (there.id() == voter.id()) {
+      return there.address();
+    }
+    if (misplaced.add(voter)) {
+      LOG.warn(
+          "Node {} listens at {}, which is configured as the address of controller {}. Correct"
+              + " controller.quorum.voters.",
+          there.id(),
+          voter.address(),
+          voter.id());
+    }
+    return voter.address();
   }
 
   @SuppressWarnings("unchecked") // The caller knows the actor's message type.
-  private <T> ActorRef<T> resolve(ActorSystem<?> system, Address address, String path) {
-    String whole = "akka://%s@%s/%s".formatted(NodeSystem.NAME, address, path);
+  private <T> ActorRef<T> resolve(ActorSystem<?> system, Address name, String path) {
     return (ActorRef<T>)
-        known.computeIfAbsent(whole, ActorRefResolver.get(system)::resolveActorRef);
+        known.computeIfAbsent(
+            name + "/" + path,
+            any ->
+                ActorRefResolver.get(system).resolveActorRef(ActorAddresses.of(name) + "/" + path));
   }
 }

@@ -5,31 +5,19 @@ import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.setup.Setup;
 import akka.dispatch.Envelope;
-import akka.dispatch.MailboxType;
 import akka.dispatch.MessageQueue;
-import akka.dispatch.ProducesMessageQueue;
-import akka.dispatch.UnboundedMailbox;
 import akka.io.Tcp;
 import com.typesafe.config.Config;
-import java.util.Map;
+import milena.broker.membership.ControllerNames;
+import milena.broker.membership.DialingMailbox;
 import scala.Option;
 
 /**
- * Lets a {@link NodePort} carry Akka's remoting. Akka has no setting for another transport, but
- * remoting asks Akka's TCP manager for its sockets, and any actor can have a mailbox of its own.
- * This one passes those requests to the {@link RemotingSockets}. So remoting opens no port by which
- * a peer could avoid the login. Public only for Akka.
+ * Lets a {@link NodePort} carry Akka's remoting, for which Akka has no setting: this mailbox passes
+ * remoting's requests for sockets to the {@link RemotingSockets}. So remoting opens no port by
+ * which a peer could avoid authentication. Public only for Akka.
  */
-public final class RemotingMailbox
-    implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
-  /** The settings that give Akka's TCP manager this mailbox. */
-  static final Map<String, Object> SETTINGS =
-      Map.of(
-          "akka.actor.deployment.\"/IO-TCP\".mailbox",
-          "remoting-mailbox",
-          "remoting-mailbox.mailbox-type",
-          RemotingMailbox.class.getName());
-
+public final class RemotingMailbox extends DialingMailbox {
   private final NodePort port;
 
   /** Brings the port into an actor system's settings. */
@@ -42,6 +30,7 @@ public final class RemotingMailbox
   }
 
   public RemotingMailbox(ActorSystem.Settings settings, Config config) {
+    super(settings, config);
     this.port = settings.setup().get(PortSetup.class).orElseThrow().port;
   }
 
@@ -49,19 +38,20 @@ public final class RemotingMailbox
   public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
     ActorRef sockets =
         ((ExtendedActorSystem) system.get())
-            .systemActorOf(RemotingSockets.props(port), "remoting-sockets");
-    return new Diverting(sockets, port.isSecure());
+            .systemActorOf(RemotingSockets.props(port, names()), "remoting-sockets");
+    return new Diverting(names(), sockets, port.isSecure());
   }
 
   @SuppressWarnings("serial") // Akka's queue is serializable only by descent.
-  private static final class Diverting extends UnboundedMailbox.MessageQueue {
+  private static final class Diverting extends Dialing {
     private final ActorRef sockets;
     private final boolean dials;
 
     /**
      * @param dials whether the port opens the connections to other nodes, too
      */
-    Diverting(ActorRef sockets, boolean dials) {
+    Diverting(ControllerNames names, ActorRef sockets, boolean dials) {
+      super(names);
       this.sockets = sockets;
       this.dials = dials;
     }

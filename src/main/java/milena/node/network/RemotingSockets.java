@@ -9,6 +9,8 @@ import akka.io.Tcp;
 import akka.io.TcpMessage;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import milena.broker.membership.ControllerNames;
+import milena.broker.membership.DialingMailbox;
 import milena.common.config.QuorumConfig.Address;
 
 /** Serves Akka's remoting with the sockets of a {@link NodePort}, as Akka's TCP manager would. */
@@ -19,17 +21,19 @@ final class RemotingSockets extends AbstractActor {
   private record Dialled(RemotingChannel channel, ActorRef stream) {}
 
   private final NodePort port;
+  private final ControllerNames names;
   private final Queue<RemotingChannel> waiting = new ArrayDeque<>();
   private ActorRef remoting;
   private int wanted;
 
-  static Props props(NodePort port) {
-    return Props.create(RemotingSockets.class, () -> new RemotingSockets(port))
+  static Props props(NodePort port, ControllerNames names) {
+    return Props.create(RemotingSockets.class, () -> new RemotingSockets(port, names))
         .withDispatcher(DISPATCHER);
   }
 
-  private RemotingSockets(NodePort port) {
+  private RemotingSockets(NodePort port, ControllerNames names) {
     this.port = port;
+    this.names = names;
   }
 
   @Override
@@ -77,10 +81,15 @@ final class RemotingSockets extends AbstractActor {
   private void onConnect(Tcp.Connect connect) {
     ActorRef self = getSelf();
     ActorRef stream = getSender();
-    port.connect(
-            new Address(connect.remoteAddress().getHostString(), connect.remoteAddress().getPort()))
+    Address name = DialingMailbox.nameIn(connect);
+    Address address = names.addressOf(name);
+    boolean isController = names.connecting(name);
+    port.connect(address, isController ? found -> names.confirm(name, address, found) : any -> {})
         .whenComplete(
             (channel, failure) -> {
+              if (failure != null && isController) {
+                names.failed(name, address);
+              }
               if (failure == null) {
                 self.tell(new Dialled(channel, stream), self);
               } else {

@@ -46,8 +46,7 @@ public final class NodeNetwork implements AutoCloseable {
     this.security = new NodeSecurity(config.broker(), config.voters(), log);
     Supplier<ApiRegistry> atStart = () -> ControllerWiring.atStart(config.broker(), tools);
     try {
-      boolean needsPort =
-          config.broker().isController() || security.isSecure() || config.voters().isEmpty();
+      boolean needsPort = config.broker().isController() || security.isSecure();
       this.port =
           needsPort ? Optional.of(new NodePort(config, security, atStart)) : Optional.empty();
     } catch (RuntimeException e) {

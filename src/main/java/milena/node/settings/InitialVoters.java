@@ -1,6 +1,7 @@
 package milena.node.settings;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
@@ -73,6 +74,43 @@ final class InitialVoters {
     Address own = new Address(told.host(), told.port());
     List<Address> bootstrap = config.quorum().bootstrap();
     return bootstrap.size() == 1 && isOwn(config, bootstrap.get(0), false) ? bootstrap.get(0) : own;
+  }
+
+  /**
+   * The name of a controller that is listed among the voters. As in Kafka, its own entry need not
+   * be usable: it may say "localhost" in the file of each machine, or be a formatted name that no
+   * longer exists. Then the advertised listener names it, since names must be unique.
+   */
+  static Address ownName(BrokerConfig config, List<Voter> voters, Address listed) {
+    Listener told = advertised(config);
+    boolean isOutdated =
+        config.quorum().voters().isEmpty()
+            && voters.size() > 1
+            && new InetSocketAddress(listed.host(), listed.port()).isUnresolved();
+    boolean isToldUsable = !told.host().isEmpty() && !told.host().equals("0.0.0.0");
+    return isAmbiguous(config, voters, listed) || isOutdated && isToldUsable
+        ? new Address(told.host(), told.port())
+        : listed;
+  }
+
+  /** Whether a controller's own entry could be that of another one, too. */
+  private static boolean isAmbiguous(BrokerConfig config, List<Voter> voters, Address listed) {
+    List<String> samePort =
+        voters.stream()
+            .filter(each -> each.id() != config.nodeId() && each.address().port() == listed.port())
+            .map(each -> each.address().host())
+            .toList();
+    String bound = config.listeners().forControllers().get(0).host();
+    boolean isBoundToAlias =
+        bound.startsWith("127.") && !bound.equals("127.0.0.1") && !bound.equals(listed.host());
+    if (isBoundToAlias && !samePort.isEmpty()) {
+      return isLoopback(listed.host()) || listed.host().equals("0.0.0.0");
+    }
+    return isLoopback(listed.host()) && !samePort.stream().allMatch(InitialVoters::isLoopback);
+  }
+
+  private static boolean isLoopback(String host) {
+    return host.matches("(?i)localhost\\.?|127(\\.\\d+){3}|::1");
   }
 
   private static Listener advertised(BrokerConfig config) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Set;
 import milena.common.PortErrors;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
@@ -15,7 +16,7 @@ import milena.common.config.QuorumConfig.Voter;
  * The addresses of a node's remoting: where it listens, and where other nodes connect. They differ
  * behind mapped ports, container networks and proxies.
  *
- * @param host the host for other nodes
+ * @param host with the port, the name by which other nodes know this one
  * @param port the port for other nodes; 0 for the bound port
  * @param bindHost the interface to listen on
  * @param bindPort the port to listen on; 0 for any free one
@@ -32,7 +33,7 @@ public record Remoting(String host, int port, String bindHost, int bindPort) {
     return config.isController() ? ofController(config, voters) : ofBroker(config, ownPort);
   }
 
-  /** Other nodes use the quorum's address; remoting accepts no messages for others. */
+  /** A voter is named as in its own list of voters, which is where earlier releases expect it. */
   private static Remoting ofController(BrokerConfig config, List<Voter> voters) {
     Listener bound = config.listeners().forControllers().get(0);
     Address advertised =
@@ -40,6 +41,7 @@ public record Remoting(String host, int port, String bindHost, int bindPort) {
             .filter(voter -> voter.id() == config.nodeId())
             .map(Voter::address)
             .findFirst()
+            .map(listed -> InitialVoters.ownName(config, voters, listed))
             .orElseGet(() -> InitialVoters.ownAddress(config));
     boolean isFree = bound.port() == 0 || advertised.port() == 0;
     return create(
@@ -58,7 +60,7 @@ public record Remoting(String host, int port, String bindHost, int bindPort) {
 
   /** A listener's host, or this machine's name if it listens on all interfaces. */
   public static String reachable(String host) {
-    return host.isEmpty() || host.equals("0.0.0.0") ? NodeConfig.ownHost() : host;
+    return Set.of("", "0.0.0.0", "::").contains(host) ? NodeConfig.ownHost() : host;
   }
 
   /**

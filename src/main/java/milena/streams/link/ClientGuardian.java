@@ -1,6 +1,5 @@
 package milena.streams.link;
 
-import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.eventstream.EventStream;
@@ -18,6 +17,9 @@ import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import milena.broker.membership.ActorAddresses;
+import milena.broker.membership.ControllerNames;
+import milena.common.config.QuorumConfig.Address;
 
 /**
  * The root of a client's actors. It joins the actor cluster and then opens the link. It ends when
@@ -46,13 +48,16 @@ public final class ClientGuardian extends AbstractBehavior<ClientGuardian.Comman
 
   private final Cluster cluster;
   private final CompletableFuture<BrokerLink> link;
+  private final List<Address> members;
+  private List<akka.actor.Address> seeds = List.of();
   private int failedChecks;
 
   private ClientGuardian(
-      ActorContext<Command> context, List<Address> seeds, CompletableFuture<BrokerLink> link) {
+      ActorContext<Command> context, List<Address> members, CompletableFuture<BrokerLink> link) {
     super(context);
     this.cluster = Cluster.get(context.getSystem());
     this.link = link;
+    this.members = members;
     cluster
         .subscriptions()
         .tell(
@@ -66,20 +71,32 @@ public final class ClientGuardian extends AbstractBehavior<ClientGuardian.Comman
                 ThisActorSystemQuarantinedEvent.class,
                 context.messageAdapter(
                     ThisActorSystemQuarantinedEvent.class, event -> Event.QUARANTINED)));
-    cluster.manager().tell(new JoinSeedNodes(seeds));
+    join();
+  }
+
+  /** Starts to join, and again whenever a member turns out to have another name. */
+  private void join() {
+    ControllerNames names = ControllerNames.of(getContext().getSystem().classicSystem().settings());
+    List<akka.actor.Address> now =
+        members.stream().map(names::nameAt).map(ActorAddresses::of).toList();
+    if (!now.equals(seeds)) {
+      seeds = now;
+      cluster.manager().tell(new JoinSeedNodes(seeds));
+    }
   }
 
   /**
-   * @param seeds members of the cluster through which the client can join
+   * @param members the addresses of nodes through which the client can join
    * @param link completed when the client is a member
    */
-  public static Behavior<Command> create(List<Address> seeds, CompletableFuture<BrokerLink> link) {
+  public static Behavior<Command> create(
+      List<Address> members, CompletableFuture<BrokerLink> link) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   timers.startTimerWithFixedDelay(Event.CHECK, CHECK);
-                  return new ClientGuardian(context, seeds, link);
+                  return new ClientGuardian(context, members, link);
                 }));
   }
 
@@ -103,6 +120,9 @@ public final class ClientGuardian extends AbstractBehavior<ClientGuardian.Comman
   }
 
   private Behavior<Command> onCheck() {
+    if (!link.isDone()) {
+      join();
+    }
     if (cluster.selfMember().status() != MemberStatus.up() || seesABroker()) {
       failedChecks = 0;
       return this;

@@ -1,6 +1,5 @@
 package milena.streams.link;
 
-import akka.actor.Address;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import milena.common.config.QuorumConfig.Address;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -41,7 +41,7 @@ public final class WrongPort {
    * @param hasTls whether the program has a certificate
    */
   public static Optional<String> problem(Address address, boolean hasTls) {
-    String port = address.hostPort().replaceFirst(".*@", "");
+    String port = address.toString();
     Reaction toAkka = reaction(address, AKKA);
     if (toAkka == Reaction.CLOSED && reaction(address, KAFKA) == Reaction.ANSWER) {
       return Optional.of(
@@ -90,8 +90,6 @@ public final class WrongPort {
 
   private static void connect(Socket socket, Address address) throws IOException {
     socket.setSoTimeout(PATIENCE_MS);
-    socket.connect(
-        new InetSocketAddress(address.getHost().orElseThrow(), address.getPort().orElseThrow()),
-        PATIENCE_MS);
+    socket.connect(new InetSocketAddress(address.host(), address.port()), PATIENCE_MS);
   }
 }

@@ -33,6 +33,21 @@ public class LivenessDecisionsTest extends JUnitSuite {
           new ControllerCounts(),
           node -> {});
 
+  @Test
+  public void aShortSessionDoesNotRemoveANodeThatIsBusyStarting() {
+    MemberNode member = new MemberNode(1, "host", 1, 10, true);
+    MemberNode starting = new MemberNode(2, "host", 2, 20, false);
+    ClusterImage image =
+        ClusterImage.EMPTY.apply(new NodePresent(member)).apply(new NodePresent(starting));
+    liveness.announce(image, starting, 0);
+    for (int ms = 0; ms <= 15_000; ms += 100) {
+      nowMs.set(ms);
+      liveness.announce(image, member, 0);
+      boolean isRemoved = image.applyAll(liveness.check(image).events()).membership().isGone(20);
+      assertEquals("after " + ms + " ms", ms == 15_000, isRemoved);
+    }
+  }
+
   /** A node that waits to join makes the controller look harder at those that are there. */
   @Test
   public void membersThatAnnounceThemselvesEverySecondAreAlive() {
