@@ -3,6 +3,7 @@ package milena.bench;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FilePartition;
@@ -90,7 +91,7 @@ public class FetchBench {
             new ReadAhead(Runnable::run, System::nanoTime),
             50 << 20,
             10,
-            false);
+            Optional.empty());
     FetchRequestData first = request().setSessionEpoch(0);
     first.topics().add(new FetchTopic().setTopic("t").setPartitions(all));
     FetchAnswer answer = answer(first);

@@ -100,10 +100,7 @@ public class HonouredSettingsTest extends JUnitSuite {
               "true"),
           example("group.coordinator.rebalance.protocols", "classic"),
           example("group.consumer.migration.policy", "disabled"),
-          example("group.share.min.delivery.count.limit", "3"),
-          example(
-              "replica.selector.class",
-              "org.apache.kafka.common.replica.RackAwareReplicaSelector"));
+          example("group.share.min.delivery.count.limit", "3"));
 
   /** One must say what node.id says, the others have one value that is served: PLAINTEXT. */
   private static final Set<String> NO_CHOICE =
@@ -115,6 +112,7 @@ public class HonouredSettingsTest extends JUnitSuite {
           "create.topic.policy.class.name",
           "alter.config.policy.class.name",
           "client.quota.callback.class",
+          "replica.selector.class",
           "metric.reporters",
           "group.consumer.assignors",
           "group.share.assignors",

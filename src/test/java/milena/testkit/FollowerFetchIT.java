@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import milena.it.Await;
 import milena.testing.Described;
@@ -20,6 +21,10 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.replica.ClientMetadata;
+import org.apache.kafka.common.replica.PartitionView;
+import org.apache.kafka.common.replica.ReplicaSelector;
+import org.apache.kafka.common.replica.ReplicaView;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Test;
@@ -126,6 +131,50 @@ public class FollowerFetchIT extends JUnitSuite {
       List<String> read = new ArrayList<>();
       pollUntil(consumer, read, 1);
       assertEquals(List.of("old"), read);
+    }
+  }
+
+  /** Chooses by the zone in a rack's name. It fails for consumers without a rack. */
+  public static final class ZoneSelector implements ReplicaSelector {
+    @Override
+    public Optional<ReplicaView> select(
+        TopicPartition partition, ClientMetadata client, PartitionView replicas) {
+      if (client.rackId().isEmpty()) {
+        throw new NoClassDefFoundError("of a library that the plugin lacks");
+      }
+      return replicas.replicas().stream()
+          .filter(replica -> replica.endpoint().rack().startsWith(client.rackId() + "/"))
+          .findFirst();
+    }
+  }
+
+  @Test
+  public void aCustomSelectorChoosesTheFollowerAndTheLeaderServesIfItFails() throws Exception {
+    try (MilenaCluster cluster =
+            MilenaCluster.builder()
+                .nodes(2)
+                .config("replica.selector.class", ZoneSelector.class.getName())
+                .config(1, "broker.rack", "zone1/shelf7")
+                .config(2, "broker.rack", "zone2/shelf7")
+                .start();
+        Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+        KafkaProducer<String, String> producer =
+            new KafkaProducer<>(
+                Map.of(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrapServers()),
+                new StringSerializer(),
+                new StringSerializer())) {
+      NewTopic topic = new NewTopic(PARTITION.topic(), Map.of(0, List.of(1, 2)));
+      admin.createTopics(List.of(topic)).all().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+      producer.send(new ProducerRecord<>(PARTITION.topic(), "v")).get();
+      for (String rack : List.of("zone2", "zone1", "")) {
+        try (KafkaConsumer<String, String> consumer = consumer(cluster, rack)) {
+          consumer.assign(List.of(PARTITION));
+          List<String> read = new ArrayList<>();
+          pollUntil(consumer, read, 1);
+          assertEquals(List.of("v"), read);
+          assertEquals(rack, rack.equals("zone2") ? 2 : -1, sentTo(consumer));
+        }
+      }
     }
   }
 

@@ -156,19 +156,14 @@ public record BrokerConfig(
       long maxLagMs,
       Fetching fetching,
       int socketTimeoutMs,
-      int receiveBufferBytes,
-      boolean rackAwareFetching) {}
+      int receiveBufferBytes) {}
 
   public Replication replication() {
     return new Replication(
         layers.wide("replica.lag.time.max.ms"),
         Fetching.of(layers),
         layers.integer("replica.socket.timeout.ms"),
-        layers.integerOr("replica.socket.receive.buffer.bytes", -1),
-        layers
-            .optional("replica.selector.class")
-            .filter(ReplicationSettings.RACK_AWARE::equals)
-            .isPresent());
+        layers.integerOr("replica.socket.receive.buffer.bytes", -1));
   }
 
   /** The fetches of followers. */

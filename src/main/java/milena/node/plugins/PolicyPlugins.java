@@ -19,6 +19,7 @@ import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.metrics.Monitorable;
+import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
@@ -41,6 +42,13 @@ public final class PolicyPlugins {
             load(config, "create.topic.policy.class.name", CreateTopicPolicy.class),
             load(config, "alter.config.policy.class.name", AlterConfigPolicy.class))
         : Policies.NONE;
+  }
+
+  /**
+   * @throws StartFailure when it can't be loaded
+   */
+  public static Optional<ReplicaSelector> replicaSelector(BrokerConfig config) {
+    return load(config, "replica.selector.class", ReplicaSelector.class);
   }
 
   static <T extends Configurable> Optional<T> load(

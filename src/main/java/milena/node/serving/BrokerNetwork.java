@@ -39,11 +39,14 @@ import milena.node.network.KafkaListeners;
 import milena.node.network.StartupThread;
 import milena.node.plugins.NodeAuthorizer;
 import milena.node.plugins.NodeTelemetry;
+import milena.node.plugins.PolicyPlugins;
 import milena.node.plugins.QuotaPlugin;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +68,7 @@ public final class BrokerNetwork {
 
   private final BrokerConfig config;
   private final QuotaPlugin quotas;
+  private final Optional<ReplicaSelector> selector;
   private final NodeAuthorizer authorizer;
   private final NodeTelemetry telemetry;
   private final BrokerConnections connections;
@@ -86,6 +90,7 @@ public final class BrokerNetwork {
   public BrokerNetwork(BrokerConfig config, boolean showsClients) {
     this.config = config;
     this.quotas = new QuotaPlugin(config);
+    this.selector = PolicyPlugins.replicaSelector(config);
     this.authorizer = new NodeAuthorizer(config);
     this.telemetry = new NodeTelemetry(config, showsClients);
     this.server =
@@ -163,7 +168,7 @@ public final class BrokerNetwork {
     ownPrincipal().ifPresent(self -> authorizer.requireReplication(core.images().current(), self));
     started = authorizer.start(core, advertised, config.listeners().interBroker());
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
-    apis = wiring.table(telemetry, new ServerCertificates(server()), this::askSelf);
+    apis = wiring.table(telemetry, selector, new ServerCertificates(server()), this::askSelf);
     unchecked = apis.unchecked();
     wiring.startActors();
     ApiRegistry forClients =
@@ -261,6 +266,7 @@ public final class BrokerNetwork {
     acceptsClients = true; // keeps refuseClients from pausing a closed server
     StartupThread.opened(server).ifPresent(KafkaServer::close);
     quotas.close();
+    selector.ifPresent(each -> Utils.closeQuietly(each, "replica selector"));
     authorizer.close();
     telemetry.close();
   }

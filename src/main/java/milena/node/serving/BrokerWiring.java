@@ -56,6 +56,7 @@ import milena.node.actors.NodeCore;
 import milena.node.logging.LogbackLevels;
 import milena.node.plugins.NodeTelemetry;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.authorizer.Authorizer;
 
@@ -114,7 +115,7 @@ public final class BrokerWiring {
    *
    * @param self serves requests with these handlers, without network and permissions
    */
-  ApiTable table(NodeTelemetry telemetry, Certificates certificates, RequestSender self) {
+  ApiTable table(NodeTelemetry telemetry, Optional<ReplicaSelector> selector, Certificates certificates, RequestSender self) {
     CoordinatorActors coordinators = node.coordinators();
     GroupCoordinators groups = coordinators.groups();
     GroupProtocols protocols =
@@ -146,7 +147,7 @@ public final class BrokerWiring {
     return new ApiTable(
         announced(telemetry.isTaken()),
         List.of(
-            DataWiring.apis(parts, verifier, node.throttle(), readAhead),
+            DataWiring.apis(parts, verifier, node.throttle(), readAhead, selector),
             TransactionWiring.apis(parts, transactions, markers),
             TopicWiring.apis(parts),
             ConfigWiring.apis(

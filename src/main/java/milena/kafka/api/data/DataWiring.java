@@ -1,6 +1,7 @@
 package milena.kafka.api.data;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import milena.broker.throttle.ReplicationThrottle;
 import milena.common.config.BrokerConfig;
@@ -10,6 +11,7 @@ import milena.kafka.api.transaction.TransactionVerifier;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.replica.ReplicaSelector;
 
 /** The APIs for the records of this broker's partitions. */
 public final class DataWiring {
@@ -19,12 +21,13 @@ public final class DataWiring {
    * @param verifier asks transactions' coordinators before a first batch is appended
    * @param throttle limits what followers fetch from this broker
    * @param readAhead reads old records, and may block
+   * @param selector sends consumers to followers
    */
   public static List<Api<?>> apis(
       ApiParts parts,
       TransactionVerifier verifier,
       ReplicationThrottle throttle,
-      Executor readAhead) {
+      Executor readAhead, Optional<ReplicaSelector> selector) {
     BrokerConfig config = parts.config();
     LocalPartitions partitions = new LocalPartitions(parts.images(), parts.replicas());
     FetchHandler fetch =
@@ -34,7 +37,7 @@ public final class DataWiring {
             new ReadAhead(readAhead, System::nanoTime),
             config.network().fetchMaxBytes(),
             config.network().fetchSessionSlots(),
-            config.replication().rackAwareFetching());
+            selector);
     return List.of(
         Api.of(
             ApiKeys.PRODUCE,

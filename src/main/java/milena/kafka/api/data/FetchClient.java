@@ -12,7 +12,7 @@ import milena.metadata.PartitionImage;
  * @param anyReplica whether followers may answer as well (KIP-392)
  * @param servesConsumers whether it is a follower with consumers of its own, which needs each new
  *     high watermark at once
- * @param rack the rack of the follower that the consumer is sent to; empty to stay here
+ * @param rack the consumer's; empty if it has none, or this broker has no replica selector
  * @param throttle limits what followers receive
  */
 record FetchClient(

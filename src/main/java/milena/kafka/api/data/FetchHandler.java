@@ -1,6 +1,7 @@
 package milena.kafka.api.data;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /** Fetch: finds the request's session and positions, and has a {@link FetchCall} read them. */
@@ -30,14 +32,14 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
   private final ReadAhead readAhead;
   private final FetchSessions sessions;
   private final int maxBytes;
-  private final boolean rackAware;
+  private final ReadReplicaSelection selection;
 
   /**
    * @param throttle limits what followers receive (KIP-73)
    * @param readAhead loads old records from the disk
    * @param maxBytes the largest response ({@code fetch.max.bytes})
    * @param sessionSlots {@code max.incremental.fetch.session.cache.slots}
-   * @param rackAware whether consumers are sent to followers in their own rack (KIP-392)
+   * @param selector sends consumers to followers (KIP-392)
    */
   public FetchHandler(
       LocalPartitions partitions,
@@ -45,12 +47,12 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
       ReadAhead readAhead,
       int maxBytes,
       int sessionSlots,
-      boolean rackAware) {
+      Optional<ReplicaSelector> selector) {
     this.partitions = partitions;
     this.throttle = throttle;
     this.readAhead = readAhead;
     this.maxBytes = maxBytes;
-    this.rackAware = rackAware;
+    this.selection = new ReadReplicaSelection(selector);
     this.sessions = new FetchSessions(sessionSlots, SESSION_BYTES_MAX);
   }
 
@@ -91,6 +93,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         new FetchParams(
             partitions,
             readAhead,
+            selection,
             context,
             client(context, request, replicaId),
             mayRead,
@@ -116,8 +119,8 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         replicaId,
         request.isolationLevel() == IsolationLevel.READ_COMMITTED.id(),
         anyReplica,
-        follower && rackAware,
-        anyReplica && rackAware ? request.rackId() : "",
+        follower && selection.isOn(),
+        anyReplica && selection.isOn() ? request.rackId() : "",
         throttle);
   }
 

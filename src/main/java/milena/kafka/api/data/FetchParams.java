@@ -18,12 +18,18 @@ import org.apache.kafka.common.protocol.Errors;
 record FetchParams(
     LocalPartitions partitions,
     ReadAhead readAhead,
+    ReadReplicaSelection selection,
     RequestContext context,
     FetchClient client,
     Predicate<String> mayRead,
     int minBytes,
     int maxBytes) {
   static final Predicate<String> ANY_TOPIC = name -> true;
+
+  /** Whether the client may be sent to a follower. */
+  boolean mayRedirect() {
+    return selection.appliesTo(client);
+  }
 
   /** This node's replica for a position, or null. */
   PartitionHandle find(FetchPosition position) {

@@ -273,7 +273,7 @@ final class FetchPass {
       return;
     }
     long end = params.client().end(view);
-    if (changesOnly && offset >= end && params.client().rack().isEmpty()) {
+    if (changesOnly && offset >= end && !params.mayRedirect()) {
       exhausted.add(new Exhausted(position, handle, view));
     }
     LogSlice slice = records.read(position, handle, view, end);
@@ -297,20 +297,12 @@ final class FetchPass {
     add(position, data);
   }
 
-  /** Sends a consumer to the follower in its rack, if there is one. */
+  /** Sends a consumer to the follower that the replica selector chooses, if any. */
   private boolean redirects(FetchPosition position, PartitionHandle handle, PartitionView view) {
-    if (params.client().rack().isEmpty()
-        || !view.leading()
-        || NearestReplica.mayLack(view, position.fetchOffset())) {
+    if (!params.mayRedirect() || !view.leading()) {
       return false;
     }
-    OptionalInt nearer =
-        NearestReplica.of(
-            params.partitions().image(),
-            view.id(),
-            params.client().rack(),
-            params.context().listenerName(),
-            follower -> !handle.isDeletedAt(follower, position.fetchOffset()));
+    OptionalInt nearer = params.selection().follower(params, handle, view, position.fetchOffset());
     if (nearer.isEmpty()) {
       return false;
     }

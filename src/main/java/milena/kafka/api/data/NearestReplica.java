@@ -2,6 +2,7 @@ package milena.kafka.api.data;
 
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import milena.broker.partition.PartitionView;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerImage;
@@ -32,18 +33,23 @@ final class NearestReplica {
     if (partition == null || isIn(image.brokers().get(partition.leader()), rack)) {
       return OptionalInt.empty();
     }
-    return partition.isr().stream()
-        .mapToInt(Integer::intValue)
-        .filter(
-            replica -> {
-              BrokerImage broker = image.brokers().get(replica);
-              return replica != partition.leader()
-                  && isIn(broker, rack)
-                  && broker.active()
-                  && hasRecord.test(replica)
-                  && broker.listeners().containsKey(listener);
-            })
+    return followers(image, id, listener, hasRecord)
+        .filter(broker -> isIn(broker, rack))
+        .mapToInt(BrokerImage::id)
         .findFirst();
+  }
+
+  /** The followers that can serve a consumer of this listener, in any rack. */
+  static Stream<BrokerImage> followers(
+      ClusterImage image, TopicIdPartition id, String listener, IntPredicate hasRecord) {
+    PartitionImage partition = image.partition(id);
+    if (partition == null) {
+      return Stream.empty();
+    }
+    return partition.isr().stream()
+        .filter(replica -> replica != partition.leader() && hasRecord.test(replica))
+        .map(image.brokers()::get)
+        .filter(each -> each != null && each.active() && each.listeners().containsKey(listener));
   }
 
   /**

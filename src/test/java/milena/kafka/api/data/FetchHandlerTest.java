@@ -9,6 +9,7 @@ import static org.junit.Assert.assertTrue;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.replica.RackAwareReplicaSelector;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.junit.After;
 import org.junit.Before;
@@ -44,7 +46,7 @@ public class FetchHandlerTest extends JUnitSuite {
   private final ReadAhead readAhead = new ReadAhead(disk::add, () -> nanos += 1_000_000);
   private final FetchHandler handler =
       new FetchHandler(
-          topics.partitions(), TestThrottles.off(), readAhead, 10 * ONE_BATCH, SESSIONS, false);
+          topics.partitions(), TestThrottles.off(), readAhead, 10 * ONE_BATCH, SESSIONS, Optional.empty());
   private final List<FetchAnswer> answers = new ArrayList<>();
   private FilePartition first;
   private FilePartition second;
@@ -92,7 +94,7 @@ public class FetchHandlerTest extends JUnitSuite {
     first.append(value).append(value).append(value);
     FetchHandler unbounded =
         new FetchHandler(
-            topics.partitions(), TestThrottles.off(), readAhead, Integer.MAX_VALUE, 0, false);
+            topics.partitions(), TestThrottles.off(), readAhead, Integer.MAX_VALUE, 0, Optional.empty());
     FetchRequestData request = request(0, at(0, 0, Integer.MAX_VALUE));
     int bytes = part(now(fetch(unbounded, 12, request)), 0).records().sizeInBytes();
     assertTrue("" + bytes, bytes > 42_000_000 && bytes <= 61_000_000);
@@ -440,7 +442,7 @@ public class FetchHandlerTest extends JUnitSuite {
               readAhead,
               10 * ONE_BATCH,
               SESSIONS,
-              rackAware);
+              rackAware ? Optional.of(new RackAwareReplicaSelector()) : Optional.empty());
       FetchRequestData begin = fromReplica(at(0, 1)).setSessionEpoch(0).setMaxWaitMs(0);
       int session = now(fetch(asked, 17, begin)).sessionId();
       FetchRequestData wait = inSession(session, 1, 500).setReplicaState(replica());

@@ -76,7 +76,7 @@ public final class LocalTopics implements AutoCloseable {
         new ReadAhead(Runnable::run, System::nanoTime),
         50 << 20,
         sessions,
-        false);
+        Optional.empty());
   }
 
   /** Makes a topic, none of whose partitions is hosted yet. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import milena.broker.fetcher.TierFields;
@@ -54,7 +55,7 @@ public class TieredFollowerFetchTest extends JUnitSuite {
           new ReadAhead(disk::add, System::nanoTime),
           1 << 20,
           10,
-          false);
+          Optional.empty());
   private final List<TestReplica> leaders = new ArrayList<>();
   private TieredLog tiered;
 
