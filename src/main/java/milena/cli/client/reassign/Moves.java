@@ -74,7 +74,10 @@ final class Moves {
     return bytes;
   }
 
-  /** Those of the brokers that aren't being taken out, with their racks. */
+  /**
+   * The brokers that may get new replicas, with their racks. Earlier releases show a cordon only in
+   * the setting.
+   */
   static Map<Integer, String> targets(Admin admin, Collection<Node> up) {
     Map<Integer, String> racks = new TreeMap<>();
     up.forEach(node -> racks.put(node.id(), node.rack()));
@@ -85,6 +88,14 @@ final class Moves {
               ConfigEntry cordon = settings.get(Cordon.SETTING);
               if (cordon != null && Cordon.ALL.equals(cordon.value())) {
                 racks.remove(Integer.valueOf(broker.name()));
+              }
+            });
+    ifAllowed(admin.describeLogDirs(List.copyOf(racks.keySet())).allDescriptions())
+        .forEach(
+            (broker, directories) -> {
+              if (directories.values().stream()
+                  .allMatch(each -> each.isCordoned() || each.error() != null)) {
+                racks.remove(broker);
               }
             });
     return racks;
