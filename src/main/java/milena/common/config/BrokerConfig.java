@@ -153,10 +153,7 @@ public record BrokerConfig(
 
   /** Followers, and their connections to leaders. */
   public record Replication(
-      long maxLagMs,
-      Fetching fetching,
-      int socketTimeoutMs,
-      int receiveBufferBytes) {}
+      long maxLagMs, Fetching fetching, int socketTimeoutMs, int receiveBufferBytes) {}
 
   public Replication replication() {
     return new Replication(

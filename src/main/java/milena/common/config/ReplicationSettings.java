@@ -10,7 +10,6 @@ import java.util.List;
 /** Replicas, leadership and replication. */
 final class ReplicationSettings {
   /** The only supported selector, since plug-ins are not loaded. */
-
   private ReplicationSettings() {}
 
   static List<Setting> all() {
@@ -61,7 +60,8 @@ final class ReplicationSettings {
                 "The kernel's receive buffer of a follower's connection; by default the system sizes"
                     + " it."),
         text("replica.selector.class", null)
-            .doc("The ReplicaSelector that sends consumers to a follower, such as one in their rack."),
+            .doc(
+                "The ReplicaSelector that sends consumers to a follower, such as one in their rack."),
         flag("follower.fetch.last.tiered.offset.enable", false)
             .clusterWide()
             .doc("Whether a new follower starts after the tiered segments."),

@@ -30,6 +30,7 @@ final class SettingsChecks {
     checks.times();
     checks.sizes();
     checks.connections();
+    checks.remoteStorage();
   }
 
   private void node() {
@@ -131,6 +132,21 @@ final class SettingsChecks {
     }
     if (layers.integer("max.connections") == 0) {
       warnings.add("max.connections: with 0 no client can connect");
+    }
+  }
+
+  /** Warns of settings for another kind of remote storage than the configured one. */
+  private void remoteStorage() {
+    String store = layers.optional(TierConfig.STORE).orElse("");
+    for (String name : layers.given().keySet()) {
+      if (BrokerSettings.find(name) == null || layers.given().get(name).isEmpty()) {
+        continue;
+      }
+      if (name.matches("remote\\.log\\..*\\.class\\.(name|path)") && !store.isEmpty()) {
+        warnings.add(name + " has no effect: " + TierConfig.STORE + " uses no plugin");
+      } else if (name.startsWith(TierConfig.OWN + "s3.") && !store.startsWith("s3://")) {
+        warnings.add(name + " has no effect: " + TierConfig.STORE + " names no bucket");
+      }
     }
   }
 

@@ -54,6 +54,7 @@ final class SaslMechanisms implements AutoCloseable {
     this.values = SecurityValues.of(settings);
     for (String name : settings.mechanisms()) {
       try {
+        SecurityValues.addProviders(values);
         mechanisms.put(name, mechanism(name, settings.listener(), images));
       } catch (RuntimeException | LinkageError e) {
         close();

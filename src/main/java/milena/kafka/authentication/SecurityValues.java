@@ -1,5 +1,6 @@
 package milena.kafka.authentication;
 
+import java.security.Security;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -9,10 +10,13 @@ import milena.common.config.ListenerSecurity;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.auth.SecurityProviderCreator;
 import org.apache.kafka.common.utils.Utils;
 
 /** Reads a listener's settings as Kafka's security classes expect them. */
 public final class SecurityValues {
+  private static final String PROVIDERS = "security.providers";
+
   private SecurityValues() {}
 
   /**
@@ -28,6 +32,23 @@ public final class SecurityValues {
                 ? load(name, type)
                 : value);
     return values;
+  }
+
+  /**
+   * Registers the providers of {@code security.providers} with the JVM, in their order. Kafka's TLS
+   * engines do that by themselves, but a listener may have SASL alone.
+   *
+   * @throws ConfigException when a class is missing
+   */
+  static void addProviders(Map<String, Object> values) {
+    if (values.get(PROVIDERS) instanceof String names && !names.isBlank()) {
+      int position = 1;
+      for (String name : names.split(",")) {
+        var creator = (SecurityProviderCreator) Utils.newInstance(load(PROVIDERS, name.strip()));
+        creator.configure(values);
+        Security.insertProviderAt(creator.getProvider(), position++);
+      }
+    }
   }
 
   /** A value that is set for one SASL mechanism alone; null if there is none. */

@@ -115,7 +115,11 @@ public final class BrokerWiring {
    *
    * @param self serves requests with these handlers, without network and permissions
    */
-  ApiTable table(NodeTelemetry telemetry, Optional<ReplicaSelector> selector, Certificates certificates, RequestSender self) {
+  ApiTable table(
+      NodeTelemetry telemetry,
+      Optional<ReplicaSelector> selector,
+      Certificates certificates,
+      RequestSender self) {
     CoordinatorActors coordinators = node.coordinators();
     GroupCoordinators groups = coordinators.groups();
     GroupProtocols protocols =

@@ -260,6 +260,28 @@ public class BrokerConfigTest extends JUnitSuite {
         "listener.name.other.max.connections=3");
   }
 
+  @Test
+  public void warnsOfSettingsForAnotherKindOfRemoteStorage() {
+    warns("milena.tier.s3.region has no effect", "no bucket", "milena.tier.s3.region=north");
+    String plugin = "remote.log.metadata.manager.class.name";
+    assertEquals(
+        List.of(plugin + " has no effect: milena.tier.store uses no plugin"),
+        BrokerConfig.parse(with(STOCK, "milena.tier.store=/t", plugin + "=a.B")).warnings());
+  }
+
+  @Test
+  public void cordonsOnlyLogDirectories() {
+    BrokerConfig node = starts("log.dirs=/a,/b,/c", "cordoned.log.dirs=/b/");
+    assertEquals(List.of(Path.of("/b")), node.directories().cordoned());
+    for (String wrong : List.of("/d", "*,/a")) {
+      Assert.assertThrows(
+          SettingsException.class, () -> starts("log.dirs=/a", "cordoned.log.dirs=" + wrong));
+    }
+    BrokerConfig.Parsed stale = node.withDynamic(Map.of(), Map.of("cordoned.log.dirs", "/c,/gone"));
+    assertEquals(List.of(Path.of("/c")), stale.config().directories().cordoned());
+    assertTrue(stale.warnings().toString(), stale.warnings().get(0).contains("/gone"));
+  }
+
   private static BrokerConfig starts(String... changes) {
     return BrokerConfig.parse(with(STOCK, changes)).config();
   }

@@ -27,7 +27,8 @@ public final class DataWiring {
       ApiParts parts,
       TransactionVerifier verifier,
       ReplicationThrottle throttle,
-      Executor readAhead, Optional<ReplicaSelector> selector) {
+      Executor readAhead,
+      Optional<ReplicaSelector> selector) {
     BrokerConfig config = parts.config();
     LocalPartitions partitions = new LocalPartitions(parts.images(), parts.replicas());
     FetchHandler fetch =

@@ -45,7 +45,9 @@ final class ReadReplicaSelection {
     return isOn;
   }
 
-  /** Whether this client may be sent to a follower. A plugin also decides for those without rack. */
+  /**
+   * Whether this client may be sent to a follower. A plugin also decides for those without rack.
+   */
   boolean appliesTo(FetchClient client) {
     return plugin == null ? !client.rack().isEmpty() : client.anyReplica();
   }

@@ -46,7 +46,12 @@ public class FetchHandlerTest extends JUnitSuite {
   private final ReadAhead readAhead = new ReadAhead(disk::add, () -> nanos += 1_000_000);
   private final FetchHandler handler =
       new FetchHandler(
-          topics.partitions(), TestThrottles.off(), readAhead, 10 * ONE_BATCH, SESSIONS, Optional.empty());
+          topics.partitions(),
+          TestThrottles.off(),
+          readAhead,
+          10 * ONE_BATCH,
+          SESSIONS,
+          Optional.empty());
   private final List<FetchAnswer> answers = new ArrayList<>();
   private FilePartition first;
   private FilePartition second;
@@ -94,7 +99,12 @@ public class FetchHandlerTest extends JUnitSuite {
     first.append(value).append(value).append(value);
     FetchHandler unbounded =
         new FetchHandler(
-            topics.partitions(), TestThrottles.off(), readAhead, Integer.MAX_VALUE, 0, Optional.empty());
+            topics.partitions(),
+            TestThrottles.off(),
+            readAhead,
+            Integer.MAX_VALUE,
+            0,
+            Optional.empty());
     FetchRequestData request = request(0, at(0, 0, Integer.MAX_VALUE));
     int bytes = part(now(fetch(unbounded, 12, request)), 0).records().sizeInBytes();
     assertTrue("" + bytes, bytes > 42_000_000 && bytes <= 61_000_000);
