@@ -146,7 +146,7 @@ final class LogTail {
     long firstMs = active.firstTimestampMs();
     LogConfig.Retention local = config.tiering().local();
     return isTooOld(config, firstMs > 0 && firstMs <= nowMs ? nowMs : -1, nowMs)
-        || local.ms() >= 0 && nowMs - active.lastUsedMs() > local.ms()
+        || local.ms() >= 0 && active.localAgeMs(nowMs) > local.ms()
         || local.bytes() == 0;
   }
 

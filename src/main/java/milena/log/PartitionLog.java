@@ -426,6 +426,16 @@ public final class PartitionLog implements Closeable {
   }
 
   /**
+   * Notes how often the topic's tiering has been turned off.
+   *
+   * @return whether that has happened since the last call, or since the log left segments to remote
+   *     storage; then call {@link #leaveTier}
+   */
+  public boolean enterTierEpoch(int epoch) {
+    return mark.enterTierEpoch(epoch);
+  }
+
+  /**
    * Gives up the records that only the store has: the log start becomes the local start. False if
    * there are none.
    */

@@ -60,7 +60,7 @@ public record RetentionPlan(int segmentCount, Reason reason) {
       if (end > offsets.highWatermark() || last && segment.size() == 0) {
         break;
       }
-      byTime = byTime && end <= limitedEnd && nowMs - segment.lastUsedMs() > limits.ms();
+      byTime = byTime && end <= limitedEnd && ageMs(segment, tiering, nowMs) > limits.ms();
       bySize = bySize && end <= limitedEnd && excess >= segment.size();
       excess -= segment.size();
       boolean byStart = end <= offsets.logStart() && (!last || tiering.enabled());
@@ -71,5 +71,10 @@ public record RetentionPlan(int segmentCount, Reason reason) {
           new RetentionPlan(i + 1, byStart ? Reason.LOG_START : byTime ? Reason.TIME : Reason.SIZE);
     }
     return plan;
+  }
+
+  private static long ageMs(SegmentFacts segment, LogConfig.Tiering tiering, long nowMs)
+      throws IOException {
+    return tiering.enabled() ? segment.localAgeMs(nowMs) : nowMs - segment.lastUsedMs();
   }
 }

@@ -17,7 +17,8 @@ import milena.log.segment.LeaderEpochs;
  *
  * <p>It holds what the segments can no longer tell: a log start from which on the store had all
  * records, and the leader epochs from there. It is a checkpoint whose first entry is that log
- * start; each other entry is an epoch and its first offset.
+ * start, followed by the topic's tier epoch if that is known; each other entry is a leader epoch
+ * and its first offset.
  *
  * <p>Owned by the log's writer. A flush writes the file on another thread, so that no writer waits
  * for the disk; a lock keeps it from bringing back a file that the writer has removed.
@@ -38,6 +39,9 @@ public final class TierMark {
   /** What the file holds; null if there is none. */
   private volatile Version written;
 
+  /** How often the topic's tiering has been turned off; -1 if that is unknown. */
+  private volatile int tierEpoch = -1;
+
   private TierMark(Path directory, Version written) {
     this.directory = directory;
     this.written = written;
@@ -55,7 +59,9 @@ public final class TierMark {
           CheckpointLines.entries(new String(bytes, StandardCharsets.UTF_8).lines().toList());
       long logStart = Math.max(0, Long.parseLong(entries.get(0)[0]));
       LeaderEpochs epochs = LeaderEpochs.of(entries.subList(1, entries.size()));
-      return new TierMark(directory, new Version(logStart, -1, epochs));
+      TierMark mark = new TierMark(directory, new Version(logStart, -1, epochs));
+      mark.tierEpoch = entries.get(0).length > 1 ? Integer.parseInt(entries.get(0)[1]) : -1;
+      return mark;
     } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
       return new TierMark(directory, new Version(0, -1, LeaderEpochs.EMPTY));
     }
@@ -63,10 +69,26 @@ public final class TierMark {
 
   /** Marks the folder of a closed log, for good. */
   public static void write(Path directory, long logStart, LeaderEpochs epochs) throws IOException {
-    List<String> entries = new ArrayList<>(List.of(Long.toString(logStart)));
+    write(directory, logStart, -1, epochs);
+  }
+
+  private static void write(Path directory, long logStart, int tierEpoch, LeaderEpochs epochs)
+      throws IOException {
+    List<String> entries = new ArrayList<>();
+    entries.add(logStart + (tierEpoch < 0 ? "" : " " + tierEpoch));
     entries.addAll(epochs.startingAt(logStart).lines());
     Path file = directory.resolve(LogFiles.TIER_MARK);
     DurableFiles.replace(file, CheckpointLines.format(entries), true);
+  }
+
+  /** Returns whether the epoch before was known and lower. Later versions carry the new one. */
+  boolean enterTierEpoch(int epoch) {
+    boolean isLater = tierEpoch >= 0 && epoch > tierEpoch;
+    if (isLater) {
+      cancel(); // a pending version must not get the new epoch
+    }
+    tierEpoch = epoch;
+    return isLater;
   }
 
   boolean exists() {
@@ -112,7 +134,7 @@ public final class TierMark {
     if (version == wanted) {
       DurableFiles.forceFile(
           LogFiles.path(directory, version.localStart(), LogFiles.PRODUCER_SNAPSHOT));
-      write(directory, version.logStart(), version.epochs());
+      write(directory, version.logStart(), tierEpoch, version.epochs());
       written = version;
     }
   }

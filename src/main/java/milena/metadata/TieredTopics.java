@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import milena.common.config.LogConfig;
 import milena.common.config.TierConfig;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -16,6 +17,10 @@ public final class TieredTopics {
   /** What the cluster knows of its store. No API reaches it, and earlier releases can read it. */
   public static final ConfigResource STORE =
       new ConfigResource(ConfigResource.Type.UNKNOWN, "store");
+
+  /** By topic id, how often the topic's tiering was turned off. Earlier releases ignore it. */
+  private static final ConfigResource EPOCHS =
+      new ConfigResource(ConfigResource.Type.UNKNOWN, "tier-epochs");
 
   private static final String SEAL = "seal";
 
@@ -32,6 +37,25 @@ public final class TieredTopics {
     return known.putIfAbsent(SEAL, seal) == null
         ? List.of(new ClusterEvent.ConfigsReplaced(STORE, known))
         : List.of();
+  }
+
+  /** How often the topic's tiering was turned off. A replica sees by it that it missed that. */
+  public static int tierEpoch(ClusterImage image, Uuid topicId) {
+    Map<String, String> epochs = image.config(EPOCHS);
+    return epochs.isEmpty() ? 0 : Integer.parseInt(epochs.getOrDefault(topicId.toString(), "0"));
+  }
+
+  /** The event that raises a topic's {@link #tierEpoch}, if these settings turn its tiering off. */
+  public static Optional<MetadataEvent> nextTierEpoch(
+      ClusterImage image, ConfigResource resource, Map<String, String> settings) {
+    if (!isTiered(resource, image.config(resource)) || isTiered(resource, settings)) {
+      return Optional.empty();
+    }
+    Uuid topicId = image.topic(resource.name()).id();
+    Map<String, String> epochs = new HashMap<>(image.config(EPOCHS));
+    epochs.keySet().removeIf(id -> image.topic(Uuid.fromString(id)) == null);
+    epochs.put(topicId.toString(), Integer.toString(tierEpoch(image, topicId) + 1));
+    return Optional.of(new ClusterEvent.ConfigsReplaced(EPOCHS, epochs));
   }
 
   /** Whether the event gives a topic settings with tiering on. */

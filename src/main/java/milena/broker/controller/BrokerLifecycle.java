@@ -91,6 +91,9 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private Outcome lastOutcome = Outcome.SUCCESS;
   private ActorRef<Done> stopReplyTo;
 
+  /** When the oldest heartbeat without a response was sent; -1 for none. */
+  private long unansweredSinceMs = -1;
+
   public static Behavior<Command> create(
       BrokerIdentity identity,
       Timing timing,
@@ -154,6 +157,9 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
               identity.previousStop(),
               registerReplies));
     } else {
+      if (unansweredSinceMs < 0) {
+        unansweredSinceMs = System.currentTimeMillis();
+      }
       controller.tell(
           new BrokerHeartbeat(
               identity.id(),
@@ -197,6 +203,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       return this;
     }
     report("send a heartbeat", answer.outcome());
+    renewLease(answer);
     Errors error = answer.outcome().toError();
     if (error == Errors.STALE_BROKER_EPOCH || error == Errors.BROKER_ID_NOT_REGISTERED) {
       return onUnknown();
@@ -224,6 +231,15 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     state.fenced(answer.fenced());
     sendIn(answer.fenced() ? HURRY : timing.heartbeat());
     return this;
+  }
+
+  private void renewLease(HeartbeatReply answer) {
+    if (answer.outcome().ok() && unansweredSinceMs >= 0) {
+      long applied = images.current().lastSequence();
+      long leaseMs = timing.session().toMillis();
+      state.lease().onHeartbeat(unansweredSinceMs, answer.sequence(), applied, leaseMs);
+    }
+    unansweredSinceMs = -1;
   }
 
   /** The controller doesn't know this incarnation: registers again, or stops. */

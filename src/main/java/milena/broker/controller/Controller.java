@@ -143,21 +143,26 @@ public final class Controller {
       Heartbeat beat =
           new Heartbeat(
               brokerId, brokerEpoch, appliedSequence, wantFence, wantShutDown, offlineDirectories);
-      return deciders.liveness.heartbeat(image, beat).map(HeartbeatReply::of);
+      return deciders.liveness.heartbeat(image, beat).map(now -> HeartbeatReply.of(now, image));
     }
 
     @Override
     public void refuse(Outcome outcome) {
-      replyTo.tell(new HeartbeatReply(outcome, true, false, false));
+      replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0));
     }
   }
 
-  /** The broker's state. */
+  /**
+   * The broker's state.
+   *
+   * @param sequence the controller's last metadata event; 0 from earlier releases
+   */
   public record HeartbeatReply(
-      Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown)
+      Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown, long sequence)
       implements CborSerializable {
-    private static HeartbeatReply of(Standing now) {
-      return new HeartbeatReply(now.outcome(), now.caughtUp(), now.fenced(), now.mayShutDown());
+    private static HeartbeatReply of(Standing now, ClusterImage image) {
+      return new HeartbeatReply(
+          now.outcome(), now.caughtUp(), now.fenced(), now.mayShutDown(), image.lastSequence());
     }
   }
 

@@ -2,12 +2,14 @@ package milena.broker.controller;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.metadata.SettingsLease;
 
 /** This broker's epoch and fencing, written by {@link BrokerLifecycle}. Thread-safe. */
 public final class RegistrationState {
   private static final long NO_EPOCH = -1;
 
   private final CompletableFuture<Long> unfenced = new CompletableFuture<>();
+  private final SettingsLease lease = new SettingsLease();
   private volatile long epoch = NO_EPOCH;
   private volatile boolean fenced = true;
 
@@ -19,6 +21,11 @@ public final class RegistrationState {
   /** Whether the controller has fenced this broker or has not answered for a session. */
   public boolean fenced() {
     return fenced;
+  }
+
+  /** Renewed by this broker's heartbeats. */
+  public SettingsLease lease() {
+    return lease;
   }
 
   /** Completes with the epoch when the controller first unfences this broker. */

@@ -197,7 +197,8 @@ final class FollowerRole extends ReplicaRole {
     handle.counter().one(ReplicaCount.BEHIND_TIER);
     try {
       // With older settings than the leader's, this log would take tiering for switched off.
-      if (open.config().tiering().enabled() && history.localStart() > end) {
+      boolean isCurrent = host.settings().confirmedMs(host.nowMs()) >= 0;
+      if (isCurrent && open.config().tiering().enabled() && history.localStart() > end) {
         open.restartBehind(history);
         state.onStartedAt(history.localStart());
         started = true;

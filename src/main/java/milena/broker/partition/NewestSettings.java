@@ -2,17 +2,19 @@ package milena.broker.partition;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongUnaryOperator;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
+import milena.metadata.SettingsLease;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 
 /**
  * The topics' settings in the node's newest image. The reconciler sends them to the replicas a
- * moment later, which is too late for one of them: a topic that names a key must get no record in
- * clear. Thread-safe.
+ * moment later, which is too late for two things: a topic that names a key must get no record in
+ * clear, and no record may be deleted by an outdated setting. Thread-safe.
  */
 public final class NewestSettings {
   /** The settings of one image, computed once for all partitions of a topic. */
@@ -27,12 +29,23 @@ public final class NewestSettings {
   }
 
   private volatile ImageSource images;
+  private volatile LongUnaryOperator confirmed = nowMs -> nowMs;
   private volatile Version version = new Version(ClusterImage.EMPTY, null, Map.of());
 
   /** Called once, when the node has images. */
   public void follow(ImageSource source, EffectiveSettings settings) {
     version = new Version(source.current(), settings, new ConcurrentHashMap<>());
     images = source;
+  }
+
+  /** Called once. Until then the settings count as current. */
+  public void confirmBy(SettingsLease lease) {
+    confirmed = lease::confirmedMs;
+  }
+
+  /** As {@link SettingsLease#confirmedMs}. Call it before {@link #current}. */
+  long confirmedMs(long nowMs) {
+    return confirmed.applyAsLong(nowMs);
   }
 
   /** The same instance until a setting changes; it allocates nothing until then. */

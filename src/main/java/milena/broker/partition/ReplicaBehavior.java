@@ -30,6 +30,7 @@ import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.PartitionImage;
+import milena.metadata.TieredTopics;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
 
   private LogConfig config;
 
-  /** The settings whose encryption key {@link #config} is known to have; null for none. */
+  /** The settings that {@link #config} is known to be; null for none. */
   private NewestSettings.Version checked;
 
   /** A deletion that waits for other threads to leave the directory; null for none. */
@@ -86,7 +87,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
 
   private Behavior<Command> dispatch(Command message) throws IOException {
     if (message instanceof Append append) {
-      followKey();
+      followSettings();
       role.append(append);
     } else if (message instanceof Tick tick) {
       onTick(tick);
@@ -141,7 +142,10 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       }
       case FLUSH -> log.onFlushTime();
       case RETENTION -> onRetention();
-      case TIER -> role.onTierTick();
+      case TIER -> {
+        followSettings();
+        role.onTierTick();
+      }
       case COMPACT -> onCompact();
       case PRODUCERS -> {
         if (log.isOpen()) {
@@ -223,25 +227,45 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     }
     config = changed;
     checked = null; // a message may be older than the image
-    if (log.isOpen() && !changed.tiering().enabled() && log.get().leaveTier()) {
+    if (log.isOpen()) {
+      followTiering();
+    }
+  }
+
+  /** Gives up the remote records if tiering is off, or was off without this replica noticing. */
+  private void followTiering() throws IOException {
+    int epoch = TieredTopics.tierEpoch(host.settings().current().image(), handle.id().topicId());
+    boolean wasOff = log.get().enterTierEpoch(epoch) || !config.tiering().enabled();
+    if (wasOff && log.get().leaveTier()) {
       LOG.info(
-          "{} starts at offset {} now: its tiering is off.", handle, log.get().logStartOffset());
+          "{} starts at offset {} now: its tiering was turned off.",
+          handle,
+          log.get().logStartOffset());
       role.publish();
       role.tellFetchers();
       log.saveStart();
     }
   }
 
-  /** Takes a new encryption key from the image, without waiting for the reconciler's message. */
-  private void followKey() throws IOException {
+  /** Takes new settings from the image, without waiting for the reconciler's message. */
+  private void followSettings() throws IOException {
     NewestSettings.Version newest = host.settings().current();
     if (newest != checked && log.isOpen()) {
       LogConfig now = newest.of(handle.id().topicId());
-      if (now != null && !now.encryptionKey().equals(config.encryptionKey())) {
+      if (now != null && !now.equals(config)) {
         reconfigure(now);
+      } else {
+        followTiering();
       }
       checked = newest;
     }
+  }
+
+  /** Takes the newest settings, and returns as of when they are current; negative if unknown. */
+  private long confirmSettings() throws IOException {
+    long confirmedMs = host.settings().confirmedMs(host.nowMs());
+    followSettings();
+    return confirmedMs;
   }
 
   // Upkeep.
@@ -261,10 +285,11 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   }
 
   private void onRetention() throws IOException {
-    if (log.isOpen()) {
+    long asOfMs = confirmSettings();
+    if (log.isOpen() && asOfMs >= 0) {
       role.write();
       long start = log.get().logStartOffset();
-      if (log.cleanup().applyRetention(role.highWatermark(), role.tieredEnd())) {
+      if (log.cleanup().applyRetention(role.highWatermark(), role.tieredEnd(), asOfMs)) {
         role.publish();
       } else if (log.cleanup().awaitsFlush()) {
         log.startFlush();
@@ -278,9 +303,10 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   private void onCompact() throws IOException {
     boolean started = false;
     try {
-      if (log.isOpen() && !log.cleanup().isCompacting() && pendingDelete == null) {
+      long asOfMs = confirmSettings();
+      if (log.isOpen() && asOfMs >= 0 && !log.cleanup().isCompacting() && pendingDelete == null) {
         role.write();
-        started = log.cleanup().startCompaction(role.highWatermark());
+        started = log.cleanup().startCompaction(role.highWatermark(), asOfMs);
       }
     } finally {
       if (!started) {

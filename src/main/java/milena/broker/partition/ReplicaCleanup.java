@@ -67,10 +67,11 @@ final class ReplicaCleanup {
    * Deletes expired segments; false when there are none, or a compaction or a flush must end first.
    *
    * @param tieredEnd the store surely has the records below it
+   * @param asOfMs when the settings were last known to be current
    */
-  boolean applyRetention(long highWatermark, long tieredEnd) throws IOException {
+  boolean applyRetention(long highWatermark, long tieredEnd, long asOfMs) throws IOException {
     long nowMs = host.nowMs();
-    RetentionPlan plan = log.cleanup().planRetention(nowMs, highWatermark, tieredEnd);
+    RetentionPlan plan = log.cleanup().planRetention(asOfMs, highWatermark, tieredEnd);
     retentionWaits = compaction != null && !plan.isEmpty();
     if (retentionWaits && plan.segmentCount() >= compaction.segmentCount()) {
       log.cleanup().cancelCompaction(); // nothing of its result would stay
@@ -102,13 +103,13 @@ final class ReplicaCleanup {
   }
 
   /** Starts a compaction while none is running; false when there is too little to gain. */
-  boolean startCompaction(long highWatermark) throws IOException {
+  boolean startCompaction(long highWatermark, long asOfMs) throws IOException {
     if (handle.uncompactable) {
       return false;
     }
     host.compactions().began(host.nowMs());
     Optional<Compaction> plan =
-        log.cleanup().planCompaction(host.nowMs(), log.lastStableOffset(highWatermark));
+        log.cleanup().planCompaction(asOfMs, log.lastStableOffset(highWatermark));
     if (plan.isEmpty()) {
       return false;
     }

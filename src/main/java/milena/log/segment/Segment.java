@@ -298,7 +298,12 @@ public final class Segment implements SegmentFacts {
   @Override
   public long lastUsedMs() throws IOException {
     long byRecords = indexes.largest().timestampMs();
-    return byRecords >= 0 ? byRecords : Files.getLastModifiedTime(file.path()).toMillis();
+    return byRecords >= 0 ? byRecords : modifiedMs();
+  }
+
+  @Override
+  public long modifiedMs() throws IOException {
+    return Files.getLastModifiedTime(file.path()).toMillis();
   }
 
   /** Renames the files with another suffix. Readers find them under either name. */

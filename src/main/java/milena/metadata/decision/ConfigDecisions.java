@@ -10,6 +10,7 @@ import milena.metadata.AlteredConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigVerdict;
+import milena.metadata.TieredTopics;
 
 /** Decides changes of dynamic settings. Each resource gets all of its changes or none. */
 public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Policies policies) {
@@ -37,6 +38,8 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
       if (outcome.ok()) {
         KeyDecisions.prepare(delta, change.resource(), verdict.settings());
         FeatureLevels.prepare(delta, change.resource(), verdict.settings());
+        TieredTopics.nextTierEpoch(before, change.resource(), verdict.settings())
+            .ifPresent(delta::add);
         if (delta.replaceConfig(change.resource(), verdict.settings())) {
           new PartitionSweep(elections, delta).settingsChangedSince(before);
         }

@@ -130,11 +130,11 @@ public class BrokerLifecycleTest extends JUnitSuite {
   }
 
   private static HeartbeatReply in() {
-    return new HeartbeatReply(Outcome.SUCCESS, true, false, false);
+    return new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0);
   }
 
   private static HeartbeatReply out() {
-    return new HeartbeatReply(Outcome.SUCCESS, true, true, false);
+    return new HeartbeatReply(Outcome.SUCCESS, true, true, false, 0);
   }
 
   private void letIn() {
@@ -195,7 +195,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
     letIn();
     time.timePasses(Duration.ofMillis(500));
     Outcome unknown = Outcome.of(Errors.BROKER_ID_NOT_REGISTERED);
-    answer(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false));
+    answer(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false, 0));
     assertTrue(standing.fenced());
     time.timePasses(Duration.ofMillis(100));
     answer(expectRegistration(), Outcome.SUCCESS, 9);
@@ -225,7 +225,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
     assertTrue(last.wantShutDown());
     answer(last, in());
     time.timePasses(Duration.ofMillis(10));
-    answer(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, true, true));
+    answer(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, true, true, 0));
     done.expectMessage(Done.getInstance());
     done.expectTerminated(lifecycle);
   }

@@ -118,7 +118,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new Controller.Registered(Outcome.SUCCESS, 5),
         new Controller.BrokerHeartbeat(
             1, 5, 6, true, false, List.of(ID), ref(Controller.HeartbeatReply.class)),
-        new Controller.HeartbeatReply(FAILED, true, false, true),
+        new Controller.HeartbeatReply(FAILED, true, false, true, 7),
         new Controller.CreateTopics(
             List.of(placed, byHand), true, ref(Controller.TopicsCreated.class)),
         new Controller.TopicsCreated(

@@ -1,0 +1,73 @@
+package milena.metadata;
+
+/**
+ * Says up to when a broker is known to have had the cluster's current settings. Retention and
+ * compaction destroy records by those settings, so they wait while the lease is not held: an
+ * operator may have raised a limit without an isolated broker knowing.
+ *
+ * <p>A heartbeat renews the lease once the broker has applied all metadata that the controller had
+ * when it responded. One thread renews the lease; any thread may read it.
+ */
+public final class SettingsLease {
+  /**
+   * How long heartbeats must succeed after the lease has expired. A controller that was paused
+   * responds to heartbeats until it notices that it has been replaced.
+   */
+  static final long PROBATION_MS = 2_000;
+
+  private static final long NEVER = -1;
+
+  private volatile long durationMs;
+  private volatile long confirmedMs = NEVER;
+
+  /** The heartbeat whose metadata are awaited: when it was sent, and the controller's sequence. */
+  private long awaitedMs = NEVER;
+
+  private long awaitedSequence;
+
+  /** The newest heartbeat whose metadata were applied, and from when on such heartbeats count. */
+  private long renewedMs = NEVER;
+
+  private long countsFromMs;
+
+  /**
+   * A heartbeat has succeeded.
+   *
+   * @param sentMs not later than the time at which it was sent
+   * @param sequence the last metadata event that the controller had
+   * @param applied the last metadata event that this broker has
+   * @param leaseMs how long a heartbeat renews the lease
+   */
+  public void onHeartbeat(long sentMs, long sequence, long applied, long leaseMs) {
+    durationMs = leaseMs;
+    if (applied >= sequence) {
+      renew(sentMs);
+    } else if (awaitedMs != NEVER && applied >= awaitedSequence) {
+      renew(awaitedMs);
+    }
+    if (applied < sequence && awaitedMs == NEVER) {
+      awaitedMs = sentMs;
+      awaitedSequence = sequence;
+    }
+  }
+
+  private void renew(long sentMs) {
+    if (renewedMs != NEVER && Math.abs(sentMs - renewedMs) > durationMs) {
+      countsFromMs = sentMs + PROBATION_MS;
+    }
+    renewedMs = sentMs;
+    awaitedMs = NEVER;
+    if (sentMs >= countsFromMs) {
+      confirmedMs = sentMs;
+    }
+  }
+
+  /**
+   * The time as of which records may expire: when the settings were last known to be current. It is
+   * negative while the lease is not held.
+   */
+  public long confirmedMs(long nowMs) {
+    long confirmed = confirmedMs;
+    return Math.abs(nowMs - confirmed) > durationMs ? NEVER : Math.min(confirmed, nowMs);
+  }
+}

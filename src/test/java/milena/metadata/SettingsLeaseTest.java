@@ -1,0 +1,40 @@
+package milena.metadata;
+
+import static org.junit.Assert.assertEquals;
+
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Up to when a broker may trust its settings. */
+public class SettingsLeaseTest extends JUnitSuite {
+  private static final long LEASE_MS = 3_000;
+
+  private final SettingsLease lease = new SettingsLease();
+
+  @Test
+  public void recordsExpireAsOfTheLastHeartbeatAndNotAtAllWhileTheControllerIsSilent() {
+    assertEquals(-1, lease.confirmedMs(10_000));
+    lease.onHeartbeat(10_000, 7, 7, LEASE_MS);
+    assertEquals(10_000, lease.confirmedMs(13_000));
+    assertEquals(-1, lease.confirmedMs(13_001));
+  }
+
+  @Test
+  public void aHeartbeatCountsOnlyOnceTheControllersMetadataAreApplied() {
+    lease.onHeartbeat(10_000, 7, 6, LEASE_MS);
+    lease.onHeartbeat(10_500, 8, 6, LEASE_MS);
+    assertEquals(-1, lease.confirmedMs(10_500));
+    lease.onHeartbeat(11_000, 9, 7, LEASE_MS);
+    assertEquals(10_000, lease.confirmedMs(11_000));
+  }
+
+  @Test
+  public void theFirstResponsesAfterAPauseMayBeAReplacedControllers() {
+    lease.onHeartbeat(10_000, 7, 7, LEASE_MS);
+    lease.onHeartbeat(60_000, 7, 7, LEASE_MS);
+    lease.onHeartbeat(60_500, 7, 7, LEASE_MS);
+    assertEquals(-1, lease.confirmedMs(60_500));
+    lease.onHeartbeat(60_000 + SettingsLease.PROBATION_MS, 7, 7, LEASE_MS);
+    assertEquals(62_000, lease.confirmedMs(62_000));
+  }
+}
