@@ -102,6 +102,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} can't use the tiered store: `milena cluster health` says why."
+      - alert: MilenaRemoteSegmentDamaged
+        expr: increase(milena_tier_damaged_segments_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found a truncated or corrupt segment in remote storage: its log names the object."
       - alert: MilenaConsumerGroupBehind
         expr: max by (job, namespace, service, app_kubernetes_io_instance, consumergroup, topic) (kafka_consumergroup_lag_seconds) > 300
         for: 10m

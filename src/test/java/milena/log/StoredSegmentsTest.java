@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import milena.broker.tier.store.BucketSegments;
 import milena.broker.tier.store.FolderObjects;
 import milena.broker.tier.store.Pace;
@@ -140,6 +141,20 @@ public class StoredSegmentsTest extends JUnitSuite {
     StoredSegment stored = copy();
     damage(objects.resolve(stored.id()), stored.logBytes() + 9);
     Assert.assertThrows(StoreException.class, () -> store.trailer(PARTITION, stored));
+  }
+
+  @Test
+  public void aTruncatedObjectIsListedAsDamagedOrFailsItsVerification() throws IOException {
+    StoredSegment stored = copy();
+    try (FileChannel object =
+        FileChannel.open(objects.resolve(stored.id()), StandardOpenOption.WRITE)) {
+      object.truncate(object.size() - 1);
+      Assert.assertThrows(StoreException.Damaged.class, () -> store.verify(PARTITION, stored));
+      object.truncate(stored.logBytes());
+      assertEquals(Set.of(stored), store.list(PARTITION).damaged());
+    }
+    assertEquals(stored, copy());
+    assertEquals(Set.of(), store.list(PARTITION).damaged());
   }
 
   private static void damage(Path file, int position) throws IOException {

@@ -142,6 +142,7 @@ public record WholeLog(PartitionHandle replica, PartitionView view) {
   CachedLog stored() {
     TieredPartition partition =
         new TieredPartition(view.name().topic(), view.id().topicId(), view.id().partition());
-    return new CachedLog(partition, view.stored(), view.log(), replica::loaded);
+    return new CachedLog(
+        partition, view.stored(), view.log(), replica::loaded, () -> replica.view().stored());
   }
 }

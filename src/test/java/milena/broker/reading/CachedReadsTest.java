@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import milena.broker.tier.cache.CachedLog;
 import milena.broker.tier.cache.NotLoadedException;
+import milena.common.Problem;
 import milena.common.config.TierConfig;
 import milena.log.LogSlice;
 import milena.testing.ShownMetrics;
@@ -292,6 +293,24 @@ public class CachedReadsTest extends JUnitSuite {
   }
 
   @Test
+  public void wrongBytesAreReportedUntilTheyAreRepairedEvenIfNobodyReads() throws IOException {
+    stored(1, 100, 10).start();
+    Path object = replica.objectOf(replica.links.get(0));
+    byte[] right = Files.readAllBytes(object);
+    byte[] wrong = right.clone();
+    wrong[100] ^= 1;
+    Files.write(object, wrong);
+    Assert.assertThrows(NotLoadedException.class, () -> replica.read(0, MIB));
+    replica.idle(5);
+    assertEquals(Problem.Kind.UNREADABLE, replica.problems.own().get(0).kind());
+
+    Files.write(object, right);
+    replica.idle(1);
+    assertEquals(List.of(), replica.problems.own());
+    assertEquals(List.of(), replica.cachedFiles());
+  }
+
+  @Test
   public void aDiskThatTakesNoPieceIsAProblemAndNoError() throws IOException {
     stored(1, 100, 10).start();
     Files.createFile(replica.cacheFolder());
@@ -314,7 +333,8 @@ public class CachedReadsTest extends JUnitSuite {
     assertEquals(2 + 2, replica.loads.size());
     for (int i = 1; i < 10; i++) {
       TieredPartition other = new TieredPartition("t", new Uuid(1, 1), i);
-      CachedLog log = new CachedLog(other, replica.chain(), replica.log().view(), () -> {});
+      CachedLog log =
+          new CachedLog(other, replica.chain(), replica.log().view(), () -> {}, replica::chain);
       Assert.assertThrows(
           NotLoadedException.class, () -> replica.cache.trailer(log, replica.links.get(0), 0));
     }

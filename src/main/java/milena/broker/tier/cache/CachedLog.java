@@ -1,5 +1,6 @@
 package milena.broker.tier.cache;
 
+import java.util.function.Supplier;
 import milena.log.LogView;
 import milena.tier.SegmentChain;
 import milena.tier.TieredPartition;
@@ -9,6 +10,11 @@ import milena.tier.TieredPartition;
  *
  * @param local the rest of the log, which also has the keys
  * @param loaded wakes the partition's readers; called on a thread of the cache
+ * @param newest the chain that this broker serves now; unlisted if it no longer leads
  */
 public record CachedLog(
-    TieredPartition partition, SegmentChain chain, LogView local, Runnable loaded) {}
+    TieredPartition partition,
+    SegmentChain chain,
+    LogView local,
+    Runnable loaded,
+    Supplier<SegmentChain> newest) {}

@@ -1,6 +1,7 @@
 package milena.broker.tier.cache;
 
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import milena.broker.tier.store.StoreException;
 import milena.common.Problem;
 import milena.common.Problems;
@@ -8,7 +9,7 @@ import milena.log.segment.DamagedLogException;
 
 /**
  * Tells the operator of wrong bytes from the store, and of a disk that doesn't take them. The store
- * reports its other failures itself. A problem ends when no reader has met it for a minute.
+ * reports its other failures itself. Each minute a problem is checked again, or else clears.
  * Thread-safe.
  */
 final class LoadProblems {
@@ -24,7 +25,10 @@ final class LoadProblems {
     this.problems = problems;
   }
 
-  synchronized void failed(CachedSegment.Key key, Throwable cause) {
+  /**
+   * @param isStillDamaged downloads the bytes again, so the problem stays after the reader gives up
+   */
+  synchronized void failed(CachedSegment.Key key, Throwable cause, BooleanSupplier isStillDamaged) {
     if (cause instanceof StoreException) {
       return;
     }
@@ -43,7 +47,22 @@ final class LoadProblems {
     problems.update(KEY, new Problem(Problem.Kind.UNREADABLE, problems.nodeId(), text));
     failed = key;
     long report = ++reports;
-    inAMinute.execute(() -> expire(report));
+    checkLater(report, cause instanceof DamagedLogException ? isStillDamaged : () -> false);
+  }
+
+  private void checkLater(long report, BooleanSupplier persists) {
+    inAMinute.execute(
+        () -> {
+          if (isNewest(report) && persists.getAsBoolean()) {
+            checkLater(report, persists);
+          } else {
+            expire(report);
+          }
+        });
+  }
+
+  private synchronized boolean isNewest(long report) {
+    return report == reports && failed != null;
   }
 
   synchronized void loaded(CachedSegment.Key key) {

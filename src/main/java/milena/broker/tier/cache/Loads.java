@@ -9,10 +9,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import milena.broker.tier.store.StoreException;
 import milena.tier.SegmentPieces.Range;
 import milena.tier.SegmentTrailer;
+import milena.tier.StoredSegment;
 
 /**
  * Brings trailers and pieces into the cache, on the reader threads. Its callers hold the cache's
@@ -22,6 +24,11 @@ import milena.tier.SegmentTrailer;
 final class Loads {
   private interface Work {
     void run() throws IOException;
+
+    /** Asked a minute after {@link #run} has found damaged batches. */
+    default boolean isStillDamaged() {
+      return false;
+    }
   }
 
   private final TierCache.Setup setup;
@@ -80,7 +87,39 @@ final class Loads {
   void piece(CachedLog log, Piece piece) {
     if (admit(piece.segment, piece.range.bytes(), piece.aheadBytes > 0)) {
       piece.segment.pieces.add(piece, piece.range, contents.plan);
-      begin(log, piece.segment, () -> download(piece), isLoaded -> ended(piece, isLoaded));
+      begin(log, piece.segment, new Download(log, piece), isLoaded -> ended(piece, isLoaded));
+    }
+  }
+
+  private final class Download implements Work {
+    private final CachedLog log;
+    private final Piece piece;
+
+    Download(CachedLog log, Piece piece) {
+      this.log = log;
+      this.piece = piece;
+    }
+
+    @Override
+    public void run() throws IOException {
+      download(piece);
+    }
+
+    @Override
+    public boolean isStillDamaged() {
+      StoredSegment segment = piece.segment.key.segment();
+      if (log.newest().get().links().stream().noneMatch(link -> link.segment().equals(segment))) {
+        return false;
+      }
+      Piece probe = new Piece(piece.segment, piece.range, 0);
+      try {
+        download(probe);
+        return false;
+      } catch (IOException e) {
+        return true;
+      } finally {
+        Optional.ofNullable(probe.path).ifPresent(CacheFolder::delete);
+      }
     }
   }
 
@@ -149,7 +188,7 @@ final class Loads {
       isLoaded = true;
       problems.loaded(segment.key);
     } catch (IOException | RuntimeException e) {
-      problems.failed(segment.key, e);
+      problems.failed(segment.key, e, work::isStillDamaged);
     } finally {
       synchronized (contents) {
         gate.ended(segment, !isLoaded, nowMs());

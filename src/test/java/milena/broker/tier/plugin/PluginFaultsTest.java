@@ -43,6 +43,25 @@ public class PluginFaultsTest extends PluginFixture {
   }
 
   @Test
+  public void anUploadThatCannotBeReadBackDoesNotCount() throws IOException {
+    start();
+    writeSegments(1);
+    calls.fail("fetch", new RemoteStorageException("denied"));
+    failsWith("denied", () -> copy(0));
+    assertEquals(List.of(), store.list(PARTITION).segments());
+  }
+
+  @Test
+  public void aTruncatedSegmentFailsItsVerification() throws IOException {
+    start();
+    writeSegments(1);
+    var stored = copy(0);
+    store.verify(PARTITION, stored);
+    storage.copies.replaceAll((id, copy) -> new MemoryStorage.Copy(new byte[10], copy.indexes()));
+    failsWith("too few bytes", () -> store.verify(PARTITION, stored));
+  }
+
+  @Test
   public void aCopyThatMayBeTriedAgainGetsANewIdAndDoesNotCount() throws IOException {
     start();
     writeSegments(1);

@@ -6,13 +6,17 @@ import static milena.broker.tier.store.S3ObjectsIT.at;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +54,9 @@ public class OddServersIT extends JUnitSuite {
 
   @After
   public void stop() {
-    server.stop(0);
+    if (server != null) {
+      server.stop(0);
+    }
   }
 
   private URI serve(HttpServer made, HttpHandler handler) {
@@ -114,6 +120,56 @@ public class OddServersIT extends JUnitSuite {
     URI endpoint = answering(404, "<Error><Code>NoSuchKey</Code></Error>").resolve("/bucket");
     ObjectStore store = new S3Objects(at("bucket", endpoint));
     assertFails("(take the bucket's name out of milena.tier.s3.endpoint)", () -> store.list(""));
+  }
+
+  /** Amazon requires the header in a bucket with Object Lock. */
+  @Test
+  public void eachUploadHasItsChecksumAndNoExpectHeader() throws IOException {
+    List<Headers> seen = new CopyOnWriteArrayList<>();
+    URI endpoint =
+        serve(
+            HttpServer.create(ANY, 0),
+            exchange -> {
+              seen.add(exchange.getRequestHeaders());
+              exchange.getRequestBody().readAllBytes();
+              exchange.getResponseHeaders().add("ETag", "any");
+              exchange.sendResponseHeaders(200, -1);
+              exchange.close();
+            });
+    ObjectStore store = new S3Objects(at("bucket", endpoint));
+    store.put("note", ObjectStoreContract.text(""));
+    store.put("segment", ObjectStore.Content.of(new byte[2 << 20]));
+    assertEquals(
+        List.of("1B2M2Y8AsgTpgAmY7PhCfg==", "stEjbChqPAcEIk/kEF7KSQ=="),
+        seen.stream().map(headers -> String.valueOf(headers.getFirst("Content-MD5"))).toList());
+    assertEquals(null, seen.get(1).getFirst("Expect"));
+  }
+
+  @Test
+  public void anUploadThatIsRejectedBeforeItsBodyShowsTheErrorCode() throws IOException {
+    try (ServerSocket listener = new ServerSocket(0, 5, ANY.getAddress())) {
+      new Thread(() -> rejectAtOnce(listener)).start();
+      URI endpoint = URI.create("http://127.0.0.1:" + listener.getLocalPort());
+      assertFails(
+          "400 ExpiredToken (check the credentials)",
+          () -> new S3Objects(at("bucket", endpoint)).put("a", S3ObjectsIT.zeros(2 << 20)));
+    }
+  }
+
+  /** The JDK's server would send "100 Continue" by itself. */
+  private static void rejectAtOnce(ServerSocket listener) {
+    String error = "<Error><Code>ExpiredToken</Code></Error>";
+    String response =
+        "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(error.length(), error);
+    while (!listener.isClosed()) {
+      try (Socket client = listener.accept()) {
+        client.getOutputStream().write(response.getBytes(UTF_8));
+        client.getInputStream().transferTo(OutputStream.nullOutputStream());
+      } catch (IOException e) {
+        // The client or the test has closed its socket.
+      }
+    }
   }
 
   @Test

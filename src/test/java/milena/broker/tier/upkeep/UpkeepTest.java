@@ -103,6 +103,19 @@ public class UpkeepTest extends JUnitSuite {
   }
 
   @Test
+  public void aTruncatedCopyOfTheMetadataIsReplaced() throws IOException {
+    round();
+    WholeCopy truncated = WholeCopy.among(store.list(cluster.metadata())).get(0);
+    store.put(cluster.metadata() + truncated.name(), Content.of(new byte[10]));
+    nowMs++;
+    round();
+    List<WholeCopy> copies = WholeCopy.among(store.list(cluster.metadata()));
+    assertEquals(1, copies.size());
+    byte[] bytes = store.get(cluster.metadata() + copies.get(0).name(), 0, 1 << 20);
+    assertEquals(truncated.sizeInBytes(), bytes.length);
+  }
+
+  @Test
   public void aCopyOfTheMetadataHasNoSecret() {
     apply(
         FeatureLevels.withGroupProtocols(),
