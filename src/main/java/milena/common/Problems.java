@@ -1,6 +1,7 @@
 package milena.common;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * reading takes no lock.
  */
 public final class Problems {
-  /** Further problems of a node are dropped until some have ended. */
+  /** Of each node. A further problem replaces a less grave one, or else is dropped. */
   static final int MAX = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
@@ -57,12 +58,19 @@ public final class Problems {
   }
 
   private boolean put(String key, Problem problem) {
-    boolean hasRoom = own.size() < MAX || own.containsKey(key);
+    boolean hasRoom = own.size() < MAX || own.containsKey(key) || dropLessGraveThan(problem);
     if (!hasRoom || problem.equals(own.put(key, problem))) {
       return false;
     }
     publish();
     return true;
+  }
+
+  private boolean dropLessGraveThan(Problem problem) {
+    Map.Entry<String, Problem> least =
+        Collections.max(own.entrySet(), Comparator.comparing(each -> each.getValue().kind()));
+    return least.getValue().kind().compareTo(problem.kind()) > 0
+        && own.remove(least.getKey()) != null;
   }
 
   /**

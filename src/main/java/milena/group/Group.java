@@ -28,6 +28,7 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsDeleted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
 import milena.group.offsets.CommittedOffsets;
@@ -197,12 +198,18 @@ public final class Group<A> {
     written.decide(describe, from, turn);
   }
 
-  /** A new topic of the same name keeps its offsets. */
+  /**
+   * A new topic of the same name keeps its offsets. So does a topic that is only missing from the
+   * metadata, which may have been restored from an older copy; its offsets expire as usual.
+   */
   private static boolean isGone(
       String topic, CommittedOffset offset, TopicsDeleted deleted, GroupTurn<?> turn) {
-    return offset.topicId().equals(Uuid.ZERO_UUID)
-        ? deleted.isDeleted().test(topic)
-        : turn.topics().find(offset.topicId()) == null;
+    Uuid id = offset.topicId();
+    if (id.equals(Uuid.ZERO_UUID)) {
+      return deleted.isDeleted().test(topic);
+    }
+    GroupTopics topics = turn.topics();
+    return topics.find(id) == null && (topics.wasDeleted(id) || topics.find(topic) != null);
   }
 
   private void begin(GroupTurn<A> turn) {

@@ -81,7 +81,19 @@ public final class LogCleanup {
     long end = prepared > segments.first().baseOffset() ? Math.min(prepared, tieredEnd) : tieredEnd;
     var offsets =
         new RetentionPlan.Offsets(status.startOffset(), tail.writtenEnd(), highWatermark, end);
-    return RetentionPlan.of(segments.all(), config.get(), offsets, nowMs);
+    RetentionPlan plan = RetentionPlan.of(segments.all(), config.get(), offsets, nowMs);
+    return plan.reason() == RetentionPlan.Reason.TIME && rebuildOutdatedIndexes(plan)
+        ? RetentionPlan.of(segments.all(), config.get(), offsets, nowMs)
+        : plan;
+  }
+
+  /** A segment's age comes from its time index, so the index is checked against the batches. */
+  private boolean rebuildOutdatedIndexes(RetentionPlan plan) throws IOException {
+    boolean rebuilt = false;
+    for (Segment segment : segments.all().subList(0, plan.segmentCount())) {
+      rebuilt |= segment.isSealed() && segment.indexes().rebuildIfOutdated(segment.size());
+    }
+    return rebuilt;
   }
 
   private long endOf(RetentionPlan plan) {

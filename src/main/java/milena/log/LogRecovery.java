@@ -16,6 +16,7 @@ import milena.log.segment.LeaderEpochs;
 import milena.log.segment.Segment;
 import milena.log.segment.SegmentFile;
 import milena.log.segment.SegmentRecovery;
+import milena.log.segment.StrayBatches;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,10 +24,12 @@ import org.slf4j.LoggerFactory;
  * Opens a log from its directory. After a clean close, only the end of the last segment is read and
  * nothing is truncated: damage stays, is logged, and readers get CORRUPT_MESSAGE. After a crash,
  * all batches past the recovery point are verified, and the log is truncated at the first invalid
- * one. Indexes and leader epochs are rebuilt where they differ from the batches. Producer states
- * come from the newest valid snapshot and the batches after it.
+ * one; valid batches behind it are kept as {@link StrayBatches}. Indexes and leader epochs are
+ * rebuilt where they differ from the batches. Producer states come from the newest valid snapshot
+ * and the batches after it.
  *
- * <p>A log starts at or after its first segment, unless it has a {@link TierMark}.
+ * <p>A log starts at or after its first segment, unless it has a {@link TierMark} or its first
+ * segments are known to be missing.
  */
 final class LogRecovery {
 
@@ -49,6 +52,11 @@ final class LogRecovery {
 
   /** Start offset of the first damage that was kept, -1 if there is none. */
   long damagedFrom = -1;
+
+  /**
+   * The end offset of the last segment that was found, without offsets that are skipped after it.
+   */
+  private long foundEnd;
 
   /** Whether the directory differs from what a clean close leaves. */
   boolean changed;
@@ -90,13 +98,15 @@ final class LogRecovery {
     }
     int firstInDoubt = recoverSegments();
     checkSealed(firstInDoubt, files);
-    if (logEndOffset < savedStart) {
+    if (isContradicted(savedStart)) {
+      savedStart = keepRecordsBelow(savedStart);
+    } else if (logEndOffset < savedStart) {
       LOG.warn(
           "{}: the log ends at {}, below its start offset {}; starting an empty log there",
           directory,
           logEndOffset,
           savedStart);
-      deleteFrom(0);
+      cutFrom(0);
       mark.remove();
       startAt(savedStart);
       return;
@@ -104,7 +114,7 @@ final class LogRecovery {
     if (!options.cleanShutdown()) {
       segments.get(segments.size() - 1).markCut();
     }
-    logStartOffset = mark.exists() ? savedStart : Math.max(savedStart, firstBase);
+    logStartOffset = mark.exists() ? savedStart : startWithoutMark(savedStart, firstBase);
     epochs = epochs.truncatedTo(logEndOffset).startingAt(logStartOffset);
     recoveryPoint =
         options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
@@ -113,6 +123,63 @@ final class LogRecovery {
       recoveryPoint = Math.max(recoveryPoint, firstBase);
     }
     recoverProducers(firstInDoubt);
+  }
+
+  /**
+   * Whether the saved log start belongs to another copy of the log. Only a power loss can leave
+   * records that all lie below the start, and then the recovery point doesn't lie past them.
+   */
+  private boolean isContradicted(long savedStart) {
+    return foundEnd < savedStart
+        && segments.stream().anyMatch(segment -> segment.size() > 0)
+        && (options.cleanShutdown()
+            || foundEnd < Math.max(options.recoveryPoint(), mark.logStart()));
+  }
+
+  /** Ignores a log start that would delete all records, and returns the one to use. */
+  private long keepRecordsBelow(long savedStart) throws IOException {
+    LOG.warn(
+        "{}: ignoring the saved start offset {}, because the records end at {}",
+        directory,
+        savedStart,
+        foundEnd);
+    if (logEndOffset < options.logStartOffset()) {
+      reportDamage(logEndOffset, options.logStartOffset(), "the checkpoints are of a longer log");
+      continueAt(options.logStartOffset());
+    }
+    if (mark.logStart() > foundEnd) {
+      mark.remove();
+    }
+    return mark.logStart();
+  }
+
+  /**
+   * Usually the first segment's base offset. But a clean close saves where the log starts, in the
+   * checkpoint and in the leader epochs. If both say that it starts earlier, somebody removed
+   * files. The start then stays, since a higher one would delete the intact records of other
+   * replicas and of remote storage.
+   */
+  private long startWithoutMark(long savedStart, long firstBase) throws IOException {
+    boolean isKnown =
+        options.cleanShutdown()
+            && options.recoveryPoint() > 0
+            && !epochsOnDisk.starts().isEmpty()
+            && !mayHaveGaps();
+    long start = Math.max(savedStart, isKnown ? epochsOnDisk.starts().get(0).offset() : firstBase);
+    if (start >= firstBase) {
+      return start;
+    }
+    LOG.warn(
+        "{}: the segments from offset {} to {} are not on disk", directory, start, firstBase - 1);
+    if (config.tiering().enabled()) {
+      TierMark.write(directory, start, epochs.truncatedTo(firstBase));
+      mark = TierMark.read(directory);
+    }
+    return start;
+  }
+
+  private boolean mayHaveGaps() {
+    return config.compaction().enabled() || options.cleanedUpTo() > 0;
   }
 
   private void recoverWithoutSegments(long savedStart) throws IOException {
@@ -156,6 +223,7 @@ final class LogRecovery {
     for (int i = first; i < segments.size(); i++) {
       recover(i);
     }
+    foundEnd = logEndOffset;
     long expectedEnd = endIfClean();
     if (logEndOffset < expectedEnd) {
       reportDamage(
@@ -179,7 +247,7 @@ final class LogRecovery {
     logEndOffset = resume.endOffset();
     if (!isForced && (cut > 0 || isFollowedByHole(i))) {
       LOG.warn("{}: truncated {} invalid bytes after offset {}", directory, cut, logEndOffset);
-      deleteFrom(i + 1);
+      cutFrom(i + 1);
       changed = true;
     }
     if (resume.isDamagedToItsEnd()) {
@@ -252,14 +320,13 @@ final class LogRecovery {
   private boolean isFollowedByHole(int i) {
     return i < segments.size() - 1
         && segments.get(i + 1).baseOffset() > Math.max(logEndOffset, options.recoveryPoint())
-        && (!config.compaction().enabled() && options.cleanedUpTo() == 0
-            || segments.get(i).isMarkedUnforced());
+        && (!mayHaveGaps() || segments.get(i).isMarkedUnforced());
   }
 
-  private void deleteFrom(int index) throws IOException {
+  private void cutFrom(int index) throws IOException {
     for (int i = segments.size() - 1; i >= index; i--) {
-      LOG.warn("{}: deleting {}", directory, segments.get(i));
-      segments.remove(i).erase();
+      LOG.warn("{}: removing {} from the log", directory, segments.get(i));
+      StrayBatches.keep(segments.remove(i));
     }
   }
 

@@ -27,6 +27,7 @@ import org.pcollections.PMap;
  * @param nextProducerId the first producer id that is not allocated
  * @param membership the members of the actor cluster
  * @param security access rules, users and quotas
+ * @param removals the deleted topics and the replicas that were moved away
  * @param totals follows from the topics
  */
 public record ClusterImage(
@@ -39,6 +40,7 @@ public record ClusterImage(
     long nextProducerId,
     MembershipImage membership,
     SecurityImage security,
+    Removals removals,
     TopicTotals totals) {
 
   public static final ClusterImage EMPTY =
@@ -52,6 +54,7 @@ public record ClusterImage(
           0,
           MembershipImage.EMPTY,
           SecurityImage.EMPTY,
+          Removals.NONE,
           TopicTotals.EMPTY);
 
   /** The topic of this name, or null. */
@@ -165,6 +168,7 @@ public record ClusterImage(
           next.topics = topics.plus(topic.id(), topic);
           if (!topic.id().equals(topicIds.get(topic.name()))) {
             next.topicIds = topicIds.plus(topic.name(), topic.id());
+            next.removals = removals.minusTopic(topic.id());
           }
         });
   }
@@ -174,6 +178,7 @@ public record ClusterImage(
         next -> {
           next.totals = totals.plus(topic, -1);
           next.topics = topics.minus(topic.id());
+          next.removals = removals.plusTopic(topic.id());
           next.topicIds = topicIds.minus(topic.name());
           next.configs = configs.minus(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
         });
@@ -200,6 +205,10 @@ public record ClusterImage(
     return with(next -> next.security = changed);
   }
 
+  ClusterImage withRemovals(Removals changed) {
+    return changed == removals ? this : with(next -> next.removals = changed);
+  }
+
   private ClusterImage with(Consumer<Next> change) {
     Next next = new Next(this);
     change.accept(next);
@@ -217,6 +226,7 @@ public record ClusterImage(
     private long nextProducerId;
     private MembershipImage membership;
     private SecurityImage security;
+    private Removals removals;
     private TopicTotals totals;
 
     Next(ClusterImage last) {
@@ -229,6 +239,7 @@ public record ClusterImage(
       nextProducerId = last.nextProducerId;
       membership = last.membership;
       security = last.security;
+      removals = last.removals;
       totals = last.totals;
     }
 
@@ -243,6 +254,7 @@ public record ClusterImage(
           nextProducerId,
           membership,
           security,
+          removals,
           totals);
     }
   }

@@ -56,10 +56,12 @@ public sealed interface TopicEvent extends MetadataEvent {
       if (old == null || partition.partitionEpoch() != old.partitionEpoch() + 1) {
         throw new IllegalStateException("%s can't become %s from %s".formatted(id, partition, old));
       }
-      return image.withTopic(
-          new TopicImage(
-              topic.id(), topic.name(), topic.partitions().with(id.partition(), partition)),
-          image.totals().changed(old, partition));
+      return image
+          .withTopic(
+              new TopicImage(
+                  topic.id(), topic.name(), topic.partitions().with(id.partition(), partition)),
+              image.totals().changed(old, partition))
+          .withRemovals(image.removals().plusReplicas(id, old, partition));
     }
   }
 }

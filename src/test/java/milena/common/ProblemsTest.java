@@ -65,6 +65,19 @@ public class ProblemsTest extends JUnitSuite {
   }
 
   @Test
+  public void aFloodOfWarningsLeavesRoomForAnError() {
+    Problem loss = new Problem(Kind.DATA_LOSS, 1, "lost");
+    for (int i = 0; i < 2 * Problems.MAX; i++) {
+      problems.report("client " + i, new Problem(Kind.CLIENT, 1, "client " + i));
+      if (i == Problems.MAX) {
+        problems.report("loss", loss);
+      }
+    }
+    assertEquals(loss, problems.all().get(0));
+    assertEquals(Problems.MAX, problems.all().size());
+  }
+
+  @Test
   public void aClientsTextCantForgeAProblem() {
     List<Problem> sent = List.of(new Problem(Kind.CLIENT, 1, "ann\nNODE_DOWN 2 forged"), DOWN);
     assertEquals(sent, Problem.decode(Problem.encode(sent)));

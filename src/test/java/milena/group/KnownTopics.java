@@ -1,8 +1,10 @@
 package milena.group;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -12,6 +14,7 @@ import org.apache.kafka.common.Uuid;
 /** The topics of a test, which may change between turns. */
 public final class KnownTopics implements GroupTopics {
   private final Map<String, GroupTopic> topics = new TreeMap<>();
+  private final Set<Uuid> deleted = new HashSet<>();
   private long version;
 
   /** Creates a topic, or gives it more partitions. */
@@ -24,8 +27,13 @@ public final class KnownTopics implements GroupTopics {
   }
 
   public void delete(String name) {
-    topics.remove(name);
+    Optional.ofNullable(topics.remove(name)).ifPresent(topic -> deleted.add(topic.id()));
     version++;
+  }
+
+  @Override
+  public boolean wasDeleted(Uuid id) {
+    return deleted.contains(id);
   }
 
   @Override

@@ -29,7 +29,13 @@ public final class ClusterImages {
         nextProducerId,
         MembershipImage.EMPTY,
         SecurityImage.EMPTY,
+        Removals.NONE,
         totalsOf(topics.values()));
+  }
+
+  /** The same image, which knows the removals of an earlier one. */
+  public static ClusterImage after(ClusterImage earlier, ClusterImage image) {
+    return image.withRemovals(earlier.removals());
   }
 
   /** Counts what an image keeps up to date. */

@@ -27,6 +27,11 @@ record ImageTopics(ClusterImage image, boolean hashesRacks) implements GroupTopi
     return shown(image.topic(id));
   }
 
+  @Override
+  public boolean wasDeleted(Uuid id) {
+    return image.removals().hasTopic(id);
+  }
+
   private static GroupTopic shown(TopicImage topic) {
     return topic == null
         ? null

@@ -12,15 +12,18 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import milena.common.config.LogConfig;
+import milena.log.ClosedLog;
 import milena.log.PartitionLog;
 import milena.log.disk.BootMark;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
+import milena.log.disk.LogFiles;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -56,6 +59,7 @@ public final class ReplicaDirectory {
 
   private final Map<TopicPartition, PartitionDirectory> unopened = new ConcurrentHashMap<>();
   private final Map<TopicPartition, PartitionDirectory> copies = new ConcurrentHashMap<>();
+  private final Set<Path> strays = new ConcurrentSkipListSet<>();
   private final AtomicInteger replicas = new AtomicInteger();
   private final AtomicReference<IOException> failure = new AtomicReference<>();
 
@@ -87,6 +91,9 @@ public final class ReplicaDirectory {
       if (loaded.copies.putIfAbsent(copy.name(), copy) != null) {
         files.erase(copy.path()); // one for each partition is enough
       }
+    }
+    for (Path stray : files.strays()) {
+      loaded.noteStray(stray);
     }
     return loaded;
   }
@@ -182,22 +189,46 @@ public final class ReplicaDirectory {
   /** Renames a folder that no replica may use. It is kept, since it may be the only copy. */
   public void setAside(TopicPartition name, String why) throws IOException {
     forget(name);
-    Path stray = files.markStray(name);
-    LOG.warn(
-        "Renamed {} to {}: {}. Delete it if you don't need its records.",
-        partitionPath(name),
-        stray.getFileName(),
-        why);
+    setAside(partitionPath(name), name, why);
   }
 
-  /** Gives a folder whose topic id is torn to this topic; false if it never had an id. */
-  public boolean repairTopicId(TopicPartition name, Uuid topicId) throws IOException {
-    if (!files.repairTopicId(name, topicId)) {
-      return false;
+  /** Renames an unfinished copy of an earlier run that may be all that is left of its replica. */
+  public void setCopyAside(TopicPartition name, String why) throws IOException {
+    setAside(copies.remove(name).path(), name, why);
+  }
+
+  private void setAside(Path directory, TopicPartition name, String why) throws IOException {
+    Path stray = files.markStray(directory, name);
+    LOG.warn(
+        "Renamed {} to {}: {}. Delete it if you don't need its records.",
+        directory,
+        stray.getFileName(),
+        why);
+    noteStray(stray);
+  }
+
+  private void noteStray(Path stray) {
+    try {
+      if (!Files.isDirectory(stray) || !ClosedLog.hasRecords(stray)) {
+        return;
+      }
+    } catch (IOException e) {
+      LOG.debug("Can't list {}, so it counts as having records.", stray, e);
     }
+    strays.add(stray);
+  }
+
+  /** The directories with records that were set aside and that nobody has removed. Blocks. */
+  List<Path> strays() {
+    strays.removeIf(Files::notExists);
+    return List.copyOf(strays);
+  }
+
+  /** Gives a directory without a valid topic id to this topic. */
+  public void repairTopicId(TopicPartition name, Uuid topicId) throws IOException {
+    LogFiles.writeTopicId(partitionPath(name), topicId);
     unopened.put(name, new PartitionDirectory(partitionPath(name), name, topicId));
-    LOG.warn("Repaired the topic id of {}, which was empty or damaged.", partitionPath(name));
-    return true;
+    LOG.warn("Repaired the topic id of {}, which was missing or damaged.", partitionPath(name));
   }
 
   private void forget(TopicPartition name) {
@@ -245,6 +276,11 @@ public final class ReplicaDirectory {
 
   long highWatermark(TopicPartition name) {
     return checkpoint(Checkpoint.HIGH_WATERMARK, name);
+  }
+
+  /** Whether compaction has left gaps in the log, whatever the topic's settings say now. */
+  boolean wasCompacted(TopicPartition name) {
+    return checkpoint(Checkpoint.CLEANED_UP_TO, name) > 0;
   }
 
   private long checkpoint(Checkpoint checkpoint, TopicPartition name) {

@@ -3,6 +3,8 @@ package milena.broker.reconciler;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,10 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
+import milena.common.FileErrors;
 import milena.common.TopicIdPartition;
+import milena.log.ClosedLog;
 import milena.log.disk.LogDirectory.PartitionDirectory;
+import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
+import milena.metadata.Removals;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -24,8 +30,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The partitions found in the log directories when the node started, and the unfinished copies of
  * moves between directories. A folder belongs to a replica only if it has its topic's id. The
- * others are strays. A stray is deleted if the cluster has deleted its topic or moved its partition
- * away. Otherwise it may be the only copy of its records, and is set aside.
+ * others are strays. A stray is deleted only if the image's {@link Removals} prove that the cluster
+ * has deleted its topic or moved its partition away. Otherwise it may be the only copy of its
+ * records, and is set aside.
  */
 final class PartitionsOnDisk {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionsOnDisk.class);
@@ -33,7 +40,7 @@ final class PartitionsOnDisk {
   /** How many partitions a log line names. */
   private static final int NAMED = 5;
 
-  private record Found(ReplicaDirectory directory, Uuid topicId) {}
+  private record Found(ReplicaDirectory directory, PartitionDirectory folder) {}
 
   private final ReplicaHost host;
   private final List<ReplicaDirectory> directories;
@@ -48,7 +55,7 @@ final class PartitionsOnDisk {
     this.directories = directories;
     for (ReplicaDirectory directory : directories) {
       for (PartitionDirectory copy : directory.copies()) {
-        Found found = new Found(directory, copy.topicId());
+        Found found = new Found(directory, copy);
         if (copies.putIfAbsent(copy.name(), found) != null) {
           dropCopy(copy.name(), found);
         }
@@ -63,7 +70,7 @@ final class PartitionsOnDisk {
     if (copy == null) {
       return Optional.empty();
     }
-    if (copy.topicId().equals(id.topicId()) && copy.directory() != from) {
+    if (copy.folder().topicId().equals(id.topicId()) && copy.directory() != from) {
       return Optional.of(copy.directory());
     }
     dropCopy(name, copy);
@@ -81,58 +88,83 @@ final class PartitionsOnDisk {
   }
 
   /**
-   * Finds the folder of each replica, and removes the strays. Call it once, before any replica
+   * Finds the directory of each replica, and removes the strays. Call it once, before any replica
    * starts.
    *
    * @param image must be up to date
-   * @param knewThisNode whether the metadata are those of the node's earlier runs. If they were
-   *     lost, a topic that they lack has not been deleted.
    */
   void sortOut(ClusterImage image, boolean knewThisNode) {
-    for (TopicPartition name : List.copyOf(copies.keySet())) {
-      if (ours(image, name, copies.get(name).topicId()) == null) {
-        dropCopy(name, copies.remove(name));
-      }
-    }
     Map<PartitionDirectory, ReplicaDirectory> withoutId = new LinkedHashMap<>();
     for (ReplicaDirectory directory : directories) {
-      List<PartitionDirectory> obsolete = new ArrayList<>();
+      List<PartitionDirectory> removed = new ArrayList<>();
       for (PartitionDirectory folder : directory.unopened()) {
         PartitionImage partition = ours(image, folder.name(), folder.topicId());
         if (partition != null) {
           keep(directory, folder, partition.directoryOf(host.brokerId()));
         } else if (folder.topicId().equals(Uuid.ZERO_UUID)) {
           withoutId.put(folder, directory);
-        } else if (isObsolete(image, folder, knewThisNode)) {
-          obsolete.add(folder);
+        } else if (wasRemoved(image, folder)) {
+          removed.add(folder);
         } else {
-          setAside(directory, folder.name(), "the cluster doesn't know it");
+          setAside(directory, folder.name(), ReplicaChanges.NOT_REMOVED);
         }
       }
-      if (!obsolete.isEmpty()) {
-        delete(directory, obsolete);
+      if (!removed.isEmpty()) {
+        delete(directory, removed);
       }
     }
     withoutId.forEach(
         (folder, directory) ->
-            host.onDisk(directory, () -> repairOrSetAside(image, directory, folder.name())));
+            host.onDisk(directory, () -> repairOrSetAside(image, directory, folder)));
+    copies.values().removeIf(copy -> !sortOutCopy(image, copy));
+  }
+
+  /** Returns whether the move may continue. Without its source, a copy is all that is left. */
+  private boolean sortOutCopy(ClusterImage image, Found copy) {
+    PartitionDirectory folder = copy.folder();
+    boolean isOurs = ours(image, folder.name(), folder.topicId()) != null;
+    if (isOurs
+        && (has(idOf(folder)) || !directories.stream().allMatch(ReplicaDirectory::isOnline))) {
+      return true;
+    }
+    if (!isOurs && wasRemoved(image, folder)) {
+      dropCopy(folder.name(), copy);
+    } else {
+      String why =
+          isOurs ? "the log that it was copied from is missing" : ReplicaChanges.NOT_REMOVED;
+      host.onDisk(copy.directory(), () -> copy.directory().setCopyAside(folder.name(), why));
+    }
+    return false;
   }
 
   /**
-   * A loss of power can tear the file with the id, and earlier releases went on with it. Such a
-   * folder goes by its name, unless its replica has another.
+   * A directory without an id goes by its name, unless its replica has another. A power loss can
+   * tear the file with the id. If the file is missing, the directory may be of an earlier topic
+   * with that name, so an in-sync replica on another broker is the better source.
    */
-  private void repairOrSetAside(ClusterImage image, ReplicaDirectory directory, TopicPartition name)
+  private void repairOrSetAside(
+      ClusterImage image, ReplicaDirectory directory, PartitionDirectory folder)
       throws IOException {
+    TopicPartition name = folder.name();
     TopicImage topic = image.topic(name.topic());
-    if (topic != null && ours(image, name, topic.id()) != null) {
+    PartitionImage partition = topic == null ? null : ours(image, name, topic.id());
+    if (partition != null) {
       TopicIdPartition id = new TopicIdPartition(topic.id(), name.partition());
-      if (!has(id) && directory.repairTopicId(name, topic.id())) {
+      boolean isTorn = Files.exists(folder.path().resolve(LogFiles.PARTITION_METADATA));
+      if (!has(id) && (isTorn || isOnlySource(folder, partition))) {
+        directory.repairTopicId(name, topic.id());
         untaken.put(id, directory);
         return;
       }
     }
     directory.setAside(name, "it has no topic id");
+  }
+
+  private boolean isOnlySource(PartitionDirectory folder, PartitionImage partition)
+      throws IOException {
+    return partition.isr().stream().allMatch(broker -> broker == host.brokerId())
+        && ClosedLog.hasRecords(folder.path())
+        && ClosedLog.latestEpoch(folder.path()) <= partition.leaderEpoch();
   }
 
   /** The partition, if it has this name and a replica on this node; otherwise null. */
@@ -148,24 +180,46 @@ final class PartitionsOnDisk {
         : null;
   }
 
-  private static boolean isObsolete(
-      ClusterImage image, PartitionDirectory folder, boolean knewThisNode) {
-    return image.topic(folder.topicId()) == null
-        ? knewThisNode
-        : known(image, folder.name(), folder.topicId()) != null;
+  private boolean wasRemoved(ClusterImage image, PartitionDirectory folder) {
+    if (image.topic(folder.topicId()) == null) {
+      return image.removals().hasTopic(folder.topicId());
+    }
+    try {
+      return known(image, folder.name(), folder.topicId()) != null
+          && image
+              .removals()
+              .hasReplica(idOf(folder), host.brokerId(), ClosedLog.latestEpoch(folder.path()));
+    } catch (IOException e) {
+      LOG.warn("Can't read the leader epochs in {}: {}.", folder.path(), FileErrors.describe(e));
+      return false;
+    }
+  }
+
+  private static TopicIdPartition idOf(PartitionDirectory folder) {
+    return new TopicIdPartition(folder.topicId(), folder.name().partition());
   }
 
   /**
-   * Two directories have a partition after a disk failed while it was moved. The one that the
-   * controller knows counts.
+   * Two log directories have a partition after an interrupted move, or after somebody copied it.
+   * The longer log counts, and of two equal ones the one that the controller knows.
    */
   private void keep(ReplicaDirectory directory, PartitionDirectory folder, Uuid assigned) {
-    TopicIdPartition id = new TopicIdPartition(folder.topicId(), folder.name().partition());
+    TopicIdPartition id = idOf(folder);
     ReplicaDirectory other = untaken.putIfAbsent(id, directory);
     if (other != null) {
-      ReplicaDirectory unused =
-          directory.id().equals(assigned) ? untaken.put(id, directory) : directory;
+      int order = compare(folder.path(), other.path().resolve(folder.path().getFileName()));
+      boolean isBetter = order == 0 ? directory.id().equals(assigned) : order > 0;
+      ReplicaDirectory unused = isBetter ? untaken.put(id, directory) : directory;
       setAside(unused, folder.name(), "the replica is in " + untaken.get(id));
+    }
+  }
+
+  private static int compare(Path one, Path other) {
+    try {
+      return ClosedLog.compare(one, other);
+    } catch (IOException e) {
+      LOG.warn("Can't compare {} with {}: {}.", one, other, FileErrors.describe(e));
+      return 0;
     }
   }
 

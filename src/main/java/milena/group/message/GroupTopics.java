@@ -18,6 +18,9 @@ public interface GroupTopics {
   /** The topic with this id, or null. */
   GroupTopic find(Uuid id);
 
+  /** Whether the cluster is known to have deleted this topic, rather than to have lost it. */
+  boolean wasDeleted(Uuid id);
+
   /** The number of partitions of the topic of this name; 0 if there is none. */
   default int partitions(String name) {
     GroupTopic topic = find(name);

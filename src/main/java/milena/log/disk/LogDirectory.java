@@ -270,26 +270,36 @@ public final class LogDirectory implements Closeable {
    * @return the directory to {@link #erase} later
    */
   public Path markDeleted(TopicPartition name) throws IOException {
-    return mark(name, DELETE);
+    return mark(partitionPath(name), name, DELETE);
   }
 
   /**
-   * Renames a partition's directory that no replica may use, and keeps its files.
+   * Renames a partition's directory or an unfinished copy that no replica may use, and keeps its
+   * files.
    *
    * @return its new path
    */
-  public Path markStray(TopicPartition name) throws IOException {
-    return mark(name, STRAY);
+  public Path markStray(Path directory, TopicPartition name) throws IOException {
+    return mark(directory, name, STRAY);
   }
 
-  private Path mark(TopicPartition name, String mark) throws IOException {
-    Uuid topicId = topicIdOf(name);
-    String id = topicId.equals(Uuid.ZERO_UUID) ? "unknown" : topicId.toString().replace("-", "");
+  /** Lists the directories that {@link #markStray} has renamed. */
+  public List<Path> strays() throws IOException {
+    return names().stream()
+        .filter(name -> name.endsWith(STRAY))
+        .map(path::resolve)
+        .filter(Files::isDirectory)
+        .toList();
+  }
+
+  private Path mark(Path directory, TopicPartition name, String mark) throws IOException {
+    Uuid topicId = Files.isDirectory(directory) ? LogFiles.readTopicId(directory) : null;
+    String id = topicId == null ? "unknown" : topicId.toString().replace("-", "");
     Path marked = suffixed(name, id + mark);
     for (int i = 1; Files.exists(marked); i++) {
       marked = suffixed(name, id + i + mark);
     }
-    Files.move(partitionPath(name), marked, StandardCopyOption.ATOMIC_MOVE);
+    Files.move(directory, marked, StandardCopyOption.ATOMIC_MOVE);
     return marked;
   }
 
@@ -298,20 +308,6 @@ public final class LogDirectory implements Closeable {
     Path directory = partitionPath(name);
     Uuid topicId = Files.isDirectory(directory) ? LogFiles.readTopicId(directory) : null;
     return topicId == null ? Uuid.ZERO_UUID : topicId;
-  }
-
-  /**
-   * Writes the id of a folder again whose {@code partition.metadata} is torn.
-   *
-   * @return false if the folder has no such file
-   */
-  public boolean repairTopicId(TopicPartition name, Uuid topicId) throws IOException {
-    Path directory = partitionPath(name);
-    boolean isTorn = Files.exists(directory.resolve(LogFiles.PARTITION_METADATA));
-    if (isTorn) {
-      LogFiles.writeTopicId(directory, topicId);
-    }
-    return isTorn;
   }
 
   private Path suffixed(TopicPartition name, String end) {

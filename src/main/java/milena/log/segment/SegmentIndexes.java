@@ -137,6 +137,29 @@ public final class SegmentIndexes {
     return known;
   }
 
+  /**
+   * Rebuilds a sealed segment's indexes if one of its last batches is newer than the time index
+   * says, as after the index file was shortened or replaced.
+   *
+   * @return whether it rebuilt them
+   */
+  public boolean rebuildIfOutdated(int segmentBytes) throws IOException {
+    long indexedMs = largest().timestampMs();
+    try (SegmentFile used = file.retain()) {
+      int position = floorPosition(Long.MAX_VALUE, segmentBytes);
+      BatchHeaders headers = new BatchHeaders(used.channel(), position, segmentBytes);
+      while (headers.next()) {
+        if (headers.header().maxTimestamp() > indexedMs && headers.isCrcValid()) {
+          rebuild();
+          return true;
+        }
+      }
+      return false;
+    } catch (NoSuchFileException nothingToKeep) {
+      return false;
+    }
+  }
+
   /** As {@link #largest}, of an active segment. */
   public Largest largestSoFar() {
     return largest;

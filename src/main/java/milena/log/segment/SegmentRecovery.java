@@ -77,7 +77,8 @@ public final class SegmentRecovery {
   /**
    * Scans the whole segment. Damage below {@code keptUpTo} is not a torn tail: the scan continues
    * at the next valid batch. If there is none, the end counts as damaged if {@code endIsKnown};
-   * otherwise a crash may have caused it, and it is truncated.
+   * otherwise a crash may have caused it, and it is truncated. Valid batches in the truncated part
+   * become {@link StrayBatches}.
    *
    * @return the number of truncated bytes
    */
@@ -100,6 +101,9 @@ public final class SegmentRecovery {
           afterDamage = true;
           walk(file, sound, fileSize, trustedUpTo, Long.MAX_VALUE);
         }
+      }
+      if (validSize < fileSize) {
+        StrayBatches.keepEnd(used, validSize, endOffset);
       }
       return cutBehind(file);
     }

@@ -12,6 +12,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.MemberEvent;
 import milena.metadata.MembershipImage;
 import milena.metadata.MetadataEvent;
+import milena.metadata.Removals;
 import milena.metadata.SecurityEvent;
 import milena.metadata.SecurityImage;
 import milena.metadata.TopicEvent;
@@ -38,7 +39,7 @@ public final class ImageCodec {
     Layout.Output out = new Layout.Output();
     Layout.LONG.write(out, 0L);
     Layout.VARLONG.write(out, image.lastSequence());
-    EventCodec.write(out, events(image));
+    EventCodec.write(out, events(Removals.stored(image)));
     byte[] bytes = out.toByteArray();
     ByteBuffer.wrap(bytes).putInt(MAGIC).putInt(checksum(bytes));
     return bytes;
@@ -58,7 +59,8 @@ public final class ImageCodec {
     }
     try {
       long lastSequence = Varints.readLong(buffer);
-      return ClusterImage.EMPTY.applyAll(EventCodec.read(buffer)).withLastSequence(lastSequence);
+      ClusterImage stored = ClusterImage.EMPTY.applyAll(EventCodec.read(buffer));
+      return Removals.loaded(stored).withLastSequence(lastSequence);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("The image of the cluster ends in the middle", e);
     } catch (IllegalStateException e) {
@@ -66,7 +68,7 @@ public final class ImageCodec {
     }
   }
 
-  /** The shortest list of events that creates an image. */
+  /** The shortest list of events that creates an image, without its {@link Removals}. */
   public static List<MetadataEvent> events(ClusterImage image) {
     List<MetadataEvent> events = new ArrayList<>();
     image.clusterId().ifPresent(id -> events.add(new ClusterEvent.ClusterNamed(id)));

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -35,7 +36,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
 
   private LogDirectory first;
   private LogDirectory second;
-  private boolean knewThisNode = true;
+  private final List<TopicEvent> history = new ArrayList<>();
   private List<Path> cordoned = List.of();
 
   @Before
@@ -77,6 +78,8 @@ public class DirectoryChoiceTest extends JUnitSuite {
 
   @Test
   public void deletesADeletedTopicsPartitionOfTheSameName() throws IOException {
+    history.add(new TopicEvent.TopicCreated(new Uuid(8, 8), "t", List.of()));
+    history.add(new TopicEvent.TopicDeleted(new Uuid(8, 8)));
     hold(first, new Uuid(8, 8));
     hold(second, TOPIC);
     assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
@@ -86,7 +89,6 @@ public class DirectoryChoiceTest extends JUnitSuite {
   @Test
   public void keepsTheFoldersOfUnknownTopicsIfTheMetadataWereLost() throws IOException {
     hold(first, new Uuid(8, 8));
-    knewThisNode = false;
     choice(bothDirectories(), FIRST);
     assertEquals(List.of("stray"), folders(first));
   }
@@ -169,8 +171,10 @@ public class DirectoryChoiceTest extends JUnitSuite {
     choice
         .onDisk()
         .sortOut(
-            ClusterImage.EMPTY.apply(new TopicEvent.TopicCreated(TOPIC, "t", List.of(image))),
-            knewThisNode);
+            ClusterImage.EMPTY
+                .applyAll(history)
+                .apply(new TopicEvent.TopicCreated(TOPIC, "t", List.of(image))),
+            true);
     return choice
         .of(new TopicIdPartition(TOPIC, 0), new TopicPartition("t", 0), image, cordoned)
         .map(ReplicaDirectory::id);

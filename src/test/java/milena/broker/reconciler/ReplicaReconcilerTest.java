@@ -41,6 +41,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -435,14 +436,16 @@ public class ReplicaReconcilerTest extends JUnitSuite {
             List.of(),
             false,
             false);
-    return ClusterImages.of(
-        image.lastSequence() + 1,
-        image.clusterId(),
-        image.brokers().plus(Replicas.SELF, broker),
-        image.topics(),
-        image.topicIds(),
-        image.configs(),
-        0);
+    return ClusterImages.after(
+        image,
+        ClusterImages.of(
+            image.lastSequence() + 1,
+            image.clusterId(),
+            image.brokers().plus(Replicas.SELF, broker),
+            image.topics(),
+            image.topicIds(),
+            image.configs(),
+            0));
   }
 
   private static ClusterImage withTopic(
@@ -453,26 +456,20 @@ public class ReplicaReconcilerTest extends JUnitSuite {
     while (all.size() < partitions) {
       all.add(Replicas.image(0, 0, broker, List.of(broker), broker));
     }
-    return ClusterImages.of(
-        image.lastSequence() + 1,
-        image.clusterId(),
-        image.brokers(),
-        image.topics().plus(topicId, new TopicImage(topicId, name, TreePVector.from(all))),
-        image.topicIds().plus(name, topicId),
-        image.configs(),
-        0);
+    return ClusterImages.after(
+        image,
+        ClusterImages.of(
+            image.lastSequence() + 1,
+            image.clusterId(),
+            image.brokers(),
+            image.topics().plus(topicId, new TopicImage(topicId, name, TreePVector.from(all))),
+            image.topicIds().plus(name, topicId),
+            image.configs(),
+            0));
   }
 
   private static ClusterImage without(ClusterImage image, int id) {
-    Uuid topicId = new Uuid(id, id);
-    return ClusterImages.of(
-        image.lastSequence() + 1,
-        image.clusterId(),
-        image.brokers(),
-        image.topics().minus(topicId),
-        image.topicIds().minus(image.topic(topicId).name()),
-        image.configs(),
-        0);
+    return image.apply(new TopicEvent.TopicDeleted(new Uuid(id, id)));
   }
 
   private static final class Images implements ImageSource {
