@@ -95,7 +95,8 @@ final class MetadataActors {
         ConcurrentHashMap.newKeySet(),
         metrics(log),
         setup.config().problems(),
-        setup.store());
+        setup.store(),
+        setup.groupPlugins().streams().nameOrDefault(null));
   }
 
   private Metrics metrics(MetadataLog log) {

@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  * @param refusing the ids of the brokers whose port refuses connections
  * @param metrics where each part adds what it knows
  * @param store empty without tiered storage
+ * @param taskAssignor the name of the default assignor of streams groups
  */
 public record NodeCore(
     ActorSystem<?> system,
@@ -45,7 +46,8 @@ public record NodeCore(
     Set<Integer> refusing,
     Metrics metrics,
     Problems problems,
-    Optional<NodeStore> store) {
+    Optional<NodeStore> store,
+    String taskAssignor) {
   /** The dispatcher of slow work that clients cause. */
   public static final String REQUESTS = "milena.request-dispatcher";
 

@@ -89,7 +89,7 @@ final class ControllerWiring {
                 LogbackLevels.ofThisProcess(),
                 UNCHANGED,
                 RequestSender.NONE,
-                core.config().layers().list("group.streams.assignors").get(0)),
+                core.taskAssignor()),
             UserWiring.apis(parts));
     return new ApiTable(announced(), subjects, parts).forClients();
   }
