@@ -61,6 +61,7 @@ public class TierPluginsIT extends JUnitSuite {
     TieredTopic old = TieredTopic.moved(cluster, 1);
     TieredTopic recent = TieredTopic.empty(cluster, List.of(1));
     recent.write(0, 10);
+    FaultyStorage.FETCHED.clear(); // the read-backs that verified the uploads
     FaultyStorage.stall = new CompletableFuture<>();
     try (var consumer = old.consumer()) {
       consumer.assign(List.of(old.partition, recent.partition));
