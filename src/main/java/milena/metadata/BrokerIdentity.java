@@ -13,6 +13,7 @@ import org.apache.kafka.common.Uuid;
  * @param clusterId the cluster that its log directories name, if any
  * @param listeners advertised endpoints by listener name
  * @param directories ids of its online log directories
+ * @param histories of these directories; earlier releases send none
  */
 public record BrokerIdentity(
     int id,
@@ -21,16 +22,30 @@ public record BrokerIdentity(
     Map<String, Endpoint> listeners,
     Optional<String> rack,
     List<Uuid> directories,
-    PreviousStop previousStop) {
+    PreviousStop previousStop,
+    List<DirectoryHistory> histories) {
 
   public BrokerIdentity {
     listeners = Map.copyOf(listeners);
     directories = List.copyOf(directories);
+    histories = List.copyOf(histories);
+  }
+
+  /** A broker whose directories don't say who last used them. */
+  public BrokerIdentity(
+      int id,
+      Uuid incarnation,
+      Optional<String> clusterId,
+      Map<String, Endpoint> listeners,
+      Optional<String> rack,
+      List<Uuid> directories,
+      PreviousStop previousStop) {
+    this(id, incarnation, clusterId, listeners, rack, directories, previousStop, List.of());
   }
 
   /** The same incarnation with other advertised endpoints. */
   public BrokerIdentity withListeners(Map<String, Endpoint> advertised) {
     return new BrokerIdentity(
-        id, incarnation, clusterId, advertised, rack, directories, previousStop);
+        id, incarnation, clusterId, advertised, rack, directories, previousStop, histories);
   }
 }

@@ -90,6 +90,16 @@ public record PartitionImage(
     return leader != NO_LEADER;
   }
 
+  /** Whether the broker's replica may lead without an unclean election or a comparison of logs. */
+  public boolean isCandidate(int brokerId) {
+    return isr.contains(brokerId) || elr.contains(brokerId) || lastKnownLeader == brokerId;
+  }
+
+  /** Whether no candidate is left, so that the replicas' logs must be compared. */
+  public boolean awaitsLogEnds() {
+    return isr.isEmpty() && elr.isEmpty() && lastKnownLeader == NO_LEADER;
+  }
+
   /** The replicas before the reassignment, which has put its own in front. */
   public List<Integer> replicasBefore() {
     return without(reassignment.adding());
@@ -110,6 +120,20 @@ public record PartitionImage(
   public Uuid directoryOf(int brokerId) {
     int position = replicas.indexOf(brokerId);
     return position < 0 ? null : directories.get(position);
+  }
+
+  /** The same partition without a leader and an ISR, and with these candidates. */
+  public PartitionImage stopped(List<Integer> eligible, int lastResort) {
+    return new PartitionImage(
+        replicas,
+        directories,
+        List.of(),
+        eligible,
+        lastResort,
+        NO_LEADER,
+        hasLeader() ? leaderEpoch + 1 : leaderEpoch,
+        partitionEpoch + 1,
+        reassignment);
   }
 
   /** The same partition without a last known leader. */

@@ -1,6 +1,7 @@
 package milena.metadata;
 
 import java.util.List;
+import java.util.Map;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.TreePVector;
@@ -28,7 +29,13 @@ public sealed interface TopicEvent extends MetadataEvent {
   record TopicDeleted(Uuid topicId) implements TopicEvent {
     @Override
     public ClusterImage applyTo(ClusterImage image) {
-      return image.withoutTopic(image.existingTopic(topicId));
+      TopicImage topic = image.existingTopic(topicId);
+      ClusterImage without = image.withoutTopic(topic);
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        without =
+            without.withConfig(RecoveryNote.resource(new TopicIdPartition(topicId, i)), Map.of());
+      }
+      return without;
     }
   }
 

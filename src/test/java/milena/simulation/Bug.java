@@ -34,5 +34,18 @@ enum Bug {
   /** The high watermark runs away from a follower that keeps up and is to come in sync. */
   LEAVE_THE_JOINING_BEHIND,
   /** A producer's first batch to arrive counts as its first, whatever its number (KAFKA-15591). */
-  ANY_FIRST_SEQUENCE
+  ANY_FIRST_SEQUENCE,
+  /** The controller trusts a restored log directory, whichever incarnation last used it. */
+  TRUST_ANY_SNAPSHOT,
+  /** A replica leads although its log ends below its checkpointed high watermark. */
+  LEAD_WITH_A_SHORT_LOG,
+  /** A follower truncates whatever its leader lacks. */
+  TRUNCATE_COMMITTED,
+  /** A follower takes all records above its own high watermark for unacknowledged. */
+  TRUST_OWN_HIGH_WATERMARK;
+
+  /** Whether it shows only when a {@link SimulatedOperator} harms disks. */
+  boolean needsOperator() {
+    return compareTo(TRUST_ANY_SNAPSHOT) >= 0;
+  }
 }

@@ -147,6 +147,7 @@ final class Invariants {
   /** Records are deleted, and nobody need have them any more. */
   void deleted(long upTo) {
     deletedUpTo = Math.max(deletedUpTo, upTo);
+    world.ifOperated(operator -> operator.deleted(partition, upTo));
     committed.headMap(deletedUpTo).clear();
   }
 
@@ -232,6 +233,7 @@ final class Invariants {
 
   void acknowledged(SimulatedReplica broker, long offset) {
     acknowledgements++;
+    world.ifOperated(operator -> operator.acknowledged(broker, offset));
     if (forked
         || offset < deletedUpTo
         || offset >= excusedFrom.getOrDefault(broker.id, Long.MAX_VALUE)) {

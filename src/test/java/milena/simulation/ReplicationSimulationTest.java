@@ -6,6 +6,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongFunction;
 import milena.testing.SeedRule;
 import org.junit.Rule;
 import org.junit.Test;
@@ -24,14 +25,22 @@ public class ReplicationSimulationTest extends JUnitSuite {
   public void nothingCommittedIsLost() {
     long acknowledgements = 0;
     for (int i = 0; i < WORLDS; i++) {
-      acknowledgements += run(seeds.seed() + i).acknowledgements();
+      acknowledgements +=
+          run(seeds.seed() + i, seed -> new ReplicationWorld(seed, Bug.NONE)).acknowledgements();
     }
     assertTrue("records were acknowledged: " + acknowledgements, acknowledgements > WORLDS * 20L);
   }
 
-  private static ReplicationWorld run(long seed) {
+  @Test
+  public void anIntactCopySurvivesWhatOperatorsDoToDisks() {
+    for (int i = 0; i < WORLDS / 2; i++) {
+      run(seeds.seed() + i, ReplicationWorld::operated);
+    }
+  }
+
+  private static ReplicationWorld run(long seed, LongFunction<ReplicationWorld> world) {
     try {
-      return new ReplicationWorld(seed, Bug.NONE).run();
+      return world.apply(seed).run();
     } catch (Throwable e) {
       throw new AssertionError(
           "A world went wrong; repeat it: mvn -Psimulate -Dseeds=1 -Dseed=" + seed, e);

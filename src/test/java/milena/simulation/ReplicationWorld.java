@@ -13,6 +13,7 @@ import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
+import milena.metadata.RecoveryNote;
 import milena.record.BatchBuilder;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -51,6 +52,9 @@ final class ReplicationWorld {
   /** Null in a world without tiering. */
   final SimulatedTiering tiering;
 
+  /** Null in a world whose disks nobody touches. */
+  private final SimulatedOperator operator;
+
   private final List<Invariants> invariants = new ArrayList<>();
   private final List<List<SimulatedReplica>> replicas = new ArrayList<>();
   private final List<SimulatedBroker> brokers = new ArrayList<>();
@@ -70,15 +74,20 @@ final class ReplicationWorld {
   private long producerIds;
 
   ReplicationWorld(long seed, Bug bug) {
-    this(seed, bug, null);
+    this(seed, bug, null, bug.needsOperator());
+  }
+
+  /** A world with a {@link SimulatedOperator}. */
+  static ReplicationWorld operated(long seed) {
+    return new ReplicationWorld(seed, Bug.NONE, null, true);
   }
 
   /** A world whose topic is tiered. */
   static ReplicationWorld tiered(long seed, TierBug bug) {
-    return new ReplicationWorld(seed, Bug.NONE, bug);
+    return new ReplicationWorld(seed, Bug.NONE, bug, false);
   }
 
-  private ReplicationWorld(long seed, Bug bug, TierBug tierBug) {
+  private ReplicationWorld(long seed, Bug bug, TierBug tierBug, boolean isOperated) {
     this.bug = bug;
     Random random = new Random(seed);
     int count = random.nextInt(4) == 0 ? 5 : 3;
@@ -103,7 +112,7 @@ final class ReplicationWorld {
     }
     this.quorum = new SimulatedQuorum(this);
     List<Integer> members = new ArrayList<>();
-    boolean moving = count == 5 && random.nextBoolean();
+    boolean moving = count == 5 && random.nextBoolean() && !isOperated;
     for (int id = 1; id <= count; id++) {
       brokers.add(new SimulatedBroker(id, this));
       if (!moving || id <= 3) {
@@ -129,6 +138,40 @@ final class ReplicationWorld {
     if (moving) {
       happenings.in(700, this::move);
     }
+    this.operator = isOperated ? new SimulatedOperator(this) : null;
+    if (isOperated) {
+      invariants.forEach(Invariants::electedUncleanly); // they assume that disks keep their records
+    }
+    happenings.every(500, this::resolveDivergence);
+  }
+
+  void ifOperated(Consumer<SimulatedOperator> what) {
+    if (operator != null) {
+      what.accept(operator);
+    }
+  }
+
+  /** Whether the partition has stopped, and all its replicas' reports have not helped. */
+  static boolean diverges(ClusterImage image, TopicIdPartition id) {
+    RecoveryNote note = RecoveryNote.of(image, id);
+    return note.dispute().filter(RecoveryNote.Dispute::isCertain).isPresent()
+        && image.partition(id).replicas().stream().allMatch(broker -> note.end(broker).isPresent());
+  }
+
+  /** Only lost records excuse a partition that needs an operator. */
+  private void resolveDivergence() {
+    for (int partition = 0; partition < partitions(); partition++) {
+      int number = partition;
+      if ((hasLostMachines() || operator != null) && diverges(quorum.image(), name(number))) {
+        ifOperated(present -> present.electedUncleanly(number));
+        int epoch = decided(number).partitionEpoch();
+        quorum.controllers().forEach(controller -> controller.electUncleanly(number, epoch));
+      }
+    }
+  }
+
+  boolean hasLostMachines() {
+    return !machinesLost.isEmpty();
   }
 
   static TopicIdPartition name(int partition) {
@@ -289,7 +332,7 @@ final class ReplicationWorld {
     int voter = random().nextInt(SimulatedQuorum.VOTERS);
     switch (random().nextBoolean() ? favourite : random().nextInt(FAULTS)) {
       case 0, 1 -> crash(broker, false);
-      case MACHINE_CRASH -> crash(broker, random().nextInt(4) > 0);
+      case MACHINE_CRASH -> crash(broker, random().nextInt(4) > 0 && operator == null);
       case 3 -> cutFromControllers(broker);
       case 4 -> {
         int other = 1 + random().nextInt(brokers.size());
@@ -371,6 +414,9 @@ final class ReplicationWorld {
       try {
         for (int partition = 0; partition < partitions(); partition++) {
           mustBeTogether(partition, settled.get(partition));
+          if (operator != null) {
+            operator.mustBeReadable(partition);
+          }
         }
         ifTiered(tiered -> tiered.invariants.mustBeTidy());
         return this;

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs as many seeds as wanted on all processors, each as a world without tiering and as one with
- * it: {@code mvn -Psimulate -Dseeds=1000000}. It ends at the first that goes wrong, and says how to
- * repeat that one.
+ * Runs as many seeds as wanted on all processors, each as a plain world, a tiered one and one with
+ * an operator: {@code mvn -Psimulate -Dseeds=1000000}. It ends at the first that goes wrong, and
+ * says how to repeat that one.
  */
 public final class Simulate {
   private static final long WORD_EVERY_SECONDS = 10;
@@ -70,7 +70,8 @@ public final class Simulate {
       acknowledgements.addAndGet(new ReplicationWorld(seed, Bug.NONE).run().acknowledgements());
       ReplicationWorld tiered = ReplicationWorld.tiered(seed, TierBug.NONE).run();
       acknowledgements.addAndGet(tiered.acknowledgements());
-      done.addAndGet(2);
+      acknowledgements.addAndGet(ReplicationWorld.operated(seed).run().acknowledgements());
+      done.addAndGet(3);
     } catch (Throwable wrong) {
       if (failed.compareAndSet(false, true)) {
         wrong.printStackTrace();

@@ -8,7 +8,9 @@ import java.util.function.Consumer;
 import milena.common.Outcome;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.DirectoryHistory;
 import milena.metadata.InSyncChange;
+import milena.metadata.LogReport;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.replication.Brokers;
@@ -37,11 +39,16 @@ final class SimulatedBroker implements Brokers {
   // What it leaves behind.
   private long incarnations;
   private boolean lossy;
+  private DirectoryHistory history;
+
+  /** A copy of the broker's disk. */
+  record Snapshot(DirectoryHistory history, List<SimulatedDisk.Snapshot> replicas) {}
 
   SimulatedBroker(int id, ReplicationWorld world) {
     this.id = id;
     this.world = world;
     this.clock = world.newClock();
+    this.history = new DirectoryHistory(SimulatedController.directory(id), -1, List.of());
     for (int partition = 0; partition < world.partitions(); partition++) {
       replicas.add(new SimulatedReplica(this, partition, world));
     }
@@ -92,7 +99,7 @@ final class SimulatedBroker implements Brokers {
     life++;
     brokerEpoch = -1;
     clock = world.newClock();
-    incarnation = new Uuid(id, ++incarnations);
+    beginIncarnation();
     controller = world.random().nextInt(SimulatedQuorum.VOTERS);
     heardOfControllerMs = nowMs();
     replicas.forEach(SimulatedReplica::open);
@@ -101,6 +108,23 @@ final class SimulatedBroker implements Brokers {
     repeat(60, () -> replicas.forEach(SimulatedReplica::tick));
     repeat(250, () -> replicas.forEach(SimulatedReplica::checkpoint));
     repeat(400, () -> replicas.forEach(replica -> replica.log.flush()));
+  }
+
+  private void beginIncarnation() {
+    incarnation = new Uuid(id, ++incarnations);
+    List<Uuid> all = new ArrayList<>(history.incarnations());
+    all.add(incarnation);
+    history = new DirectoryHistory(history.directory(), history.brokerEpoch(), all);
+  }
+
+  Snapshot snapshot() {
+    return new Snapshot(
+        history, replicas.stream().map(replica -> replica.disk.snapshot()).toList());
+  }
+
+  void restore(Snapshot snapshot) {
+    history = snapshot.history();
+    replicas.forEach(replica -> replica.disk.restore(snapshot.replicas().get(replica.partition)));
   }
 
   void crash(boolean withMachine, Random random) {
@@ -168,20 +192,31 @@ final class SimulatedBroker implements Brokers {
     long mine = life;
     Uuid self = incarnation;
     PreviousStop stop = lossy ? PreviousStop.LOSSY : PreviousStop.PROCESS_CRASH;
+    List<DirectoryHistory> histories =
+        world.bug == Bug.TRUST_ANY_SNAPSHOT ? List.of() : List.of(history);
     toController(
         there ->
             there.register(
                 id,
                 self,
                 stop,
+                histories,
                 registration -> {
                   boolean expected = mine == life && self.equals(incarnation);
                   if (expected && brokerEpoch < 0 && registration.outcome().ok()) {
                     heard();
                     brokerEpoch = registration.epoch();
+                    history =
+                        new DirectoryHistory(
+                            history.directory(), brokerEpoch, history.incarnations());
                     lossy = false;
                   }
                 }));
+  }
+
+  void report(LogReport report) {
+    long epoch = brokerEpoch;
+    toController(there -> there.report(id, epoch, report));
   }
 
   private void heartbeat() {
@@ -222,7 +257,7 @@ final class SimulatedBroker implements Brokers {
   private void registerAnew(long staleEpoch) {
     if (brokerEpoch == staleEpoch) {
       brokerEpoch = -1;
-      incarnation = new Uuid(id, ++incarnations);
+      beginIncarnation();
       register();
     }
   }

@@ -11,8 +11,11 @@ import java.util.function.Supplier;
 import milena.common.Outcome;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
+import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.DirectoryHistory;
 import milena.metadata.InSyncChange;
+import milena.metadata.LogReport;
 import milena.metadata.MetadataEvent;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
@@ -22,11 +25,18 @@ import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.BrokerDecisions.Registration;
 import milena.metadata.decision.BrokerSessions;
+import milena.metadata.decision.ElectionDecisions;
+import milena.metadata.decision.ElectionDecisions.Elected;
+import milena.metadata.decision.ElectionDecisions.Named;
 import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.Proposal;
+import milena.metadata.decision.ReadableMetadata;
 import milena.metadata.decision.Reassignments;
+import milena.metadata.decision.RecoveryDecisions;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The real decisions as one term's controller makes them: one write at a time, answers after the
@@ -41,6 +51,8 @@ final class SimulatedController {
   private final BrokerDecisions brokers;
   private final InSyncDecisions inSync;
   private final Reassignments reassignments;
+  private final RecoveryDecisions recovery;
+  private final ElectionDecisions elections;
   private final BrokerSessions sessions;
   private final Clock clock;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
@@ -58,6 +70,8 @@ final class SimulatedController {
     this.brokers = new BrokerDecisions(rules);
     this.inSync = new InSyncDecisions(rules);
     this.reassignments = new Reassignments(rules);
+    this.recovery = new RecoveryDecisions(rules);
+    this.elections = new ElectionDecisions(rules);
     this.sessions = new BrokerSessions(SESSION_MS, clock.nowMs(), -1);
     check();
   }
@@ -116,10 +130,23 @@ final class SimulatedController {
               0,
               0));
     }
-    return List.of(new TopicEvent.TopicCreated(ReplicationWorld.TOPIC, "t", partitions));
+    List<MetadataEvent> events = new ArrayList<>();
+    for (int id : image.brokers().keySet()) {
+      events.add(
+          new ClusterEvent.ConfigsReplaced(
+              new ConfigResource(ConfigResource.Type.UNKNOWN, "node-" + id),
+              Map.of("metadata.version", "" + ReadableMetadata.LATEST)));
+    }
+    events.add(new TopicEvent.TopicCreated(ReplicationWorld.TOPIC, "t", partitions));
+    return events;
   }
 
-  void register(int id, Uuid incarnation, PreviousStop stop, Consumer<Registration> reply) {
+  void register(
+      int id,
+      Uuid incarnation,
+      PreviousStop stop,
+      List<DirectoryHistory> histories,
+      Consumer<Registration> reply) {
     BrokerIdentity candidate =
         new BrokerIdentity(
             id,
@@ -128,7 +155,8 @@ final class SimulatedController {
             Map.of(),
             Optional.empty(),
             List.of(directory(id)),
-            stop);
+            stop,
+            histories);
     carryOut(() -> brokers.register(image, candidate, false), id, reply);
   }
 
@@ -149,6 +177,22 @@ final class SimulatedController {
         () -> inSync.alter(image, id, brokerEpoch, List.of(change)),
         id,
         outcomes -> reply.accept(outcomes.get(0)));
+  }
+
+  void report(int id, long brokerEpoch, LogReport report) {
+    carryOut(() -> recovery.report(image, id, brokerEpoch, List.of(report)), id, outcomes -> {});
+  }
+
+  /** An operator does what the health check says about logs that diverge. */
+  void electUncleanly(int partition, int partitionEpoch) {
+    Optional<List<Named>> wanted = Optional.of(List.of(new Named("t", partition)));
+    carryOut(
+        () ->
+            image.partition(ReplicationWorld.name(partition)).partitionEpoch() == partitionEpoch
+                ? elections.elect(image, ElectionType.UNCLEAN, wanted)
+                : Proposal.reply(List.<Elected>of()),
+        0,
+        done -> {});
   }
 
   /** An operator moves a partition, or thinks better of it. */

@@ -208,11 +208,13 @@ final class SimulatedQuorum {
     } catch (IllegalStateException e) {
       throw new Violation("OneController", e.getMessage());
     }
-    if (world.bug == Bug.NONE && !risky.stream().allMatch(RiskyElection::ofLastKnownLeader)) {
-      if (!world.electsUncleanly()) {
-        throw new Violation("NoUncleanElection", risky.toString());
+    for (RiskyElection election : risky) {
+      if (world.bug == Bug.NONE && !election.ofLastKnownLeader()) {
+        if (!world.electsUncleanly() && !ReplicationWorld.diverges(before, election.id())) {
+          throw new Violation("NoUncleanElection", risky.toString());
+        }
+        world.invariants(election.id().partition()).electedUncleanly();
       }
-      world.invariants(0).electedUncleanly();
     }
     for (int partition = 0; partition < world.partitions(); partition++) {
       PartitionImage was = before.partition(ReplicationWorld.name(partition));
@@ -236,7 +238,9 @@ final class SimulatedQuorum {
       boolean wasEligible =
           before.isr().contains(now.leader()) || before.elr().contains(now.leader());
       boolean isAlone = now.isr().size() == 1 && now.elr().isEmpty();
-      invariants.elected(now.leaderEpoch(), !wasEligible && isAlone && world.bug == Bug.NONE);
+      invariants.elected(
+          now.leaderEpoch(),
+          !wasEligible && isAlone && world.hasLostMachines() && world.bug == Bug.NONE);
     }
   }
 }

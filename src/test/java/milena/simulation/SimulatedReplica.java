@@ -16,6 +16,9 @@ import milena.log.producer.AppendOutcome.Appended;
 import milena.log.producer.AppendOutcome.Refused;
 import milena.metadata.InSyncChange;
 import milena.metadata.PartitionImage;
+import milena.metadata.decision.ReplicaEvidence;
+import milena.metadata.decision.ReplicaEvidence.Cut;
+import milena.metadata.decision.ReplicaEvidence.Verdict;
 import milena.record.AppendOrigin;
 import milena.record.RecordBatch;
 import milena.replication.FollowerState;
@@ -71,8 +74,7 @@ final class SimulatedReplica {
   private final Map<Integer, Long> incarnations = new HashMap<>();
   private int refusedAt;
 
-  // What it leaves behind.
-  private long checkpoint;
+  final SimulatedDisk disk;
 
   SimulatedReplica(SimulatedBroker broker, int partition, ReplicationWorld world) {
     this.id = broker.id;
@@ -81,6 +83,7 @@ final class SimulatedReplica {
     this.world = world;
     this.invariants = world.invariants(partition);
     this.log = new MemoryLog(world.bug == Bug.ANY_FIRST_SEQUENCE);
+    this.disk = new SimulatedDisk(log);
     this.appends = new SimulatedAppends(offset -> invariants.acknowledged(this, offset));
     this.tier = world.tiering == null ? null : new SimulatedTier(world, this);
   }
@@ -98,7 +101,10 @@ final class SimulatedReplica {
   }
 
   void open() {
-    highWatermark = Math.min(log.end(), Math.max(log.localStart(), checkpoint));
+    if (world.bug != Bug.LEAD_WITH_A_SHORT_LOG) {
+      disk.check();
+    }
+    highWatermark = Math.min(log.end(), Math.max(log.localStart(), disk.checkpoint));
     ifTiered(SimulatedTier::open);
   }
 
@@ -109,7 +115,7 @@ final class SimulatedReplica {
   }
 
   void checkpoint() {
-    checkpoint = highWatermark;
+    disk.checkpoint = highWatermark;
   }
 
   void crash(boolean withMachine, Random random) {
@@ -161,12 +167,34 @@ final class SimulatedReplica {
       if (leader != null && leader.leaderEpoch() == decision.leaderEpoch()) {
         leader.onDecided(members, broker.nowMs());
         afterProgress();
-      } else {
+      } else if (!disk.isIncomplete() || evidence().mayLeadIncomplete()) {
+        disk.complete();
         lead(decision, members);
+      } else {
+        resign();
       }
     } else if (follower == null || follower.leaderEpoch() != decision.leaderEpoch()) {
       follow(decision);
     }
+    report();
+  }
+
+  private ReplicaEvidence evidence() {
+    return new ReplicaEvidence(
+        ReplicationWorld.name(partition), id, decided, broker.image(), world.electsUncleanly());
+  }
+
+  private void report() {
+    if (decided == null || leader != null) {
+      return;
+    }
+    if (disk.isIncomplete() && evidence().mustCatchUp()) {
+      disk.complete();
+    }
+    long committedEnd = disk.isIncomplete() ? disk.incompleteUpTo : highWatermark;
+    evidence()
+        .report(disk.isIncomplete(), log.epochs().epochOf(log.end() - 1), log.end(), committedEnd)
+        .ifPresent(broker::report);
   }
 
   /** The replica is no longer wanted here. */
@@ -176,7 +204,7 @@ final class SimulatedReplica {
     decided = null;
     log.restartAt(0);
     highWatermark = 0;
-    checkpoint = 0;
+    disk.complete();
     invariants.gaveUp(this);
   }
 
@@ -187,6 +215,7 @@ final class SimulatedReplica {
     log.beginEpoch(decision.leaderEpoch());
     world.trace("%s leads", this);
     invariants.leads(this, decision.leaderEpoch());
+    world.ifOperated(operator -> operator.leads(this, decision));
     int epoch = decision.leaderEpoch();
     LeaderState.Limits limits = new LeaderState.Limits(world.minInSync, LAG_MAX_MS);
     long nowMs = broker.nowMs();
@@ -373,6 +402,7 @@ final class SimulatedReplica {
   }
 
   void tick() {
+    report();
     if (leader != null) {
       propose();
     }
@@ -466,6 +496,11 @@ final class SimulatedReplica {
       return; // asked again before long
     }
     FollowerState.Step step = follower.onAnswer(fetched.state(), log.end(), log::endOffsetForEpoch);
+    if (step instanceof FollowerState.TruncateTo truncate
+            && !mayTruncate(truncate.offset(), fetched.state())
+        || step instanceof FollowerState.StartAt && !mayTruncate(0, fetched.state())) {
+      return; // asked again before long
+    }
     if (step instanceof FollowerState.TruncateTo truncate) {
       log.truncateTo(truncate.offset());
       world.trace("%s has cut its log", this);
@@ -496,6 +531,32 @@ final class SimulatedReplica {
       return; // asked again before long
     }
     fetch();
+  }
+
+  private boolean mayTruncate(long offset, FollowerState.Answer answer) {
+    long from = Math.max(offset, Math.max(log.start(), answer.logStart()));
+    if (from >= log.end()) {
+      return true;
+    }
+    Cut cut =
+        new Cut(
+            log.epochs().epochOf(from - 1),
+            from,
+            log.latestEpoch(),
+            highWatermark,
+            answer.highWatermark());
+    boolean deletesAnyway =
+        world.bug == Bug.TRUNCATE_COMMITTED
+            || world.bug == Bug.TRUST_OWN_HIGH_WATERMARK && from >= highWatermark;
+    Verdict verdict = deletesAnyway ? Verdict.DELETE : evidence().judge(cut);
+    world.trace("%s is to make %s: %s", this, cut, verdict);
+    if (verdict.keeps()) {
+      broker.report(evidence().claim(cut, verdict));
+      return false;
+    }
+    world.ifOperated(operator -> operator.truncates(this, from, verdict != Verdict.DELETE));
+    disk.checkpoint = Math.min(disk.checkpoint, from);
+    return true;
   }
 
   private boolean take(Fetched fetched) {

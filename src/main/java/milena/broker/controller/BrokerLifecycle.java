@@ -155,7 +155,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
               identity.rack(),
               identity.directories(),
               identity.previousStop(),
-              registerReplies));
+              registerReplies,
+              identity.histories()));
     } else {
       if (unansweredSinceMs < 0) {
         unansweredSinceMs = System.currentTimeMillis();

@@ -16,6 +16,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
+import milena.metadata.DirectoryHistory;
 import milena.metadata.InSyncChange;
 import milena.metadata.MemberNode;
 import milena.metadata.NewPartitions;
@@ -75,6 +76,7 @@ public final class Controller {
    * @param incarnation new with each start
    * @param previousStop how its previous incarnation ended
    * @param clusterId the cluster that its log directories name, if any
+   * @param histories which incarnations last used its directories; earlier releases send none
    */
   public record RegisterBroker(
       int brokerId,
@@ -84,18 +86,49 @@ public final class Controller {
       Optional<String> rack,
       List<Uuid> directories,
       PreviousStop previousStop,
-      ActorRef<Registered> replyTo)
+      ActorRef<Registered> replyTo,
+      List<DirectoryHistory> histories)
       implements DecidingCommand<Registered> {
     public RegisterBroker {
       listeners = Map.copyOf(listeners);
       directories = List.copyOf(directories);
+      histories = histories == null ? List.of() : List.copyOf(histories);
+    }
+
+    /** Of a broker whose directories don't say who last used them. */
+    public RegisterBroker(
+        int brokerId,
+        Uuid incarnation,
+        Optional<String> clusterId,
+        Map<String, Endpoint> listeners,
+        Optional<String> rack,
+        List<Uuid> directories,
+        PreviousStop previousStop,
+        ActorRef<Registered> replyTo) {
+      this(
+          brokerId,
+          incarnation,
+          clusterId,
+          listeners,
+          rack,
+          directories,
+          previousStop,
+          replyTo,
+          List.of());
     }
 
     @Override
     public Proposal<Registered> decide(ClusterImage image, Deciders deciders) {
       BrokerIdentity candidate =
           new BrokerIdentity(
-              brokerId, incarnation, clusterId, listeners, rack, directories, previousStop);
+              brokerId,
+              incarnation,
+              clusterId,
+              listeners,
+              rack,
+              directories,
+              previousStop,
+              histories);
       return deciders
           .liveness
           .register(image, candidate)

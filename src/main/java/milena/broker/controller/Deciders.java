@@ -12,6 +12,7 @@ import milena.metadata.decision.ElectionDecisions;
 import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.Reassignments;
+import milena.metadata.decision.RecoveryDecisions;
 import milena.metadata.decision.TopicDecisions;
 import milena.quota.MutationQuotas;
 
@@ -30,6 +31,7 @@ public final class Deciders {
   final ElectionDecisions elections;
   final InSyncDecisions inSync;
   final DirectoryDecisions directories;
+  final RecoveryDecisions recovery;
   final Reassignments reassignments;
   final MutationQuotas quotas;
 
@@ -55,6 +57,7 @@ public final class Deciders {
     this.elections = new ElectionDecisions(electionRules);
     this.inSync = new InSyncDecisions(electionRules);
     this.directories = new DirectoryDecisions(electionRules);
+    this.recovery = new RecoveryDecisions(electionRules);
     this.reassignments = new Reassignments(electionRules);
     this.quotas = new MutationQuotas(ThrottleConfig.of(settings.node().layers()).ofMutations());
   }

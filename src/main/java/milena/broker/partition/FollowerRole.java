@@ -12,6 +12,7 @@ import milena.log.TieredHistory;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.AppendOutcome.Refused;
 import milena.metadata.PartitionImage;
+import milena.metadata.decision.ReplicaEvidence.Cut;
 import milena.metrics.ReplicaCount;
 import milena.replication.FollowerState;
 import milena.replication.FollowerState.StartAt;
@@ -43,18 +44,17 @@ final class FollowerRole extends ReplicaRole {
     this.joins = isAdded();
     this.lastLed = null;
     PartitionLog open = log.get();
-    if (open.damagedFrom() >= 0 && state.leader() != PartitionImage.NO_LEADER) {
-      LOG.warn(
-          "Truncating {} at damaged offset {}; refetching from broker {}.",
-          open.name(),
-          open.damagedFrom(),
-          state.leader());
-      open.truncateTo(open.damagedFrom());
+    if (hasLeader()) {
+      log.recovery().truncateDamage(state.leader());
       state.onTruncated(open.logEndOffset());
-    } else {
-      open.truncateTo(open.logEndOffset());
     }
+    open.truncateTo(open.logEndOffset());
     tellFetchers();
+  }
+
+  /** An incomplete replica that was elected follows nobody until the controller replaces it. */
+  private boolean hasLeader() {
+    return image.hasLeader() && image.leader() != host.brokerId();
   }
 
   private boolean isAdded() {
@@ -97,9 +97,14 @@ final class FollowerRole extends ReplicaRole {
 
   @Override
   void tellFetchers() {
-    if (state.leader() != PartitionImage.NO_LEADER) {
+    if (hasLeader()) {
       host.replication().tellFetchers(new Follow(state.leader(), position(), handle.replica()));
     }
+  }
+
+  @Override
+  void propose() throws IOException {
+    handle.needsChecks = log.recovery().report(image, state.highWatermark());
   }
 
   private Position position() {
@@ -124,6 +129,7 @@ final class FollowerRole extends ReplicaRole {
       fetched.fetcher().tell(new Rejected(handle.id(), epoch));
       return;
     }
+    log.recovery().onFollowed();
     handle.counter().add(ReplicaCount.REPLICATION_BYTES_IN, bytes);
     if (joins) {
       handle.counter().add(ReplicaCount.REASSIGNMENT_BYTES_IN, bytes);
@@ -139,12 +145,17 @@ final class FollowerRole extends ReplicaRole {
   /**
    * Processes fetched data that continue the log.
    *
-   * @return false when the records are damaged or don't fit the log
+   * @return false when the records are damaged or don't fit the log, or the log keeps what the
+   *     leader lacks
    */
   private boolean take(Fetched fetched, long nowMs) throws IOException {
     PartitionLog open = log.get();
     FollowerState.Step step =
         state.onAnswer(fetched.answer(), open.logEndOffset(), open::endOffsetForEpoch);
+    if (step instanceof TruncateTo truncate && !mayTruncate(truncate.offset(), fetched.answer())
+        || step instanceof StartAt && !mayTruncate(0, fetched.answer())) {
+      return false;
+    }
     if (step instanceof TruncateTo truncate) {
       long end = open.logEndOffset();
       open.truncateTo(truncate.offset());
@@ -188,6 +199,23 @@ final class FollowerRole extends ReplicaRole {
       state.onTaken(fetched.answer().highWatermark(), open.logEndOffset());
     }
     return true;
+  }
+
+  /** Whether the records from this offset on may go. Nobody misses those below a log start. */
+  private boolean mayTruncate(long offset, FollowerState.Answer answer) throws IOException {
+    PartitionLog open = log.get();
+    long from = Math.max(offset, Math.max(open.logStartOffset(), answer.logStart()));
+    if (from >= open.logEndOffset()) {
+      return true;
+    }
+    Cut cut =
+        new Cut(
+            open.view().epochOfOffset(from - 1),
+            from,
+            open.latestEpoch(),
+            state.highWatermark(),
+            answer.highWatermark());
+    return log.recovery().mayTruncate(image, cut);
   }
 
   private boolean startBehind(TieredHistory history) throws IOException {

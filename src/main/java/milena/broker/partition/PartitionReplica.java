@@ -186,10 +186,20 @@ public final class PartitionReplica {
    *
    * @param directory the directory for the log; once the log is open, only {@link TakeOver} moves
    *     it
+   * @param wasMissing whether the partition's directory has vanished since the node's last run
    */
   public record BecomeReplica(
-      String topicName, PartitionImage image, LogConfig config, ReplicaDirectory directory)
-      implements LocalCommand {}
+      String topicName,
+      PartitionImage image,
+      LogConfig config,
+      ReplicaDirectory directory,
+      boolean wasMissing)
+      implements LocalCommand {
+    public BecomeReplica(
+        String topicName, PartitionImage image, LogConfig config, ReplicaDirectory directory) {
+      this(topicName, image, config, directory, false);
+    }
+  }
 
   public record Reconfigure(LogConfig config) implements LocalCommand {}
 

@@ -182,6 +182,9 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   private void onBecome(BecomeReplica become) throws IOException {
     if (image == null) {
       handle.begin(become);
+      if (become.wasMissing()) {
+        log.recovery().onMissing();
+      }
     } else if (become.image().partitionEpoch() < image.partitionEpoch()) {
       return; // outdated
     }
@@ -208,7 +211,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     if (!role.continueIn(image)) {
       role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
       role =
-          image.leader() == host.brokerId()
+          image.leader() == host.brokerId() && log.recovery().mayLead(image)
               ? new LeaderRole(role, image)
               : new FollowerRole(role, image);
     }

@@ -36,6 +36,7 @@ final class ReplicaLog {
   private final ReplicaHandle handle;
   private final ReplicaTimers timers;
   private final ReplicaCleanup cleanup;
+  private final ReplicaRecovery recovery;
 
   /** The open log; null while it is closed. */
   private PartitionLog log;
@@ -62,6 +63,7 @@ final class ReplicaLog {
     this.handle = handle;
     this.timers = timers;
     this.cleanup = new ReplicaCleanup(context, host, handle);
+    this.recovery = new ReplicaRecovery(host, handle, this);
   }
 
   boolean isOpen() {
@@ -76,6 +78,10 @@ final class ReplicaLog {
   /** Whether other threads are working in the folder. */
   boolean isBusy() {
     return flushes > 0 || cleanup.isCompacting();
+  }
+
+  ReplicaRecovery recovery() {
+    return recovery;
   }
 
   ReplicaCleanup cleanup() {
@@ -102,6 +108,7 @@ final class ReplicaLog {
     if (needsAll && !Files.isDirectory(folder)) {
       throw new NoSuchFileException(folder.toString());
     }
+
     PartitionLog.OpenOptions options =
         tried
             ? directory.reopening(name, host.producerIdExpirationMs())
@@ -115,6 +122,7 @@ final class ReplicaLog {
               .formatted(opened.logEndOffset(), committedEnd - 1, folder));
     }
     use(opened);
+    recovery.check(directory.highWatermark(name));
     note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
     committedEnd =
         Math.min(

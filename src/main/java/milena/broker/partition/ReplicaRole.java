@@ -73,6 +73,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   /** Answers the pending requests with this error, and returns the lack of a role. */
   ReplicaRole resign(Errors error) {
     log.committedEnd(highWatermark());
+    log.recovery().resumed();
     return new ReplicaRole(this, image);
   }
 
@@ -100,8 +101,8 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   /** Writes the staged appends, if there are any. */
   void write() throws IOException {}
 
-  /** Proposes a change of the in-sync replicas to the controller, if one is due. */
-  void propose() {
+  /** Sends the controller what is due: a change of the ISR, or the report of a log. */
+  void propose() throws IOException {
     handle.needsChecks = false;
   }
 

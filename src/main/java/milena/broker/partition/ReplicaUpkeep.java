@@ -7,6 +7,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import milena.broker.tier.work.TierWork;
 import milena.common.config.BrokerConfig.Upkeep;
+import milena.log.TruncatedRecords;
 import milena.log.disk.LogDirectory.Checkpoint;
 import org.apache.kafka.common.TopicPartition;
 
@@ -125,6 +128,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
       case RETENTION -> {
         host.retention().take().ifPresent(getContext().getLog()::info); // of the previous round
         tellAll(PartitionReplica.Tick.RETENTION);
+        directories.forEach(each -> onDisk(each, () -> eraseTruncated(each)));
       }
       case TIER ->
           forEach(
@@ -135,8 +139,10 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
         writeCheckpoint(Checkpoint.CLEANED_UP_TO);
         forEach(each -> each.compacted, each -> host.compactions().ask(each.replica()));
       }
-      case LAG ->
-          forEach(each -> each.needsChecks, each -> each.replica().tell(PartitionReplica.Tick.LAG));
+      case LAG -> {
+        forEach(each -> each.needsChecks, each -> each.replica().tell(PartitionReplica.Tick.LAG));
+        host.replication().problems().show(host.nowMs());
+      }
       case HIGH_WATERMARKS -> {
         forEach(
             each -> each.view() != each.checkpointed && !each.isOffline(),
@@ -149,6 +155,15 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
       case SETTINGS_CHANGED -> onSettings(host.upkeep().current());
     }
     return this;
+  }
+
+  private void eraseTruncated(ReplicaDirectory directory) throws IOException {
+    for (Path expired : TruncatedRecords.expired(directory.path(), host.nowMs())) {
+      getContext()
+          .getLog()
+          .info("Deleting {}: set-aside records have a time and size limit.", expired);
+      directory.erase(expired);
+    }
   }
 
   private void tellAll(PartitionReplica.Tick tick) {

@@ -2,9 +2,12 @@ package milena.broker.partition;
 
 import akka.actor.typed.ActorRef;
 import java.util.function.Supplier;
+import milena.common.Problem;
+import milena.common.Problems;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.LogReport;
 import milena.replication.Brokers;
 import milena.replication.InSyncProposal;
 
@@ -17,6 +20,8 @@ public final class ReplicationServices implements Brokers {
   private final long lagMaxMs;
   private volatile ActorRef<FetcherCommand> fetchers;
   private volatile ActorRef<LeaderProposal> proposals;
+  private volatile ActorRef<LogReporting> reports;
+  private volatile RecoveryProblems problems = new RecoveryProblems(new Problems(Problem.CLUSTER));
   private volatile Supplier<ClusterImage> images = () -> ClusterImage.EMPTY;
 
   /**
@@ -36,6 +41,27 @@ public final class ReplicationServices implements Brokers {
     fetchers = fetchersOfNode;
     proposals = proposalsOfNode;
     images = newestImage;
+  }
+
+  /** Lets replicas report lost records to the controller and to the operator. */
+  public void connectRecovery(ActorRef<LogReporting> reportsOfNode, Problems board) {
+    reports = reportsOfNode;
+    problems = new RecoveryProblems(board);
+  }
+
+  ClusterImage cluster() {
+    return images.get();
+  }
+
+  RecoveryProblems problems() {
+    return problems;
+  }
+
+  void report(LogReport report) {
+    ActorRef<LogReporting> to = reports;
+    if (to != null) {
+      to.tell(new LogReporting(report));
+    }
   }
 
   @Override

@@ -83,6 +83,13 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
   private final Runnable entriesEnd;
   private ClusterImage image = ClusterImage.EMPTY;
   private long brokerEpoch = -1;
+
+  /**
+   * The replicas that this node had in an earlier run, and whose directories are gone, until they
+   * open.
+   */
+  private final Set<TopicIdPartition> missing = new HashSet<>();
+
   private StopAll stopping;
 
   /** Directories with a replica that could not be closed cleanly. */
@@ -157,6 +164,11 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     if (before == ClusterImage.EMPTY) {
       PartitionsOnDisk onDisk = placement.onDisk();
       onDisk.sortOut(now, firstEpoch.get() < brokerEpoch);
+      if (firstEpoch.get() < brokerEpoch) {
+        ours.stream()
+            .filter(each -> !onDisk.has(each.id()) && !isNew(each.partition()))
+            .forEach(each -> missing.add(each.id()));
+      }
       // New replicas come last, when the others count for their directories.
       ours = ours.stream().sorted(Comparator.comparing(each -> !onDisk.has(each.id()))).toList();
     }
@@ -168,6 +180,11 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     }
 
     return this;
+  }
+
+  /** A partition that was created after this broker registered has had no election. */
+  private static boolean isNew(PartitionImage partition) {
+    return partition.leaderEpoch() == 0 && partition.elr().isEmpty();
   }
 
   private void become(TopicIdPartition id, String topicName, PartitionImage partition) {
@@ -184,6 +201,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
         return; // no directory is online, so the node is about to stop
       }
       local = new Local(name, directory.get(), partition);
+
       local.directory.replicaAdded();
       locals.put(id, local);
       reportDirectory(id, local);
@@ -211,7 +229,10 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
   private void sendDecision(TopicIdPartition id, Local local) {
     String topic = local.name.topic();
     LogConfig config = configs.of(image, id.topicId(), topic);
-    setup.tell().accept(id, new BecomeReplica(topic, local.image, config, local.directory));
+    setup
+        .tell()
+        .accept(
+            id, new BecomeReplica(topic, local.image, config, local.directory, missing.remove(id)));
   }
 
   private Behavior<Command> onReplicaEntered(ReplicaEntered entered) {

@@ -1,12 +1,9 @@
 package milena.metadata.decision;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
 import milena.common.Cordon;
 import milena.common.Outcome;
 import milena.metadata.AnnouncedKeys;
@@ -19,8 +16,6 @@ import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
-import milena.metadata.PartitionImage;
-import milena.metadata.PreviousStop;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -63,9 +58,7 @@ public record BrokerDecisions(ElectionRules rules) {
       fence(delta, earlier);
     }
     // Even an unregistered broker may have replicas that are still eligible.
-    Set<Uuid> present = new HashSet<>(candidate.directories());
-    boolean lossy = candidate.previousStop() == PreviousStop.LOSSY;
-    forget(delta, candidate.id(), directory -> lossy || isLost(directory, present));
+    new ReturningReplicas(rules, delta, candidate.id()).onRegistration(candidate, earlier);
     long epoch = delta.nextSequence();
     delta.add(
         new BrokerRegistered(
@@ -121,12 +114,6 @@ public record BrokerDecisions(ElectionRules rules) {
 
   private static boolean shareADirectory(BrokerImage broker, BrokerIdentity candidate) {
     return broker.directories().stream().anyMatch(candidate.directories()::contains);
-  }
-
-  private static boolean isLost(Uuid directory, Collection<Uuid> present) {
-    return !Uuid.ZERO_UUID.equals(directory)
-        && !PartitionImage.NOWHERE.equals(directory)
-        && !present.contains(directory);
   }
 
   /** A heartbeat, with the state that the broker wants. */
@@ -190,7 +177,7 @@ public record BrokerDecisions(ElectionRules rules) {
     List<Uuid> online =
         broker.directories().stream().filter(directory -> !offline.contains(directory)).toList();
     if (online.size() < broker.directories().size()) {
-      forget(delta, broker.id(), directory -> isLost(directory, online));
+      new ReturningReplicas(rules, delta, broker.id()).onFailure(online);
       delta.add(new BrokerDirectoriesChanged(broker.id(), broker.epoch(), online));
     }
   }
@@ -249,14 +236,5 @@ public record BrokerDecisions(ElectionRules rules) {
 
   private void leave(MetadataDelta delta, int broker) {
     new PartitionSweep(rules, delta).onBroker(broker, PartitionSweep.leaving(broker));
-  }
-
-  /** The broker may have lost its replicas in these directories. */
-  private void forget(MetadataDelta delta, int broker, Predicate<Uuid> directories) {
-    Predicate<PartitionImage> lost =
-        partition ->
-            partition.replicas().contains(broker)
-                && directories.test(partition.directoryOf(broker));
-    new PartitionSweep(rules, delta).where(lost, PartitionSweep.forgetting(broker));
   }
 }

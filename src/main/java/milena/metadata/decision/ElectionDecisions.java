@@ -7,7 +7,6 @@ import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
-import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.ElectionRules.Terms;
 import org.apache.kafka.common.ElectionType;
@@ -66,19 +65,21 @@ public record ElectionDecisions(ElectionRules rules) {
     if (preferred ? isBalanced(partition) : partition.hasLeader()) {
       return Outcome.of(Errors.ELECTION_NOT_NEEDED);
     }
+    TopicIdPartition id = new TopicIdPartition(topic.id(), named.partition());
     Terms terms = rules.terms(delta.image(), named.topic(), partition);
     Optional<PartitionImage> changed =
         preferred
             ? Election.preferred(partition, terms)
-            : Election.elect(partition, terms.withUnclean(true));
+            : Election.elect(
+                partition,
+                RecoveryDecisions.preferringLongest(delta.image(), id, terms.withUnclean(true)));
     if (changed.isEmpty() || !changed.get().hasLeader()) {
       return Outcome.of(
           preferred
               ? Errors.PREFERRED_LEADER_NOT_AVAILABLE
               : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
     }
-    TopicIdPartition id = new TopicIdPartition(topic.id(), named.partition());
-    delta.add(new TopicEvent.PartitionChanged(id, changed.get()));
+    RecoveryNotes.change(delta, id, changed.get(), !preferred);
     return Outcome.SUCCESS;
   }
 

@@ -5,7 +5,6 @@ import java.util.function.Predicate;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
-import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.ElectionRules.Terms;
 
@@ -34,9 +33,10 @@ record PartitionSweep(ElectionRules rules, MetadataDelta delta) {
   void one(TopicIdPartition id, Change change) {
     ClusterImage image = delta.image();
     PartitionImage partition = image.partition(id);
+    Terms terms = rules.terms(image, image.topic(id.topicId()).name(), partition);
     change
-        .of(partition, rules.terms(image, image.topic(id.topicId()).name(), partition))
-        .ifPresent(changed -> delta.add(new TopicEvent.PartitionChanged(id, changed)));
+        .of(partition, terms)
+        .ifPresent(changed -> RecoveryNotes.change(delta, id, changed, terms.unclean()));
   }
 
   /** Changes the partitions that have a replica on this broker. */

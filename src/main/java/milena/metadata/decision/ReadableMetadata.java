@@ -92,9 +92,18 @@ public final class ReadableMetadata {
     if (version <= OLDEST) {
       return Outcome.SUCCESS;
     }
+    return check(image, nodes(image), version);
+  }
+
+  /** Whether all running or registered nodes read this version. */
+  static boolean isReadByAll(ClusterImage image, int version) {
+    return nodes(image).stream().allMatch(node -> readBy(image, node) >= version);
+  }
+
+  private static Collection<Integer> nodes(ClusterImage image) {
     Collection<Integer> nodes = new TreeSet<>(image.brokers().keySet());
     nodes.addAll(image.membership().nodes().keySet());
-    return check(image, nodes, version);
+    return nodes;
   }
 
   /** Refuses what one of these nodes doesn't support, unless it is in use already. */

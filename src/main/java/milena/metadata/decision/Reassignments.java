@@ -8,7 +8,6 @@ import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
-import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.ElectionRules.Terms;
 import org.apache.kafka.common.protocol.Errors;
@@ -59,7 +58,8 @@ public record Reassignments(ElectionRules rules) {
             ? moved(image, placement, wanted, partition, mayChangeFactor)
             : cancelled(image, wanted, partition);
     TopicIdPartition id = new TopicIdPartition(topic.id(), wanted.partition());
-    changed.ifPresent(now -> delta.add(new TopicEvent.PartitionChanged(id, now)));
+    boolean unclean = rules.unclean(image, wanted.topic());
+    changed.ifPresent(now -> RecoveryNotes.change(delta, id, now, unclean));
     return Outcome.SUCCESS;
   }
 

@@ -52,14 +52,21 @@ public record RiskyElection(TopicIdPartition id, String topic, PartitionImage be
         PartitionImage now = changed.partition();
         PartitionImage earlier = latest.put(changed.id(), now);
         PartitionImage before = earlier == null ? image.partition(changed.id()) : earlier;
-        boolean elected = before != null && now.hasLeader() && now.leader() != before.leader();
-        if (elected && !before.isr().contains(now.leader()) && !endsReassignment(before, now)) {
+        if (before != null && isFromOutsideIsr(before, now)) {
           String topic = image.topic(changed.id().topicId()).name();
           found.add(new RiskyElection(changed.id(), topic, before, now.leader()));
         }
       }
     }
     return found;
+  }
+
+  /** Whether the change elects a replica that was not in sync. */
+  static boolean isFromOutsideIsr(PartitionImage before, PartitionImage now) {
+    return now.hasLeader()
+        && now.leader() != before.leader()
+        && !before.isr().contains(now.leader())
+        && !endsReassignment(before, now);
   }
 
   /** Whether the change ends a reassignment, whose wanted replicas are all in sync. */

@@ -20,6 +20,7 @@ import milena.broker.fetcher.ReplicaFetchers;
 import milena.broker.partition.DirectoryGauges;
 import milena.broker.partition.LateAppends;
 import milena.broker.partition.LeaderProposal;
+import milena.broker.partition.LogReporting;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica;
@@ -184,6 +185,11 @@ public final class BrokerActors {
             LeaderProposal.sender(broker.nodeId(), registration::epoch, core.controller()),
             "in-sync-requests"),
         core.images()::current);
+    replication.connectRecovery(
+        spawn(
+            LogReporting.sender(broker.nodeId(), registration::epoch, core.controller()),
+            "log-reports"),
+        core.problems());
     ActorRef<DirectoryAssignment> assignments =
         spawn(
             DirectoryAssignment.sender(broker.nodeId(), registration::epoch, core.controller()),
@@ -243,7 +249,7 @@ public final class BrokerActors {
   void register() {
     BrokerConfig broker = config.broker();
     ActorRef<NodeGuardian.Command> self = context.getSelf();
-    Uuid incarnation = Uuid.randomUuid();
+    Uuid incarnation = directories.incarnation();
     lifecycle =
         spawn(
             BrokerLifecycle.create(
@@ -254,7 +260,8 @@ public final class BrokerActors {
                     endpoints.advertised(),
                     broker.rack(),
                     directories.ids(),
-                    loaded.previousStop()),
+                    loaded.previousStop(),
+                    directories.histories()),
                 new BrokerLifecycle.Timing(
                     Duration.ofMillis(broker.liveness().heartbeatMs()),
                     Duration.ofMillis(broker.liveness().sessionMs()),
@@ -281,6 +288,7 @@ public final class BrokerActors {
 
   /** Called when the controller has unfenced this broker: replicas now follow the image. */
   BrokerParts unfenced(long brokerEpoch) {
+    directories.registered(brokerEpoch);
     reconciler.tell(new ReplicaReconciler.Begin(brokerEpoch));
     return new BrokerParts(
         core,

@@ -19,6 +19,8 @@ import milena.common.config.BrokerConfig;
 import milena.log.disk.BootMark;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Identity;
+import milena.log.disk.RunMark;
+import milena.metadata.DirectoryHistory;
 import milena.metadata.PreviousStop;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -42,6 +44,11 @@ public final class Directories implements Closeable {
 
   /** The directories that can't be used. */
   private final List<ReplicaDirectory> failed = new ArrayList<>();
+
+  /** The id of the present run, and who used the directories before it; set by {@link #read}. */
+  private volatile Uuid incarnation;
+
+  private volatile List<DirectoryHistory> histories = List.of();
 
   private Directories(int nodeId) {
     this.nodeId = nodeId;
@@ -285,19 +292,57 @@ public final class Directories implements Closeable {
   public Loaded read() {
     List<ReplicaDirectory> read = new ArrayList<>();
     boolean sameBoot = true;
+    List<DirectoryHistory> found = new ArrayList<>();
+    incarnation = Uuid.randomUuid();
     for (Owned entry : List.copyOf(owned)) {
       try {
         sameBoot &= BootMark.replace(entry.directory.path());
-        read.add(ReplicaDirectory.load(entry.directory, entry.identity.directoryId()));
+        ReplicaDirectory loaded =
+            ReplicaDirectory.load(entry.directory, entry.identity.directoryId());
+        found.add(markRun(loaded));
+        read.add(loaded);
       } catch (IOException e) {
         drop(entry, e);
       }
     }
+    histories = List.copyOf(found);
     boolean isClean = read.stream().allMatch(each -> each.cleanStopEpoch().isPresent());
     read.addAll(failed);
     return new Loaded(
         read,
         isClean ? PreviousStop.CLEAN : sameBoot ? PreviousStop.PROCESS_CRASH : PreviousStop.LOSSY);
+  }
+
+  /** Adds this run to the directory's mark before it registers, and returns the earlier ones. */
+  private DirectoryHistory markRun(ReplicaDirectory directory) throws IOException {
+    RunMark mark = RunMark.read(directory.path());
+    long epoch = Math.max(mark.brokerEpoch(), directory.cleanStopEpoch().orElse(-1));
+    new RunMark(epoch, mark.incarnations()).plus(incarnation).write(directory.path());
+    return new DirectoryHistory(directory.id(), epoch, mark.incarnations());
+  }
+
+  /** The id with which this run registers. */
+  public Uuid incarnation() {
+    return incarnation;
+  }
+
+  /** Which earlier runs have used the directories. */
+  public List<DirectoryHistory> histories() {
+    return histories;
+  }
+
+  /** Records this run's broker epoch. Without it, the mark still names the incarnation. */
+  public synchronized void registered(long brokerEpoch) {
+    for (Owned entry : owned) {
+      try {
+        new RunMark(brokerEpoch, List.of(incarnation)).write(entry.directory.path());
+      } catch (IOException e) {
+        LOG.warn(
+            "Can't record the broker epoch in {}: {}.",
+            entry.directory.path(),
+            FileErrors.reason(e));
+      }
+    }
   }
 
   private void drop(Owned entry, IOException cause) {

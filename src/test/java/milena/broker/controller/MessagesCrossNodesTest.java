@@ -34,7 +34,9 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.DelegationToken;
+import milena.metadata.DirectoryHistory;
 import milena.metadata.InSyncChange;
+import milena.metadata.LogReport;
 import milena.metadata.MemberNode;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
@@ -114,7 +116,14 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             Optional.of("rack"),
             List.of(ID),
             PreviousStop.PROCESS_CRASH,
-            ref(Controller.Registered.class)),
+            ref(Controller.Registered.class),
+            List.of(new DirectoryHistory(ID, 4, List.of(ID)))),
+        new RecoveryCommands.ReportLogs(
+            1,
+            5,
+            List.of(new LogReport(new TopicIdPartition(ID, 0), 3, LogReport.Kind.CLAIM, 2, 7, 9)),
+            ref(RecoveryCommands.LogsReported.class)),
+        new RecoveryCommands.LogsReported(List.of(FAILED)),
         new Controller.Registered(Outcome.SUCCESS, 5),
         new Controller.BrokerHeartbeat(
             1, 5, 6, true, false, List.of(ID), ref(Controller.HeartbeatReply.class)),
@@ -366,7 +375,11 @@ public class MessagesCrossNodesTest extends JUnitSuite {
     Set<Class<?>> shown = messages().stream().map(Object::getClass).collect(Collectors.toSet());
     Set<Class<?>> all = new HashSet<>();
     for (Class<?> owner :
-        List.of(Controller.class, ClusterCommands.class, SecurityCommands.class)) {
+        List.of(
+            Controller.class,
+            ClusterCommands.class,
+            SecurityCommands.class,
+            RecoveryCommands.class)) {
       for (Class<?> type : owner.getDeclaredClasses()) {
         if (CborSerializable.class.isAssignableFrom(type) && type.isRecord()) {
           all.add(type);

@@ -38,6 +38,9 @@ import milena.common.config.TestSettings;
 import milena.log.LogSlice;
 import milena.log.disk.BootMark;
 import milena.log.disk.LogDirectory.Checkpoint;
+import milena.metadata.ClusterEvent.ConfigsReplaced;
+import milena.metadata.ClusterImage;
+import milena.metadata.RecoveryNote;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
@@ -100,6 +103,12 @@ public class PartitionReplicaTest extends JUnitSuite {
     TopicPartition name = new TopicPartition("t", 0);
     node.directory.note(Checkpoint.RECOVERY_POINT, name, 3);
     node.directory.writeCheckpoint(Checkpoint.RECOVERY_POINT);
+    // Only an unclean election lets committed records go.
+    RecoveryNote unclean = new RecoveryNote(Map.of()).with(RecoveryNote.Epoch.UNCLEAN, 1);
+    ClusterImage cluster =
+        ClusterImage.EMPTY.apply(
+            new ConfigsReplaced(RecoveryNote.resource(Replicas.id(0)), unclean.settings()));
+    node.host.replication().connect(null, null, () -> cluster);
     replica.tell(become(Replicas.image(1, 1, 2, 1, 2), DEFAULT));
     var fetcher = node.kit.<FetcherCommand>createTestProbe();
     replica.tell(

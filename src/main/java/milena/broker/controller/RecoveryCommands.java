@@ -1,0 +1,47 @@
+package milena.broker.controller;
+
+import akka.actor.typed.ActorRef;
+import java.util.List;
+import milena.common.CborSerializable;
+import milena.common.Outcome;
+import milena.metadata.ClusterImage;
+import milena.metadata.LogReport;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.ReadableMetadata;
+
+/** The {@link Controller}'s messages about replicas that have lost records. */
+public final class RecoveryCommands {
+  private RecoveryCommands() {}
+
+  /** Reports the logs of a broker's replicas. */
+  public record ReportLogs(
+      int brokerId, long brokerEpoch, List<LogReport> reports, ActorRef<LogsReported> replyTo)
+      implements DecidingCommand<LogsReported> {
+    public ReportLogs {
+      reports = List.copyOf(reports);
+    }
+
+    @Override
+    public Proposal<LogsReported> decide(ClusterImage image, Deciders deciders) {
+      return deciders.recovery.report(image, brokerId, brokerEpoch, reports).map(LogsReported::new);
+    }
+
+    @Override
+    public void refuse(Outcome outcome) {
+      replyTo.tell(new LogsReported(reports.stream().map(report -> outcome).toList()));
+    }
+
+    @Override
+    public int since() {
+      return ReadableMetadata.WITH_DATA_CHECKS;
+    }
+  }
+
+  /** One result for each report, in order. */
+  public record LogsReported(List<Outcome> outcomes)
+      implements PartitionReports.Results, CborSerializable {
+    public LogsReported {
+      outcomes = List.copyOf(outcomes);
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package milena.broker.partition;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import java.util.function.LongSupplier;
+import milena.broker.controller.Controller;
+import milena.broker.controller.PartitionReports;
+import milena.broker.controller.RecoveryCommands.ReportLogs;
+import milena.common.TopicIdPartition;
+import milena.metadata.LogReport;
+import org.apache.kafka.common.protocol.Errors;
+
+/** A {@link LogReport} on its way. It is sent once; the replica repeats it while it is due. */
+public record LogReporting(LogReport report) implements PartitionReports.Report {
+
+  /** The actor that sends them; one per node. */
+  public static Behavior<LogReporting> sender(
+      int brokerId, LongSupplier brokerEpoch, ActorRef<Controller.Command> controller) {
+    return PartitionReports.create(
+        LogReporting.class,
+        controller,
+        (all, replyTo) ->
+            new ReportLogs(
+                brokerId,
+                brokerEpoch.getAsLong(),
+                all.stream().map(LogReporting::report).toList(),
+                replyTo.narrow()));
+  }
+
+  @Override
+  public TopicIdPartition id() {
+    return report.id();
+  }
+
+  @Override
+  public boolean settle(Errors result) {
+    return true;
+  }
+}

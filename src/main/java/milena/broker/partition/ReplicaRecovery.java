@@ -1,0 +1,274 @@
+package milena.broker.partition;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import milena.log.PartitionLog;
+import milena.log.TruncatedRecords;
+import milena.log.disk.IncompleteMark;
+import milena.log.disk.LogDirectory.Checkpoint;
+import milena.metadata.LogReport;
+import milena.metadata.PartitionImage;
+import milena.metadata.RecoveryNote;
+import milena.metadata.decision.ReplicaEvidence;
+import milena.metadata.decision.ReplicaEvidence.Cut;
+import milena.metadata.decision.ReplicaEvidence.Verdict;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out what {@link ReplicaEvidence} decides for one replica: it keeps an incomplete log from
+ * leading, keeps or sets aside records that a leader lacks, and reports to the controller and the
+ * operator. Owned by the replica's actor.
+ */
+final class ReplicaRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
+
+  private final ReplicaHost host;
+  private final ReplicaHandle handle;
+  private final ReplicaLog log;
+
+  /** Null unless the log has lost records. */
+  private IncompleteMark incomplete;
+
+  /** Null unless the directory has vanished and the log was not opened since. */
+  private IncompleteMark missing;
+
+  /** What the operator is told while the partition waits; null if it doesn't. */
+  private String problem;
+
+  ReplicaRecovery(ReplicaHost host, ReplicaHandle handle, ReplicaLog log) {
+    this.host = host;
+    this.handle = handle;
+    this.log = log;
+  }
+
+  /** The partition's directory has vanished since the node's last run. */
+  void onMissing() {
+    // Creating the directory again clears its checkpoints.
+    missing = new IncompleteMark(0, handle.directory().highWatermark(handle.name()));
+  }
+
+  /**
+   * Checks the log that was just opened against what the replica is known to have had.
+   *
+   * @param committedEnd the checkpointed high watermark
+   */
+  void check(long committedEnd) throws IOException {
+    PartitionLog open = log.get();
+    Optional<IncompleteMark> earlier =
+        missing != null ? Optional.of(missing) : IncompleteMark.read(open.directory());
+    long end = open.damagedFrom() >= 0 ? open.damagedFrom() : open.logEndOffset();
+    incomplete = null;
+    if (earlier.isPresent() || end < Math.max(committedEnd, open.logEndOffset())) {
+      incomplete =
+          new IncompleteMark(
+              Math.min(end, earlier.map(IncompleteMark::intactEnd).orElse(end)),
+              Math.max(committedEnd, earlier.map(IncompleteMark::committedEnd).orElse(0L)));
+      incomplete.write(open.directory());
+    }
+    missing = null;
+  }
+
+  /** Whether an elected replica may take the leader's role. */
+  boolean mayLead(PartitionImage image) throws IOException {
+    ReplicaEvidence evidence = evidence(image);
+    if (incomplete != null && !evidence.mayLeadIncomplete()) {
+      LOG.warn("{} can't lead: {}.", handle, shortfall());
+      return false;
+    }
+    if (incomplete != null) {
+      lost(
+          "Acknowledged records of %s may be lost: it is led by broker %d, although %s."
+              .formatted(handle, host.brokerId(), shortfall()));
+      complete();
+    } else if (evidence.isElectedWithLoss()) {
+      lost(
+          ("Acknowledged records of %s from offset %d on may be lost: broker %d leads it after an"
+                  + " unclean election, or after all in-sync replicas had lost records.")
+              .formatted(handle, log.get().logEndOffset(), host.brokerId()));
+    }
+    return true;
+  }
+
+  private String shortfall() {
+    return incomplete.committedEnd() > incomplete.intactEnd()
+        ? "offsets %d to %d are missing or damaged in its log"
+            .formatted(incomplete.intactEnd(), incomplete.committedEnd() - 1)
+        : "its log is missing or damaged from offset %d on".formatted(incomplete.intactEnd());
+  }
+
+  /** Truncates a damaged log, so that the rest can be fetched from a leader. */
+  void truncateDamage(int leader) throws IOException {
+    PartitionLog open = log.get();
+    long end = incomplete != null ? incomplete.intactEnd() : open.damagedFrom();
+    if (end >= 0 && end < open.logEndOffset()) {
+      LOG.warn(
+          "Truncating {} at damaged offset {}; refetching from broker {}.", handle, end, leader);
+      setAside(end); // the leader may lack the intact batches after the damage
+      open.truncateTo(end);
+    }
+  }
+
+  /** A follower has taken its leader's response, so all of its log is intact. */
+  void onFollowed() throws IOException {
+    resumed();
+    if (incomplete != null && incomplete.intactEnd() != log.get().logEndOffset()) {
+      incomplete = new IncompleteMark(log.get().logEndOffset(), incomplete.committedEnd());
+      incomplete.write(log.get().directory());
+    }
+  }
+
+  private void complete() throws IOException {
+    IncompleteMark.remove(log.get().directory());
+    incomplete = null;
+    saveHighWatermark(log.get().logEndOffset());
+  }
+
+  /** A checkpoint above the log end would count as a further loss after a crash. */
+  private void saveHighWatermark(long logEnd) throws IOException {
+    ReplicaDirectory directory = handle.directory();
+    if (directory.highWatermark(handle.name()) > logEnd) {
+      directory.note(Checkpoint.HIGH_WATERMARK, handle.name(), logEnd);
+      directory.writeCheckpoint(Checkpoint.HIGH_WATERMARK);
+    }
+  }
+
+  /**
+   * Sends what a replica that doesn't lead has to report.
+   *
+   * @return whether to call again soon
+   */
+  boolean report(PartitionImage image, long highWatermark) throws IOException {
+    if (incomplete == null && !image.awaitsLogEnds()) {
+      return false;
+    }
+    ReplicaEvidence evidence = evidence(image);
+    if (incomplete != null && evidence.mustCatchUp()) {
+      complete();
+      return false;
+    }
+    long end = incomplete != null ? incomplete.intactEnd() : log.get().logEndOffset();
+    long committedEnd = incomplete != null ? incomplete.committedEnd() : highWatermark;
+    Optional<LogReport> report =
+        evidence.report(
+            incomplete != null, log.get().view().epochOfOffset(end - 1), end, committedEnd);
+    report.ifPresent(host.replication()::report);
+    if (image.awaitsLogEnds()) {
+      stopped(whyOffline(image, evidence.note()));
+    } else if (image.leader() == host.brokerId()) {
+      stopped(
+          "%s is offline: broker %d was elected, but %s. %s"
+              .formatted(handle, host.brokerId(), shortfall(), adviceForOldController()));
+    }
+    return report.isPresent();
+  }
+
+  /**
+   * Decides on records that the leader lacks, and sets them aside if necessary.
+   *
+   * @return false if they must stay in the log
+   */
+  boolean mayTruncate(PartitionImage image, Cut cut) throws IOException {
+    ReplicaEvidence evidence = evidence(image);
+    Verdict verdict = evidence.judge(cut);
+    long last = log.get().logEndOffset() - 1;
+    if (verdict.keeps()) {
+      host.replication().report(evidence.claim(cut, verdict));
+      stopped(
+          "Broker %d keeps offsets %d to %d of %s, which its leader, broker %d, lacks. %s"
+              .formatted(
+                  host.brokerId(),
+                  cut.offset(),
+                  last,
+                  handle,
+                  image.leader(),
+                  adviceForOldController()));
+      return false;
+    }
+    Optional<Path> kept = verdict == Verdict.DELETE ? Optional.empty() : setAside(cut.offset());
+    if (verdict == Verdict.SET_ASIDE_AS_LOST) {
+      saveHighWatermark(cut.offset());
+      lost(
+          ("Acknowledged records of %s were lost in an unclean election. Broker %d has set aside"
+                  + " offsets %d to %d for up to %d days; read them there with: milena log show %s"
+                  + " --records")
+              .formatted(
+                  handle,
+                  host.brokerId(),
+                  cut.offset(),
+                  last,
+                  TruncatedRecords.RETENTION.toDays(),
+                  kept.orElse(handle.directory().path())));
+    }
+    return true;
+  }
+
+  private Optional<Path> setAside(long offset) throws IOException {
+    Optional<Path> kept = TruncatedRecords.setAside(log.get(), offset, host.nowMs());
+    kept.ifPresent(
+        path ->
+            LOG.warn("Set aside the records of {} from offset {} in {}.", handle, offset, path));
+    return kept;
+  }
+
+  private String whyOffline(PartitionImage image, RecoveryNote note) {
+    String command =
+        ("kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic %s"
+                + " --partition %d")
+            .formatted(handle.name().topic(), handle.name().partition());
+    if (note.dispute().isPresent()) {
+      RecoveryNote.Dispute dispute = note.dispute().get();
+      return ("%s is offline: from offset %d on, broker %d has acknowledged records that brokers %s"
+              + " lack, and those may have others. To choose a side, stop the brokers of the other"
+              + " side, whose records are then set aside, and run: %s")
+          .formatted(
+              handle,
+              dispute.offset(),
+              dispute.claimant(),
+              note.get(RecoveryNote.Brokers.WITNESSES),
+              command);
+    }
+    List<Integer> silent =
+        image.replicas().stream().filter(broker -> note.end(broker).isEmpty()).toList();
+    return ("%s is offline: no replica is known to be complete, so the controller compares the logs"
+            + " of all. Start or upgrade brokers %s. To go on without their records, run: %s")
+        .formatted(handle, silent.isEmpty() ? image.replicas() : silent, command);
+  }
+
+  private static String adviceForOldController() {
+    return "If this lasts, upgrade the controllers. To give up the records instead, set"
+        + " unclean.leader.election.enable=true for the topic.";
+  }
+
+  private void lost(String text) {
+    LOG.warn("{}", text);
+    host.replication().problems().lost(handle.id(), text, host.nowMs());
+  }
+
+  private void stopped(String text) {
+    if (!text.equals(problem)) {
+      LOG.info("{}", text);
+      problem = text;
+      host.replication().problems().stopped(handle.id(), text);
+    }
+  }
+
+  /** The partition no longer waits, or this replica's role has ended. */
+  void resumed() {
+    if (problem != null) {
+      problem = null;
+      host.replication().problems().resumed(handle.id());
+    }
+  }
+
+  private ReplicaEvidence evidence(PartitionImage image) {
+    return new ReplicaEvidence(
+        handle.id(),
+        host.brokerId(),
+        image,
+        host.replication().cluster(),
+        log.get().config().uncleanLeaderElection());
+  }
+}

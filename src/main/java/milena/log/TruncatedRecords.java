@@ -1,0 +1,130 @@
+package milena.log;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import milena.log.disk.LogFiles;
+import milena.log.segment.BatchHeaders;
+
+/**
+ * Keeps records that a follower truncates although they may have been acknowledged. They lie beside
+ * its log as segment files, in {@code <topic>-<partition>.<time>-truncated}.
+ */
+public final class TruncatedRecords {
+  public static final Duration RETENTION = Duration.ofDays(7);
+
+  /** For each log directory. The newest records stay whatever their size. */
+  static final long BYTES_MAX = 4L << 30;
+
+  private static final String SUFFIX = "-truncated";
+  private static final Pattern NAME = Pattern.compile(".+\\.(\\d{1,18})" + SUFFIX);
+  private static final int LOG_NAME_CHARS_MAX = 220;
+
+  private record Kept(Path directory, long sinceMs) {}
+
+  private TruncatedRecords() {}
+
+  /**
+   * Sets aside the batches from this offset on. Truncate the log next: whole segments are shared
+   * with it until then.
+   *
+   * @return their directory; empty if the log has none
+   */
+  public static Optional<Path> setAside(PartitionLog log, long offset, long nowMs)
+      throws IOException {
+    log.writeStaged();
+    Path from = log.directory();
+    Path to = freePath(from, nowMs);
+    List<Long> bases =
+        LogFiles.namesIn(from).stream()
+            .map(name -> LogFiles.offsetOf(name, LogFiles.LOG))
+            .filter(base -> base >= 0)
+            .sorted(Comparator.reverseOrder())
+            .toList();
+    for (long base : bases) {
+      Path segment = LogFiles.path(from, base, LogFiles.LOG);
+      if (base <= offset) {
+        copyFrom(offset, segment, base, to);
+        break;
+      }
+      if (Files.size(segment) > 0) {
+        link(segment, LogFiles.path(Files.createDirectories(to), base, LogFiles.LOG));
+      }
+    }
+    if (!Files.exists(to)) {
+      return Optional.empty();
+    }
+    LogFiles.writeTopicId(to, log.topicId()); // encrypted batches can't be read without it
+    return Optional.of(to);
+  }
+
+  private static Path freePath(Path log, long nowMs) {
+    String name = log.getFileName().toString();
+    String end = name.substring(Math.max(0, name.length() - LOG_NAME_CHARS_MAX));
+    Path path = log.resolveSibling(end + "." + nowMs + SUFFIX);
+    return Files.exists(path) ? freePath(log, nowMs + 1) : path;
+  }
+
+  private static void link(Path segment, Path link) throws IOException {
+    try {
+      Files.createLink(link, segment);
+    } catch (IOException | UnsupportedOperationException noHardLinks) {
+      Files.copy(segment, link);
+    }
+  }
+
+  private static void copyFrom(long offset, Path segment, long base, Path to) throws IOException {
+    try (FileChannel source = FileChannel.open(segment, StandardOpenOption.READ)) {
+      long size = source.size();
+      long position = 0;
+      long first = base;
+      BatchHeaders headers = new BatchHeaders(source, 0, (int) size);
+      while (headers.next() && headers.header().lastOffset() < offset) {
+        position = headers.position() + headers.header().sizeInBytes();
+        first = headers.header().nextOffset();
+      }
+      if (position >= size) {
+        return;
+      }
+      Path copy = LogFiles.path(Files.createDirectories(to), first, LogFiles.LOG);
+      try (FileChannel target =
+          FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        while (position < size) {
+          position += source.transferTo(position, size - position, target);
+        }
+      }
+    }
+  }
+
+  /** The directories in a log directory that are past the limits of time and size. */
+  public static List<Path> expired(Path logDirectory, long nowMs) throws IOException {
+    List<Kept> all = new ArrayList<>();
+    for (String name : LogFiles.namesIn(logDirectory)) {
+      Matcher matcher = NAME.matcher(name);
+      if (name.endsWith(SUFFIX) && matcher.matches()) {
+        all.add(new Kept(logDirectory.resolve(name), Long.parseLong(matcher.group(1))));
+      }
+    }
+    all.sort(Comparator.comparingLong(Kept::sinceMs).reversed());
+    List<Path> expired = new ArrayList<>();
+    long bytes = 0;
+    for (Kept kept : all) {
+      for (String name : LogFiles.namesIn(kept.directory)) {
+        bytes += Files.size(kept.directory.resolve(name));
+      }
+      if (nowMs - kept.sinceMs > RETENTION.toMillis() || bytes > BYTES_MAX && kept != all.get(0)) {
+        expired.add(kept.directory);
+      }
+    }
+    return expired;
+  }
+}

@@ -1,0 +1,39 @@
+package milena.log.disk;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Says that a replica has lost records, until it follows a leader or is elected regardless. Opening
+ * a log removes the traces of the loss, so a further restart would not find it again. The file
+ * needs no fsync: after a crash of its machine no replica counts as complete.
+ *
+ * @param intactEnd the records below this offset are there
+ * @param committedEnd the high watermark that the replica had; 0 if it is unknown
+ */
+public record IncompleteMark(long intactEnd, long committedEnd) {
+  private static final String FILE = "incomplete";
+
+  public static Optional<IncompleteMark> read(Path partition) throws IOException {
+    try {
+      byte[] bytes = Files.readAllBytes(partition.resolve(FILE));
+      String[] fields = new String(bytes, StandardCharsets.UTF_8).strip().split(" ");
+      return Optional.of(new IncompleteMark(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
+    } catch (NoSuchFileException | NumberFormatException | IndexOutOfBoundsException none) {
+      return Optional.empty();
+    }
+  }
+
+  public void write(Path partition) throws IOException {
+    byte[] bytes = (intactEnd + " " + committedEnd + "\n").getBytes(StandardCharsets.UTF_8);
+    DurableFiles.replace(partition.resolve(FILE), bytes, false);
+  }
+
+  public static void remove(Path partition) throws IOException {
+    Files.deleteIfExists(partition.resolve(FILE));
+  }
+}

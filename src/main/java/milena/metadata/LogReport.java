@@ -1,0 +1,25 @@
+package milena.metadata;
+
+import milena.common.TopicIdPartition;
+
+/**
+ * What a replica tells the controller about its log, valid only in this leader epoch.
+ *
+ * @param epoch the leader epoch of the record before {@code offset}; -1 if the log has none
+ * @param offset the end of the intact records; in a claim, the end of those that the leader has too
+ * @param committedEnd the highest high watermark that the replica knows of
+ */
+public record LogReport(
+    TopicIdPartition id, int leaderEpoch, Kind kind, int epoch, long offset, long committedEnd) {
+
+  public enum Kind {
+    /** The log end, for the comparison of all replicas. */
+    END,
+    /** The same, from a replica that has lost records. It must leave the ISR and the ELR. */
+    INCOMPLETE,
+    /** The leader lacks committed records that this follower has. */
+    CLAIM,
+    /** A restarted leader lacks records of this follower, which may have been acknowledged. */
+    CLAIM_IN_DOUBT
+  }
+}

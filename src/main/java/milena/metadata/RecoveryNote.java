@@ -1,0 +1,148 @@
+package milena.metadata;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import milena.common.TopicIdPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * What the controller knows about records that a partition's replicas may lack. Most partitions
+ * have none. It is stored as the settings of a resource that no API reaches, so earlier releases
+ * can read it.
+ */
+public record RecoveryNote(Map<String, String> settings) {
+  private static final String DISPUTE = "dispute";
+  private static final String END = "end.";
+
+  /** The leader epochs that a note can name. */
+  public enum Epoch {
+    /** Of the last unclean election: committed records of earlier epochs may be truncated. */
+    UNCLEAN,
+    /** Of the last election that may have lost acknowledged records. */
+    LOSS,
+    /** Of the last election of a replica from outside the ISR, whose log nobody has compared. */
+    UNVERIFIED,
+    /** In which that replica led before, so it must have all records of this epoch. */
+    AUTHORED
+  }
+
+  /** The sets of brokers that a note can name. */
+  public enum Brokers {
+    /** Replicas that have lost records, since the partition last had a leader. */
+    INCOMPLETE,
+    /** Replicas that may not claim records above their high watermark any more. */
+    OVERRULED,
+    /** The ISR and ELR when the dispute began: each has all that the stopped leader committed. */
+    WITNESSES
+  }
+
+  /**
+   * A replica's log end while the partition has no leader; see {@link LogReport}.
+   *
+   * @param brokerEpoch of the incarnation that reported it
+   */
+  public record End(long brokerEpoch, int epoch, long offset, long committedEnd) {}
+
+  /**
+   * A follower has records that its leader lacked, so the partition was stopped.
+   *
+   * @param epoch the leader epoch of their last common record; -1 if the claimant has none
+   * @param offset the end of their common records
+   */
+  public record Dispute(int claimant, boolean isCertain, int epoch, long offset) {
+    /** Whether a log that ends there has nothing but common records. */
+    public boolean covers(End end) {
+      return end.offset <= offset && (epoch < 0 || end.epoch <= epoch);
+    }
+  }
+
+  public RecoveryNote {
+    settings = Map.copyOf(settings);
+  }
+
+  public static RecoveryNote of(ClusterImage image, TopicIdPartition id) {
+    return new RecoveryNote(image.config(resource(id)));
+  }
+
+  public static ConfigResource resource(TopicIdPartition id) {
+    return new ConfigResource(
+        ConfigResource.Type.UNKNOWN, "recovery-" + id.topicId() + "-" + id.partition());
+  }
+
+  /** The epoch; -1 if there is none. */
+  public int get(Epoch which) {
+    return numbers(which.name()).map(numbers -> (int) numbers[0]).orElse(-1);
+  }
+
+  public RecoveryNote with(Epoch which, int epoch) {
+    return with(which.name(), epoch < 0 ? List.of() : List.of(epoch));
+  }
+
+  public Set<Integer> get(Brokers which) {
+    return numbers(which.name()).stream()
+        .flatMapToLong(Arrays::stream)
+        .mapToObj(broker -> (int) broker)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  public RecoveryNote plus(Brokers which, Collection<Integer> brokers) {
+    return with(
+        which.name(),
+        Stream.concat(get(which).stream(), brokers.stream()).distinct().sorted().toList());
+  }
+
+  public RecoveryNote minus(Brokers which, int broker) {
+    return with(which.name(), get(which).stream().filter(each -> each != broker).toList());
+  }
+
+  public Optional<End> end(int broker) {
+    return numbers(END + broker).map(n -> new End(n[0], (int) n[1], n[2], n[3]));
+  }
+
+  public RecoveryNote withEnd(int broker, End end) {
+    return with(END + broker, List.of(end.brokerEpoch, end.epoch, end.offset, end.committedEnd));
+  }
+
+  public Optional<Dispute> dispute() {
+    return numbers(DISPUTE).map(n -> new Dispute((int) n[0], n[1] != 0, (int) n[2], n[3]));
+  }
+
+  public RecoveryNote with(Dispute dispute) {
+    return with(
+        DISPUTE,
+        List.of(dispute.claimant, dispute.isCertain ? 1 : 0, dispute.epoch, dispute.offset));
+  }
+
+  /** Without what counts only while the partition has no leader. */
+  public RecoveryNote afterElection() {
+    Map<String, String> kept = new HashMap<>(settings);
+    kept.keySet().removeIf(name -> name.startsWith(END));
+    kept.keySet().removeAll(Set.of(DISPUTE, Brokers.INCOMPLETE.name(), Brokers.WITNESSES.name()));
+    return new RecoveryNote(kept);
+  }
+
+  /** When all replicas are in sync. A restored one may still predate the unclean election. */
+  public RecoveryNote afterAllAgree() {
+    return new RecoveryNote(Map.of()).with(Epoch.UNCLEAN, get(Epoch.UNCLEAN));
+  }
+
+  private Optional<long[]> numbers(String name) {
+    return Optional.ofNullable(settings.get(name))
+        .map(text -> Arrays.stream(text.split(" ")).mapToLong(Long::parseLong).toArray());
+  }
+
+  private RecoveryNote with(String name, List<? extends Number> numbers) {
+    Map<String, String> changed = new HashMap<>(settings);
+    changed.put(name, numbers.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+    changed.remove(name, "");
+    return new RecoveryNote(changed);
+  }
+}

@@ -1,0 +1,246 @@
+package milena.metadata.decision;
+
+import static milena.metadata.PartitionImage.NO_LEADER;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import milena.common.Outcome;
+import milena.common.TopicIdPartition;
+import milena.metadata.ClusterImage;
+import milena.metadata.LogReport;
+import milena.metadata.PartitionImage;
+import milena.metadata.RecoveryNote;
+import milena.metadata.RecoveryNote.Brokers;
+import milena.metadata.RecoveryNote.Dispute;
+import milena.metadata.RecoveryNote.End;
+import milena.metadata.RecoveryNote.Epoch;
+import milena.metadata.TopicEvent.PartitionChanged;
+import milena.metadata.decision.ElectionRules.Terms;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Decides who leads after replicas have lost records, from their {@link LogReport}s.
+ *
+ * <ul>
+ *   <li>An incomplete replica leaves the ISR and the ELR, and is no longer the last known leader.
+ *   <li>If no candidate is left, all replicas report their log ends, and the longest log leads.
+ *   <li>If a follower claims records that its leader lacks, the partition stops. The follower takes
+ *       over if it also has all that this leader may have committed. Otherwise a certain claim
+ *       waits for an unclean election, and a claim in doubt is overruled.
+ * </ul>
+ */
+public record RecoveryDecisions(ElectionRules rules) {
+
+  /** Decides each report separately, in order. Replicas repeat theirs until they take effect. */
+  public Proposal<List<Outcome>> report(
+      ClusterImage image, int broker, long brokerEpoch, List<LogReport> reports) {
+    if (!image.hasBroker(broker, brokerEpoch)) {
+      Outcome stale = Outcome.of(Errors.STALE_BROKER_EPOCH);
+      return Proposal.reply(reports.stream().map(report -> stale).toList());
+    }
+    MetadataDelta delta = new MetadataDelta(image);
+    return delta.proposeEach(reports, report -> take(delta, broker, brokerEpoch, report));
+  }
+
+  private Outcome take(MetadataDelta delta, int broker, long brokerEpoch, LogReport report) {
+    TopicIdPartition id = report.id();
+    PartitionImage partition = delta.image().partition(id);
+    if (partition == null || !partition.replicas().contains(broker)) {
+      return Outcome.of(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+    if (partition.leaderEpoch() != report.leaderEpoch()) {
+      return Outcome.of(Errors.FENCED_LEADER_EPOCH);
+    }
+    switch (report.kind()) {
+      case CLAIM, CLAIM_IN_DOUBT -> claim(delta, broker, report);
+      case INCOMPLETE -> {
+        distrust(delta, id, broker);
+        compare(delta, broker, brokerEpoch, report);
+      }
+      case END -> compare(delta, broker, brokerEpoch, report);
+    }
+    return Outcome.SUCCESS;
+  }
+
+  /** The replica has lost records. Only if it is the only one does it lead without a comparison. */
+  void distrust(MetadataDelta delta, TopicIdPartition id, int broker) {
+    PartitionImage before = delta.image().partition(id);
+    if (before.isCandidate(broker) && (!before.hasLeader() || before.leader() == broker)) {
+      RecoveryNotes.add(delta, id, Brokers.INCOMPLETE, broker);
+    }
+    forget(delta, id, broker);
+    PartitionImage now = delta.image().partition(id);
+    if (now.lastKnownLeader() == broker && now.replicas().size() > 1) {
+      delta.add(new PartitionChanged(id, now.withoutLastLeader()));
+    }
+  }
+
+  /** The replica may have lost records, so it no longer shows which ones are committed. */
+  void forget(MetadataDelta delta, TopicIdPartition id, int broker) {
+    if (delta.image().partition(id).awaitsLogEnds()) {
+      RecoveryNotes.put(
+          delta, id, RecoveryNote.of(delta.image(), id).minus(Brokers.WITNESSES, broker));
+    }
+    new PartitionSweep(rules, delta).one(id, PartitionSweep.forgetting(broker));
+  }
+
+  private void claim(MetadataDelta delta, int claimant, LogReport report) {
+    TopicIdPartition id = report.id();
+    PartitionImage partition = delta.image().partition(id);
+    if (!partition.hasLeader()
+        || partition.leader() == claimant
+        || !ElectionRules.canLead(delta.image(), partition, claimant)) {
+      return;
+    }
+    List<Integer> witnesses =
+        Stream.concat(partition.isr().stream(), partition.elr().stream())
+            .filter(broker -> broker != claimant)
+            .toList();
+    RecoveryNote note = RecoveryNote.of(delta.image(), id).afterElection();
+    if (partition.elr().contains(claimant)) {
+      // Nothing was committed since it left the ISR.
+      elect(delta, id, List.of(claimant), note.plus(Brokers.OVERRULED, partition.isr()));
+      return;
+    }
+    boolean isCertain = report.kind() == LogReport.Kind.CLAIM;
+    Dispute dispute = new Dispute(claimant, isCertain, report.epoch(), report.offset());
+    RecoveryNotes.put(delta, id, note.with(dispute).plus(Brokers.WITNESSES, witnesses));
+    delta.add(new PartitionChanged(id, partition.stopped(List.of(), NO_LEADER)));
+  }
+
+  private void compare(MetadataDelta delta, int broker, long brokerEpoch, LogReport report) {
+    TopicIdPartition id = report.id();
+    if (!delta.image().partition(id).awaitsLogEnds()) {
+      return;
+    }
+    End end = new End(brokerEpoch, report.epoch(), report.offset(), report.committedEnd());
+    RecoveryNote note = RecoveryNote.of(delta.image(), id).withEnd(broker, end);
+    if (report.kind() == LogReport.Kind.INCOMPLETE) {
+      note = note.plus(Brokers.INCOMPLETE, List.of(broker));
+    }
+    RecoveryNotes.put(delta, id, note);
+    if (note.dispute().isPresent() && !note.get(Brokers.WITNESSES).isEmpty()) {
+      settle(delta, id, note, note.dispute().get());
+    } else {
+      electLongest(delta, id, note);
+    }
+  }
+
+  private void settle(
+      MetadataDelta delta, TopicIdPartition id, RecoveryNote note, Dispute dispute) {
+    Map<Integer, End> ends = ends(delta.image(), id);
+    List<Integer> witnesses = List.copyOf(note.get(Brokers.WITNESSES));
+    List<End> shown = witnesses.stream().filter(ends::containsKey).map(ends::get).toList();
+    if (shown.isEmpty()) {
+      return;
+    }
+    Terms terms = terms(delta, id);
+    int claimant = dispute.claimant();
+    End own = ends.get(claimant);
+    boolean diverges = shown.stream().noneMatch(dispute::covers);
+    if (own != null && own.offset() <= dispute.offset()) {
+      elect(delta, id, witnesses, note); // the claimant has lost its records since
+    } else if (diverges && !dispute.isCertain()) {
+      elect(delta, id, witnesses, note.plus(Brokers.OVERRULED, List.of(claimant)));
+    } else if (diverges && terms.unclean()) {
+      int next = delta.image().partition(id).leaderEpoch() + 1;
+      elect(delta, id, witnesses, note.with(Epoch.UNCLEAN, next));
+    } else if (!diverges && own != null && terms.canLead().test(claimant)) {
+      elect(delta, id, List.of(claimant), note.plus(Brokers.OVERRULED, witnesses));
+    } else if (!dispute.isCertain() && !terms.canLead().test(claimant)) {
+      elect(delta, id, witnesses, note);
+    }
+  }
+
+  private void electLongest(MetadataDelta delta, TopicIdPartition id, RecoveryNote note) {
+    PartitionImage partition = delta.image().partition(id);
+    Map<Integer, End> ends = ends(delta.image(), id);
+    if (ends.size() < partition.replicas().size()) {
+      return;
+    }
+    Set<Integer> incomplete = note.get(Brokers.INCOMPLETE);
+    int longest = longest(ends, incomplete).orElseThrow();
+    if (!terms(delta, id).canLead().test(longest)) {
+      return;
+    }
+    long end = ends.get(longest).offset();
+    // An incomplete replica that can't say how far it had come may have had more than any other.
+    boolean mayHaveLost =
+        ends.entrySet().stream()
+            .anyMatch(
+                each ->
+                    each.getValue().committedEnd() > end
+                        || incomplete.contains(each.getKey())
+                            && each.getValue().committedEnd() <= each.getValue().offset());
+    RecoveryNote compared = note.plus(Brokers.OVERRULED, partition.replicas());
+    if (mayHaveLost) {
+      RecoveryNote lost = compared.with(Epoch.LOSS, partition.leaderEpoch() + 1);
+      resume(delta, id, partition.stopped(List.of(), longest), lost);
+    } else {
+      elect(delta, id, List.of(longest), compared);
+    }
+  }
+
+  /** Narrows an unclean election to the longest reported log that can lead, unless logs diverge. */
+  static Terms preferringLongest(ClusterImage image, TopicIdPartition id, Terms terms) {
+    RecoveryNote note = RecoveryNote.of(image, id);
+    Map<Integer, End> ends = ends(image, id);
+    ends.keySet().removeIf(broker -> !terms.canLead().test(broker));
+    return longest(ends, note.get(Brokers.INCOMPLETE))
+        .filter(longest -> note.dispute().isEmpty())
+        .map(longest -> new Terms(terms.minInSync(), terms.unclean(), broker -> broker == longest))
+        .orElse(terms);
+  }
+
+  /** By the last record's epoch, then by the end offset (KIP-966); a complete log wins a tie. */
+  private static Optional<Integer> longest(Map<Integer, End> ends, Set<Integer> incomplete) {
+    return ends.keySet().stream()
+        .reduce(
+            (best, other) -> {
+              End a = ends.get(best);
+              End b = ends.get(other);
+              int order =
+                  a.epoch() != b.epoch() && a.epoch() >= 0 && b.epoch() >= 0
+                      ? Integer.compare(a.epoch(), b.epoch())
+                      : Long.compare(a.offset(), b.offset());
+              return order < 0 || order == 0 && incomplete.contains(best) ? other : best;
+            });
+  }
+
+  /** The log ends that the brokers' present incarnations have reported, in the replicas' order. */
+  private static Map<Integer, End> ends(ClusterImage image, TopicIdPartition id) {
+    RecoveryNote note = RecoveryNote.of(image, id);
+    Map<Integer, End> ends = new LinkedHashMap<>();
+    for (int broker : image.partition(id).replicas()) {
+      note.end(broker)
+          .filter(end -> image.hasBroker(broker, end.brokerEpoch()))
+          .ifPresent(end -> ends.put(broker, end));
+    }
+    return ends;
+  }
+
+  /** Makes these replicas the only eligible ones, and elects one of them. */
+  private void elect(
+      MetadataDelta delta, TopicIdPartition id, List<Integer> complete, RecoveryNote note) {
+    PartitionImage partition = delta.image().partition(id);
+    List<Integer> eligible = complete.stream().filter(partition.replicas()::contains).toList();
+    resume(delta, id, partition.stopped(eligible, NO_LEADER), note);
+  }
+
+  private void resume(
+      MetadataDelta delta, TopicIdPartition id, PartitionImage stopped, RecoveryNote note) {
+    RecoveryNotes.put(delta, id, note.afterElection().with(Epoch.AUTHORED, -1));
+    delta.add(new PartitionChanged(id, stopped));
+    Election.elect(stopped, terms(delta, id).withUnclean(false))
+        .ifPresent(elected -> delta.add(new PartitionChanged(id, elected)));
+  }
+
+  private Terms terms(MetadataDelta delta, TopicIdPartition id) {
+    ClusterImage image = delta.image();
+    return rules.terms(image, image.topic(id.topicId()).name(), image.partition(id));
+  }
+}

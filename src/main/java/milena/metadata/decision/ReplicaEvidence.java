@@ -1,0 +1,125 @@
+package milena.metadata.decision;
+
+import java.util.Optional;
+import milena.common.TopicIdPartition;
+import milena.metadata.ClusterImage;
+import milena.metadata.LogReport;
+import milena.metadata.LogReport.Kind;
+import milena.metadata.PartitionImage;
+import milena.metadata.RecoveryNote;
+import milena.metadata.RecoveryNote.Brokers;
+import milena.metadata.RecoveryNote.Epoch;
+
+/**
+ * A replica's side of {@link RecoveryDecisions}: whether it may lead, whether it may truncate, and
+ * what it reports.
+ *
+ * @param cluster at least as new as {@code partition}
+ * @param unclean the topic's {@code unclean.leader.election.enable}
+ */
+public record ReplicaEvidence(
+    TopicIdPartition id,
+    int self,
+    PartitionImage partition,
+    ClusterImage cluster,
+    boolean unclean) {
+
+  /**
+   * Records that a leader has told its follower to remove.
+   *
+   * @param commonEpoch the leader epoch of the last record that stays
+   * @param offset the first one to remove
+   * @param lastEpoch the leader epoch of the last one
+   * @param highWatermark the follower's
+   */
+  public record Cut(
+      int commonEpoch, long offset, int lastEpoch, long highWatermark, long leadersHighWatermark) {}
+
+  /** What a follower does with a {@link Cut}. */
+  public enum Verdict {
+    /** The records were never committed. */
+    DELETE,
+    /** They may have been acknowledged, but the partition has gone on without them. */
+    SET_ASIDE,
+    /** They were committed, and an unclean election has given them up. */
+    SET_ASIDE_AS_LOST,
+    /** They stay, since the leader has lost them. */
+    KEEP,
+    /** They stay until the controller has compared the logs. */
+    KEEP_IN_DOUBT;
+
+    public boolean keeps() {
+      return this == KEEP || this == KEEP_IN_DOUBT;
+    }
+  }
+
+  /**
+   * A follower's high watermark lags the acknowledgements, after a crash by seconds. So records
+   * above it count as uncommitted only if the leader came from the ISR.
+   */
+  public Verdict judge(Cut cut) {
+    RecoveryNote note = note();
+    boolean isCommitted = cut.offset < cut.highWatermark;
+    boolean isMissed = isCommitted || cut.lastEpoch == note.get(Epoch.AUTHORED);
+    if (cut.lastEpoch < note.get(Epoch.UNCLEAN) || isMissed && mayLoseUnnoted()) {
+      return isCommitted ? Verdict.SET_ASIDE_AS_LOST : Verdict.SET_ASIDE;
+    }
+    if (isMissed) {
+      return Verdict.KEEP;
+    }
+    if (note.get(Brokers.OVERRULED).contains(self)) {
+      return Verdict.SET_ASIDE;
+    }
+    if (cut.lastEpoch >= note.get(Epoch.UNVERIFIED) || partition.isr().contains(self)) {
+      return Verdict.DELETE;
+    }
+    boolean canTakeOver = cut.leadersHighWatermark <= cut.offset && doAllReport();
+    return canTakeOver ? Verdict.KEEP_IN_DOUBT : Verdict.SET_ASIDE;
+  }
+
+  /** The report of a follower that keeps its records. */
+  public LogReport claim(Cut cut, Verdict verdict) {
+    Kind kind = verdict == Verdict.KEEP ? Kind.CLAIM : Kind.CLAIM_IN_DOUBT;
+    return new LogReport(
+        id, partition.leaderEpoch(), kind, cut.commonEpoch, cut.offset, cut.highWatermark);
+  }
+
+  /** Whether the election of this epoch may have lost acknowledged records. */
+  public boolean isElectedWithLoss() {
+    return note().get(Epoch.LOSS) == partition.leaderEpoch();
+  }
+
+  /** Whether an elected replica leads although it has lost records. */
+  public boolean mayLeadIncomplete() {
+    return partition.replicas().size() == 1 || isElectedWithLoss() || mayLoseUnnoted();
+  }
+
+  /** Whether this replica can only become a candidate again by catching up with a leader. */
+  public boolean mustCatchUp() {
+    return partition.hasLeader() && !partition.isCandidate(self);
+  }
+
+  /** What a replica that doesn't lead reports periodically, if anything. */
+  public Optional<LogReport> report(
+      boolean isIncomplete, int lastEpoch, long intactEnd, long committedEnd) {
+    if (!partition.awaitsLogEnds() && !(isIncomplete && partition.isCandidate(self))) {
+      return Optional.empty();
+    }
+    Kind kind = isIncomplete ? Kind.INCOMPLETE : Kind.END;
+    return Optional.of(
+        new LogReport(id, partition.leaderEpoch(), kind, lastEpoch, intactEnd, committedEnd));
+  }
+
+  public RecoveryNote note() {
+    return RecoveryNote.of(cluster, id);
+  }
+
+  /** A controller of an earlier release doesn't note its unclean elections. */
+  private boolean mayLoseUnnoted() {
+    return unclean && !doAllReport();
+  }
+
+  private boolean doAllReport() {
+    return ReadableMetadata.isReadByAll(cluster, ReadableMetadata.WITH_DATA_CHECKS);
+  }
+}

@@ -1,0 +1,98 @@
+package milena.metadata.decision;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiConsumer;
+import milena.common.TopicIdPartition;
+import milena.metadata.BrokerIdentity;
+import milena.metadata.BrokerImage;
+import milena.metadata.DirectoryHistory;
+import milena.metadata.PartitionImage;
+import milena.metadata.PreviousStop;
+import milena.metadata.TopicEvent;
+import milena.metadata.TopicImage;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Decides which of a broker's replicas stay eligible, from what its log directories show. Each
+ * replica also checks its own log when it opens ({@link ReplicaEvidence}).
+ */
+record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
+
+  /**
+   * @param earlier the incarnation that was last registered; null if there is none
+   */
+  void onRegistration(BrokerIdentity candidate, BrokerImage earlier) {
+    RecoveryDecisions recovery = new RecoveryDecisions(rules);
+    List<Uuid> restored =
+        candidate.histories().stream()
+            .filter(history -> earlier != null && history.predates(earlier))
+            .map(DirectoryHistory::directory)
+            .toList();
+    List<Uuid> renamed = earlier == null ? List.of() : renamed(candidate, earlier);
+    forEach(
+        (id, directory) -> {
+          if (restored.contains(directory) || !restored.isEmpty() && isUnknown(directory)) {
+            recovery.distrust(delta, id, broker);
+            return;
+          }
+          if (renamed.contains(directory)) {
+            // The broker reports the new id, or that the replica is missing.
+            PartitionImage partition = delta.image().partition(id);
+            delta.add(
+                new TopicEvent.PartitionChanged(
+                    id, partition.withDirectory(broker, Uuid.ZERO_UUID)));
+          }
+          if (candidate.previousStop() == PreviousStop.LOSSY
+              || isLost(directory, candidate.directories()) && !renamed.contains(directory)) {
+            recovery.forget(delta, id, broker);
+          }
+        });
+  }
+
+  /** Only these log directories of the running broker still work. */
+  void onFailure(List<Uuid> online) {
+    forEach(
+        (id, directory) -> {
+          if (isLost(directory, online)) {
+            new RecoveryDecisions(rules).forget(delta, id, broker);
+          }
+        });
+  }
+
+  /**
+   * The former ids of directories that have only lost their {@code meta.properties}: the last
+   * incarnation used them, under ids that are all gone now.
+   */
+  private static List<Uuid> renamed(BrokerIdentity candidate, BrokerImage earlier) {
+    List<Uuid> gone =
+        earlier.directories().stream().filter(id -> !candidate.directories().contains(id)).toList();
+    long found =
+        candidate.histories().stream()
+            .filter(history -> !earlier.directories().contains(history.directory()))
+            .filter(history -> history.wasUsedBy(earlier))
+            .count();
+    return found >= gone.size() ? gone : List.of();
+  }
+
+  private static boolean isUnknown(Uuid directory) {
+    return Uuid.ZERO_UUID.equals(directory) || PartitionImage.NOWHERE.equals(directory);
+  }
+
+  private static boolean isLost(Uuid directory, Collection<Uuid> present) {
+    return !isUnknown(directory) && !present.contains(directory);
+  }
+
+  /** Visits the broker's replicas, each with its log directory. */
+  private void forEach(BiConsumer<TopicIdPartition, Uuid> action) {
+    for (TopicImage topic : delta.image().topics().values()) {
+      int index = 0;
+      for (PartitionImage partition : topic.partitions()) {
+        if (partition.replicas().contains(broker)) {
+          action.accept(new TopicIdPartition(topic.id(), index), partition.directoryOf(broker));
+        }
+        index++;
+      }
+    }
+  }
+}

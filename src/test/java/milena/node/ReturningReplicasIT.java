@@ -1,0 +1,334 @@
+package milena.node;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import milena.common.Problem;
+import milena.it.Await;
+import milena.metadata.PartitionImage;
+import milena.testkit.MilenaCluster;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.FileRecords;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.After;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Brokers return with less than they had. Node 1 is the controller. */
+public class ReturningReplicasIT extends JUnitSuite {
+  private static final TopicPartition PARTITION = new TopicPartition("t", 0);
+  private static final String SEGMENT = "t-0/00000000000000000000.log";
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+  private MilenaCluster cluster;
+
+  @After
+  public void stopCluster() {
+    cluster.close();
+  }
+
+  @Test
+  public void aRestoredSnapshotOfAStoppedBrokerDoesNotLead() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
+    write(1, 5);
+    cluster.stopNode(3);
+    Path snapshot = snapshot(data(3));
+    cluster.startNode(3);
+    awaitInSync(2, 3);
+    write(6, 10);
+    cluster.stopNode(3);
+    cluster.stopNode(2);
+    restore(snapshot, data(3));
+
+    cluster.startNode(3);
+    assertFalse(await(now -> true).hasLeader());
+    cluster.startNode(2);
+
+    assertNothingLost(10, 2, 3);
+  }
+
+  @Test
+  public void replicasAreCompleteWithoutMetaProperties() throws Exception {
+    start(MilenaCluster.builder().nodes(1).brokers(1), 2, 1, 2);
+    write(1, 5);
+    cluster.stopNode(2);
+    cluster.stopNode(1);
+    Files.delete(data(1).resolve("meta.properties"));
+    Files.delete(data(2).resolve("meta.properties"));
+
+    cluster.startNode(1);
+    await(now -> now.leader() == 1);
+    cluster.startNode(2);
+
+    assertNothingLost(5, 1, 2);
+  }
+
+  /** Nothing on the restored disk shows the loss, and the other high watermark may lag. */
+  @Test
+  public void theFollowerTakesOverFromASnapshotOfTheSameRun() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
+    write(1, 5);
+    Path snapshot = snapshot(data(3));
+    write(6, 10);
+    kill(3);
+    kill(2);
+    restore(snapshot, data(3));
+    Files.deleteIfExists(data(2).resolve("replication-offset-checkpoint"));
+
+    cluster.startNode(3);
+    await(now -> now.leader() == 3);
+    cluster.startNode(2);
+
+    assertNothingLost(10, 2, 3);
+  }
+
+  @Test
+  public void theLastLeaderWaitsForTheOthersWhenItsPartitionIsShortOrGone() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2), 1, 2, 3);
+    write(1, 10);
+    cluster.stopNode(3);
+    cluster.stopNode(2);
+    shorten(data(2).resolve(SEGMENT));
+    cluster.startNode(2);
+    awaitProblem(2, Problem.Kind.DATA_AT_RISK, "Start or upgrade brokers [3]");
+    cluster.stopNode(2); // the first start has hidden the gap behind a new segment
+    cluster.startNode(2);
+    cluster.startNode(3);
+    assertNothingLost(10, 2, 3);
+
+    cluster.stopNode(2);
+    cluster.stopNode(3);
+    delete(data(3).resolve("t-0"));
+    cluster.startNode(3);
+    awaitProblem(3, Problem.Kind.DATA_AT_RISK, "Start or upgrade brokers [2]");
+    cluster.startNode(2);
+    assertNothingLost(10, 2, 3);
+  }
+
+  @Test
+  public void divergingCommittedRecordsWaitForAnUncleanElectionAndAreSetAside() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2), 1, 2, 3);
+    write(1, 5);
+    Path snapshot = snapshot(data(2));
+    write(6, 10);
+    Await.until("the follower knows the high watermark", () -> highWatermark(3) == 10);
+    cluster.stopNode(3);
+    kill(2);
+    restore(snapshot, data(2));
+    cluster.startNode(2);
+    write(11, 12);
+
+    cluster.startNode(3);
+    awaitProblem(3, Problem.Kind.DATA_AT_RISK, "--election-type unclean --topic t --partition 0");
+    assertFalse(await(now -> true).hasLeader());
+    cluster.stopNode(2);
+    try (Admin admin = admin()) {
+      admin.electLeaders(ElectionType.UNCLEAN, Set.of(PARTITION)).all().get(60, TimeUnit.SECONDS);
+    }
+    cluster.startNode(2);
+
+    awaitInSync(2, 3);
+    assertEquals(numbers(1, 10), read(10));
+    awaitProblem(2, Problem.Kind.DATA_LOSS, "set aside offsets 5 to 6");
+    assertEquals(numbers(11, 12), setAside(2));
+  }
+
+  @Test
+  public void aSingleReplicaComesBackShorterAndSaysSo() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(1), 1, 2);
+    write(1, 5);
+    cluster.stopNode(2);
+    Path snapshot = snapshot(data(2));
+    cluster.startNode(2);
+    write(6, 10);
+    kill(2);
+    restore(snapshot, data(2));
+
+    cluster.startNode(2);
+
+    assertEquals(numbers(1, 5), read(5));
+    awaitProblem(2, Problem.Kind.DATA_LOSS, "t-0 from offset 5");
+  }
+
+  private void start(MilenaCluster.Builder builder, int minInSync, Integer... replicas)
+      throws Exception {
+    cluster = builder.directory(folder.getRoot().toPath()).start();
+    NewTopic topic =
+        new NewTopic(PARTITION.topic(), Map.of(0, List.of(replicas)))
+            .configs(Map.of("min.insync.replicas", "" + minInSync));
+    try (Admin admin = admin()) {
+      admin.createTopics(List.of(topic)).all().get(60, TimeUnit.SECONDS);
+    }
+  }
+
+  private Admin admin() {
+    return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+  }
+
+  private void kill(int node) throws Exception {
+    cluster.killNode(node);
+    await(now -> !now.isr().contains(node));
+  }
+
+  private void write(int first, int last) throws Exception {
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      for (String value : numbers(first, last)) {
+        producer.send(new ProducerRecord<>("t", 0, null, value)).get(60, TimeUnit.SECONDS);
+      }
+    }
+  }
+
+  private List<String> read(long end) {
+    List<String> values = new ArrayList<>();
+    try (KafkaConsumer<String, String> consumer =
+        new KafkaConsumer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers(), "fetch.max.wait.ms", "20"),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      consumer.assign(List.of(PARTITION));
+      consumer.seek(PARTITION, 0);
+      Await.until(
+          "offset " + end + " is read",
+          () -> {
+            consumer.poll(Duration.ofMillis(50)).forEach(record -> values.add(record.value()));
+            return consumer.position(PARTITION) >= end;
+          });
+    }
+    return values;
+  }
+
+  private static List<String> numbers(int first, int last) {
+    return IntStream.rangeClosed(first, last).mapToObj(String::valueOf).toList();
+  }
+
+  private void assertNothingLost(int records, Integer... replicas) throws Exception {
+    awaitInSync(replicas);
+    for (int node : replicas) {
+      assertEquals(numbers(1, records), values(data(node).resolve("t-0")));
+    }
+    assertEquals(numbers(1, records), read(records));
+    for (int node : replicas) {
+      Await.until("no records are at risk", () -> texts(node, Problem.Kind.DATA_AT_RISK).isEmpty());
+      assertEquals(List.of(), texts(node, Problem.Kind.DATA_LOSS));
+    }
+  }
+
+  private PartitionImage await(Predicate<PartitionImage> condition) throws Exception {
+    return ImageWait.until(
+            NodeRuns.runOf(cluster.node(1)).core().images(),
+            now -> condition.test(now.topic("t").partition(0)))
+        .topic("t")
+        .partition(0);
+  }
+
+  private void awaitInSync(Integer... replicas) throws Exception {
+    await(now -> Set.copyOf(now.isr()).equals(Set.of(replicas)));
+  }
+
+  private long highWatermark(int node) {
+    return NodeRuns.runOf(cluster.node(node)).parts().registry().all().stream()
+        .filter(replica -> replica.view().name().equals(PARTITION))
+        .mapToLong(replica -> replica.view().highWatermark())
+        .sum();
+  }
+
+  private List<String> texts(int node, Problem.Kind kind) {
+    return NodeRuns.runOf(cluster.node(node)).core().problems().own().stream()
+        .filter(problem -> problem.kind() == kind)
+        .map(Problem::text)
+        .toList();
+  }
+
+  private void awaitProblem(int node, Problem.Kind kind, String part) {
+    Await.until(part, () -> texts(node, kind).stream().anyMatch(text -> text.contains(part)));
+  }
+
+  private Path data(int node) {
+    return folder.getRoot().toPath().resolve("" + node);
+  }
+
+  private List<String> setAside(int node) throws IOException {
+    List<Path> kept = files(data(node), "-truncated");
+    assertEquals(1, kept.size());
+    return values(kept.get(0));
+  }
+
+  private static List<String> values(Path directory) throws IOException {
+    List<String> values = new ArrayList<>();
+    for (Path segment : files(directory, ".log")) {
+      try (FileRecords records = FileRecords.open(segment.toFile(), false)) {
+        records
+            .records()
+            .forEach(each -> values.add(StandardCharsets.UTF_8.decode(each.value()).toString()));
+      }
+    }
+    return values;
+  }
+
+  private static List<Path> files(Path directory, String suffix) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+    }
+  }
+
+  private Path snapshot(Path directory) throws IOException {
+    Path copy = folder.newFolder().toPath().resolve("snapshot");
+    try (Stream<Path> files = Files.walk(directory)) {
+      // Closing a copy's source would release the running node's lock.
+      for (Path file : files.filter(each -> !each.toString().matches(".*\\.(lock|tmp)")).toList()) {
+        Files.copy(file, copy.resolve(directory.relativize(file)));
+      }
+    }
+    return copy;
+  }
+
+  private static void restore(Path snapshot, Path directory) throws IOException {
+    delete(directory);
+    Files.move(snapshot, directory);
+  }
+
+  private static void delete(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private static void shorten(Path segment) throws IOException {
+    try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+      assertTrue(file.size() > 0);
+      file.truncate(file.size() / 2);
+    }
+  }
+}
