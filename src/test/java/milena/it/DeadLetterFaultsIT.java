@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.common.config.ConfigResource.Type.GROUP;
 import static org.apache.kafka.common.config.ConfigResource.Type.TOPIC;
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,9 +211,43 @@ public class DeadLetterFaultsIT extends JUnitSuite {
     begin(1, Map.of(LogConfig.ENCRYPTION_KEY, "k"));
     answer("bad");
     assertEquals(List.of("0=null"), read(letters, 1));
+    Await.until("the warning", () -> !log.containing("without content").isEmpty());
+    Await.until(
+        "health names the group",
+        () -> milena("cluster", "health", "--json").output().contains(group + " gets"));
+    String advice = milena("configs", "set", "group", group, NAME + "=" + letters).errors();
+    assertTrue(advice, advice.contains(letters + " is not encrypted"));
     set(NAME, secret);
     answer("bad");
     assertEquals(List.of("1=bad"), read(secret, 1));
+  }
+
+  @Test
+  public void redriveWaitsOneTimeoutForATopicThatAcceptsNothingAndCanSkipIt() throws Exception {
+    String stuck = jobs + ".stuck";
+    create(stuck, Map.of(0, List.of(1), 1, List.of(1)), Map.of());
+    create(letters, Map.of(0, List.of(2)), Map.of(ENABLE, "true"));
+    begin(2, Map.of());
+    producer.send(RedriveIT.letter(letters, group, stuck, 0, "first"));
+    for (int i = 0; i < 300; i++) {
+      producer.send(RedriveIT.letter(letters, group, jobs, 1_000 + i, "job"));
+    }
+    producer.flush();
+    cluster.faults().refuseWrites(stuck, Integer.MAX_VALUE, "NOT_ENOUGH_REPLICAS");
+
+    StockTool first = milena("groups", "redrive", group, "--timeout", "4");
+    assertTrue(first.output(), first.output().contains("Sent 199 records"));
+    assertTrue(first.errors(), first.errors().contains("waits for " + stuck + "-1"));
+    StockTool second = milena("groups", "redrive", group, "--timeout", "3", "--skip", stuck);
+    assertEquals(1, second.exitCode());
+    assertTrue(second.output(), second.output().contains("Sent 101 records"));
+    milena("groups", "redrive", group, "--skip").printed("no new letters");
+  }
+
+  private static StockTool milena(String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("-b", cluster.bootstrapServers()));
+    return ToolProcess.milena("", all.toArray(String[]::new));
   }
 
   /** The topic for letters has two replicas, and needs the one that is stopped. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.ClassRule;
@@ -71,27 +73,30 @@ public class RedriveIT extends JUnitSuite {
 
   @Test
   public void aRecordThatIsRejectedAgainWaitsForTheNextCall() throws Exception {
-    set("share.auto.offset.reset", "earliest");
     producer.send(record(jobs, 1, "poison")).get();
-    var config = kafka.clientConfig("group.id", group, "share.acknowledgement.mode", "explicit");
-    try (var consumer =
-            new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer());
-        var reader = kafka.consumer()) {
-      consumer.subscribe(List.of(jobs));
-      for (int call = 1; call <= 2; call++) {
-        int expected = call;
-        Await.until(
-            "the record is a dead letter",
-            () -> {
-              consumer
-                  .poll(Duration.ofMillis(100))
-                  .forEach(each -> consumer.acknowledge(each, AcknowledgeType.REJECT));
-              return Read.all(reader, new TopicPartition(letters, 0)).size() == expected;
-            });
-        redrive().printed("Sent 1 record back");
-      }
+    for (int call = 1; call <= 2; call++) {
+      int expected = call;
+      rejectUntil(() -> lettersWritten() == expected);
+      redrive().printed("Sent 1 record back");
     }
     assertEquals(List.of("k=poison [trace]", "k=poison [trace]"), from(jobs, 1));
+  }
+
+  private void rejectUntil(Callable<Boolean> condition) throws Exception {
+    set("share.auto.offset.reset", "earliest");
+    var config = kafka.clientConfig("group.id", group, "share.acknowledgement.mode", "explicit");
+    try (var consumer =
+        new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of(jobs));
+      Await.until(
+          "the record is given up",
+          () -> {
+            consumer
+                .poll(Duration.ofMillis(100))
+                .forEach(each -> consumer.acknowledge(each, AcknowledgeType.REJECT));
+            return condition.call();
+          });
+    }
   }
 
   @Test
@@ -167,6 +172,90 @@ public class RedriveIT extends JUnitSuite {
   }
 
   @Test
+  public void onlyCommittedRecordsAreSentBack() throws Exception {
+    try (var transactions = transactionalProducer()) {
+      for (String value : List.of("aborted", "committed", "open")) {
+        transactions.beginTransaction();
+        long offset = transactions.send(record(jobs, 1, value)).get().offset();
+        producer.send(letter(group, jobs, offset, value)).get();
+        if (value.equals("aborted")) {
+          transactions.abortTransaction();
+        } else if (value.equals("committed")) {
+          transactions.commitTransaction();
+        }
+      }
+      JsonNode report = new ObjectMapper().readTree(redrive("--json").output());
+      assertEquals(report.toString(), 1, report.get("sent").asInt());
+      assertEquals(List.of("skips", "tries"), report.findValuesAsText("next_call"));
+      transactions.commitTransaction();
+    }
+    Await.until("the open record is sent", () -> redrive().output().contains("Sent 1 record"));
+    assertEquals(1, from(jobs, 0).stream().filter(each -> each.contains("aborted")).count());
+  }
+
+  @Test
+  public void theCopyOfAnAbortedRecordIsNotSentWhenTheRecordIsGone() throws Exception {
+    set("errors.deadletterqueue.copy.record.enable", "true");
+    try (var transactions = transactionalProducer()) {
+      transactions.beginTransaction();
+      transactions.send(record(jobs, 1, "aborted")).get();
+      transactions.abortTransaction();
+    }
+    rejectUntil(() -> lettersWritten() == 1);
+    kafka
+        .admin()
+        .deleteRecords(Map.of(new TopicPartition(jobs, 1), RecordsToDelete.beforeOffset(1)))
+        .all()
+        .get();
+
+    StockTool call = redrive();
+
+    assertEquals(call.output(), 1, call.exitCode());
+    assertEquals(List.of(), from(jobs, 0));
+  }
+
+  @Test
+  public void aTopicThatCannotDoItsJobIsReported() throws Exception {
+    String compacted =
+        kafka.topic(
+            "dlq.compacted",
+            1,
+            Map.of("errors.deadletterqueue.group.enable", "true", "cleanup.policy", "compact"));
+    for (String topic : List.of("dlq.typo", compacted)) {
+      StockTool set =
+          milena("configs", "set", "group", group, "errors.deadletterqueue.topic.name=" + topic);
+      assertEquals(0, set.exitCode());
+      assertTrue(
+          set.errors(), set.errors().contains("will lose its dead-letter records: " + topic));
+      Await.until("health names the group", () -> health().contains(group + " will lose"));
+    }
+    producer.send(record(jobs, 1, "poison")).get();
+    rejectUntil(() -> health().contains(group + " has lost"));
+    set("errors.deadletterqueue.topic.name", letters);
+    Await.until("health forgets the group", () -> !health().contains(group));
+  }
+
+  private static String health() {
+    return milena("cluster", "health", "--json").output();
+  }
+
+  private KafkaProducer<String, String> transactionalProducer() {
+    var transactions =
+        new KafkaProducer<>(
+            kafka.clientConfig("transactional.id", group),
+            new StringSerializer(),
+            new StringSerializer());
+    transactions.initTransactions();
+    return transactions;
+  }
+
+  private int lettersWritten() {
+    try (var reader = kafka.consumer()) {
+      return Read.all(reader, new TopicPartition(letters, 0)).size();
+    }
+  }
+
+  @Test
   public void aGroupWithoutADeadLetterTopicIsToldSo() {
     StockTool call =
         ToolProcess.milena("", "groups", "redrive", "plain", "-b", kafka.bootstrapServers());
@@ -175,9 +264,14 @@ public class RedriveIT extends JUnitSuite {
   }
 
   private StockTool redrive(String... options) {
-    List<String> all =
-        new ArrayList<>(List.of("groups", "redrive", group, "-b", kafka.bootstrapServers()));
+    List<String> all = new ArrayList<>(List.of("groups", "redrive", group));
     all.addAll(List.of(options));
+    return milena(all.toArray(String[]::new));
+  }
+
+  private static StockTool milena(String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("-b", kafka.bootstrapServers()));
     return ToolProcess.milena("", all.toArray(String[]::new));
   }
 
@@ -189,6 +283,11 @@ public class RedriveIT extends JUnitSuite {
 
   /** A letter about a record of partition 1, with or without a copy. */
   private ProducerRecord<String, String> letter(String of, String topic, long offset, String copy) {
+    return letter(letters, of, topic, offset, copy);
+  }
+
+  static ProducerRecord<String, String> letter(
+      String letters, String of, String topic, long offset, String copy) {
     ProducerRecord<String, String> letter =
         copy == null ? new ProducerRecord<>(letters, null) : record(letters, 0, copy);
     Map.of(

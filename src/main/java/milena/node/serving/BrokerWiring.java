@@ -29,6 +29,7 @@ import milena.kafka.api.share.group.GroupStates;
 import milena.kafka.api.share.group.ShareGroupWiring;
 import milena.kafka.api.share.letters.DeadLetterSender;
 import milena.kafka.api.share.letters.LetterCounters;
+import milena.kafka.api.share.letters.LetterProblems;
 import milena.kafka.api.share.letters.LetterTopics;
 import milena.kafka.api.share.state.ShareStateClient;
 import milena.kafka.api.share.state.ShareStateWiring;
@@ -139,8 +140,18 @@ public final class BrokerWiring {
     core.metrics().add(letterCounts);
     LetterTopics letterTopics =
         new LetterTopics(parts.nodeId(), parts.images(), parts.settings(), forLetters(self));
+    LetterProblems letterProblems =
+        new LetterProblems(
+            letterTopics,
+            core.problems(),
+            (delay, task) ->
+                core.system()
+                    .scheduler()
+                    .scheduleOnce(delay, task, core.system().executionContext()));
+    parts.images().subscribe((old, now) -> letterProblems.onImage(now));
     DeadLetterSender letters =
-        new DeadLetterSender(letterTopics, forLetters(self), ids::take, readAhead, letterCounts);
+        new DeadLetterSender(
+            letterTopics, forLetters(self), ids::take, readAhead, letterCounts, letterProblems);
     FindCoordinatorHandler findCoordinator =
         new FindCoordinatorHandler(
             parts.images(),

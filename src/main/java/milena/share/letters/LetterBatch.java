@@ -23,6 +23,9 @@ import org.apache.kafka.common.record.internal.DefaultRecord;
  * #isComplete}, the caller tells it what the log has at {@link #nextOffset}.
  */
 public final class LetterBatch {
+  /** On a copy whose transaction was "aborted", or "undecided" when the copy was made. */
+  public static final String UNCOMMITTED_HEADER = "__milena.dlq.transaction";
+
   /** Only a batch with a single letter is larger. */
   private static final int BYTES_MAX = 1 << 20;
 
@@ -46,6 +49,11 @@ public final class LetterBatch {
   private final BatchBuilder batch = new BatchBuilder(Compression.NONE);
   private long nextOffset;
   private boolean isFull;
+  private int withoutContent;
+  private boolean hasWithheldCopies;
+
+  /** What the copies of the current source batch get in addition. */
+  private Header[] marks = NO_HEADERS;
 
   /**
    * @param nowMs the letters' time, in milliseconds since 1970
@@ -83,7 +91,8 @@ public final class LetterBatch {
   /** Adds letters without content for all offsets before this one. */
   public void addBareUntil(long offset) {
     while (!isComplete() && nextOffset < offset) {
-      add(null, null, headers(NO_HEADERS));
+      add(null, null, headers(NO_HEADERS, NO_HEADERS));
+      withoutContent += format.copies() && !isFull ? 1 : 0;
     }
   }
 
@@ -99,6 +108,7 @@ public final class LetterBatch {
     }
     boolean copies =
         format.copies() && parcel.form() != Form.BARE && (format.encrypts() || !wasEncrypted);
+    hasWithheldCopies |= format.copies() && wasEncrypted && !format.encrypts();
     boolean hasGaps = source.recordCount() <= source.lastOffsetDelta();
     if ((copies || hasGaps) && source.isCrcValid()) {
       try (RecordCursor records = new RecordCursor().start(source)) {
@@ -111,13 +121,26 @@ public final class LetterBatch {
     addBareUntil(source.nextOffset());
   }
 
+  /**
+   * As {@link #take}, for a batch whose transaction isn't committed. Its copies say so, since the
+   * log may have forgotten by the time somebody wants to send them back.
+   *
+   * @param isAborted false if the transaction may still be open
+   */
+  public void takeUncommitted(RecordBatch source, boolean wasEncrypted, boolean isAborted) {
+    byte[] state = (isAborted ? "aborted" : "undecided").getBytes(StandardCharsets.UTF_8);
+    marks = new Header[] {new RecordHeader(UNCOMMITTED_HEADER, state)};
+    take(source, wasEncrypted);
+    marks = NO_HEADERS;
+  }
+
   private void addRecords(RecordCursor records, boolean copies) {
     while (!isComplete() && records.next()) {
       skipTo(records.offset());
       if (isComplete() || records.offset() < nextOffset) {
         continue;
       }
-      Header[] all = copies ? headers(records.headers()) : null;
+      Header[] all = copies ? headers(records.headers(), marks) : null;
       if (copies && fitsAlone(records.key(), records.value(), all)) {
         add(records.key(), records.value(), all);
       } else {
@@ -145,14 +168,14 @@ public final class LetterBatch {
   }
 
   /** The record's own headers come first: it may be a letter itself, and the last header counts. */
-  private Header[] headers(Header[] original) {
+  private Header[] headers(Header[] original, Header[] added) {
     DeadRecords dead = left.element();
     String cause =
         dead.isRejected()
             ? "A consumer rejected the record."
             : "The record reached the limit of deliveries.";
     return Stream.concat(
-            Stream.of(original),
+            Stream.concat(Stream.of(original), Stream.of(added)),
             Stream.of(
                 header("topic", format.source().topic()),
                 header("partition", format.source().partition()),
@@ -171,6 +194,16 @@ public final class LetterBatch {
   /** The number of letters; 0 if none of the offsets has a record. */
   public int letters() {
     return batch.recordCount();
+  }
+
+  /** How many of them lack the copy that the group wants. */
+  public int withoutContent() {
+    return withoutContent;
+  }
+
+  /** Whether copies are missing because the records are encrypted and the topic isn't. */
+  public boolean hasWithheldCopies() {
+    return hasWithheldCopies;
   }
 
   /** The bytes of the complete batch. */

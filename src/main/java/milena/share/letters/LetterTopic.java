@@ -35,6 +35,21 @@ public record LetterTopic(
     return Optional.empty();
   }
 
+  /**
+   * Why the topic gets no records from a group, whatever the group reads; empty if it gets them.
+   *
+   * @param copies whether the group copies keys and values
+   */
+  public Optional<String> defect(boolean isCompacted, boolean copies) {
+    return refusal("")
+        .or(
+            () ->
+                isCompacted && !copies
+                    ? because(
+                        "is compacted and needs keys, which only errors.deadletterqueue.copy.record.enable=true provides")
+                    : Optional.empty());
+  }
+
   private Optional<String> because(String fault) {
     return Optional.of(name + " " + fault);
   }

@@ -18,6 +18,7 @@ import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.LogView.TimestampAndOffset;
 import milena.log.segment.DamagedLogException;
+import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.share.delivery.Acquired;
 import milena.share.delivery.Demand;
@@ -159,13 +160,14 @@ public record ShareLog(PartitionHandle replica, Time time) {
       } else if (from >= view.highWatermark()) {
         throw new IOException("this leader doesn't know yet that their records are committed");
       } else {
-        readInto(letters, view);
+        readInto(letters, view, format.copies());
       }
     }
     return letters;
   }
 
-  private void readInto(LetterBatch letters, PartitionView view) throws IOException {
+  private void readInto(LetterBatch letters, PartitionView view, boolean copies)
+      throws IOException {
     long from = letters.nextOffset();
     WholeLog log = new WholeLog(replica, view);
     try (LogSlice slice = log.read(from, view.highWatermark(), LETTER_READ_BYTES, true)) {
@@ -173,12 +175,26 @@ public record ShareLog(PartitionHandle replica, Time time) {
         letters.skipTo(view.highWatermark());
         return;
       }
-      for (RecordBatches all = new RecordBatches().wrap(slice.readBatches()); all.next(); ) {
-        letters.take(all.batch(), slice.isEncrypted());
+      for (RecordBatches all = new RecordBatches().wrap(slice.readBatches());
+          all.next() && !letters.isComplete(); ) {
+        RecordBatch batch = all.batch();
+        boolean mayBeUncommitted =
+            copies && batch.isTransactional() && batch.nextOffset() > letters.nextOffset();
+        boolean isAborted = mayBeUncommitted && isAborted(log, batch);
+        if (isAborted || mayBeUncommitted && batch.baseOffset() >= view.lastStableOffset()) {
+          letters.takeUncommitted(batch, slice.isEncrypted(), isAborted);
+        } else {
+          letters.take(batch, slice.isEncrypted());
+        }
       }
       letters.addBareUntil(from + 1); // if the bytes are no batch
     } catch (DamagedLogException e) {
       letters.addBareUntil(from + 1);
     }
+  }
+
+  private static boolean isAborted(WholeLog log, RecordBatch batch) throws IOException {
+    return log.abortedTransactions(batch.baseOffset(), batch.nextOffset()).stream()
+        .anyMatch(each -> each.producerId() == batch.producerId());
   }
 }

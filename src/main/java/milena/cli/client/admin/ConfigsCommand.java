@@ -116,8 +116,11 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     @Override
     protected void run() {
       Admin admin = admin();
-      Configs.alter(admin, resource(admin), settings, List.of());
+      ConfigResource resource = resource(admin);
+      Configs.alter(admin, resource, settings, List.of());
       tell("Set " + settings.keySet() + " of " + what() + ".", Map.of("set", settings));
+      DeadLetterAdvice.after(admin, resource, settings)
+          .forEach(warning -> err().println("Warning: " + warning));
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import milena.share.letters.LetterBatch;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -50,6 +51,11 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> letter, TopicPartition source, 
   List<Object> identity() {
     return List.of(
         source, sourceOffset, Arrays.hashCode(letter.key()), Arrays.hashCode(letter.value()));
+  }
+
+  /** Whether the broker has noted that the record's transaction was not committed at the time. */
+  boolean isCopyUncommitted() {
+    return letter.headers().lastHeader(LetterBatch.UNCOMMITTED_HEADER) != null;
   }
 
   boolean hasCopy() {

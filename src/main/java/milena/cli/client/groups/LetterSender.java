@@ -7,14 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import milena.cli.client.ClusterOptions;
-import milena.cli.client.Positions;
+import milena.cli.client.groups.Originals.Committed;
+import milena.cli.client.groups.Originals.Original;
+import milena.cli.client.groups.Originals.Unavailable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -34,21 +38,22 @@ final class LetterSender implements AutoCloseable {
   /** Kafka's default for the largest request. Each topic has its own limit. */
   private static final int REQUEST_BYTES_MAX = 100 << 20;
 
+  private static final int LINGER_MS = 5;
+
   private final Admin admin;
-  private final PartitionReader originals;
+  private final Originals originals;
 
   /** Null in a dry run. */
   private final Producer<byte[], byte[]> producer;
 
   private final Map<String, Integer> partitionCounts = new HashMap<>();
-  private final Map<TopicPartition, Long> ends = new HashMap<>();
 
-  /** A partition that can't be read costs one time-out, not one for each letter. */
-  private final Map<TopicPartition, Unsent> failures = new HashMap<>();
+  /** A partition that can't be read or written costs one timeout, not one for each record. */
+  private final Map<TopicPartition, Unsent> failures = new ConcurrentHashMap<>();
 
   LetterSender(ClusterOptions cluster, Admin admin, boolean isDryRun) {
     this.admin = admin;
-    this.originals = new PartitionReader(cluster);
+    this.originals = new Originals(cluster, admin);
     this.producer = isDryRun ? null : ClusterOptions.producer(producerConfig(cluster), "all");
   }
 
@@ -57,10 +62,22 @@ final class LetterSender implements AutoCloseable {
     config.putIfAbsent("compression.type", "gzip"); // a record may fit its topic only compressed
     config.putIfAbsent("max.request.size", REQUEST_BYTES_MAX);
     config.putIfAbsent("buffer.memory", REQUEST_BYTES_MAX);
+    int timeoutMs = 1000 * cluster.timeoutSeconds();
+    config.putIfAbsent("max.block.ms", timeoutMs);
+    config.putIfAbsent("linger.ms", LINGER_MS);
+    // The producer requires that this covers one request.
+    long oneRequestMs = millis(config, "request.timeout.ms") + millis(config, "linger.ms");
+    config.putIfAbsent(
+        "delivery.timeout.ms",
+        (int) Math.min(Integer.MAX_VALUE, Math.max(timeoutMs, oneRequestMs)));
     return config;
   }
 
-  /** The result is there after {@link #flush}. */
+  private static long millis(Properties config, String name) {
+    return (Long) ConfigDef.parseType(name, config.get(name).toString(), ConfigDef.Type.LONG);
+  }
+
+  /** Reading and writing each take at most the timeout of the command. */
   CompletableFuture<Result> send(DeadLetter dead) {
     if (!failures.containsKey(dead.source())) {
       try {
@@ -75,14 +92,34 @@ final class LetterSender implements AutoCloseable {
   private CompletableFuture<Result> findAndSend(DeadLetter dead) {
     int partitions = partitionCounts.computeIfAbsent(dead.source().topic(), this::partitionCount);
     if (partitions == 0) {
-      return CompletableFuture.completedFuture(new Unsent("Its topic is gone.", false));
+      return unsent("Its topic is gone.", false);
     }
-    ConsumerRecord<byte[], byte[]> original =
-        dead.source().partition() < partitions ? original(dead) : null;
-    if (original == null && !dead.hasCopy()) {
-      return CompletableFuture.completedFuture(
-          new Unsent("The record is gone, and the letter has no copy.", false));
+    Original found =
+        dead.source().partition() < partitions ? originals.find(dead) : Unavailable.GONE;
+    if (found instanceof Committed committed) {
+      return write(dead, committed.record(), partitions);
+    } else if (found == Unavailable.ABORTED) {
+      return unsent("The record's transaction was aborted.", false);
+    } else if (found == Unavailable.UNDECIDED) {
+      return unsent("The record is in or behind a transaction that is still open.", true);
+    } else if (!dead.hasCopy()) {
+      return unsent("The record is gone, and the letter has no copy.", false);
+    } else if (dead.isCopyUncommitted()) {
+      return unsent(
+          "The record is gone, and its transaction was aborted or open when it was copied.", false);
     }
+    return write(dead, null, partitions);
+  }
+
+  private static CompletableFuture<Result> unsent(String reason, boolean mayPass) {
+    return CompletableFuture.completedFuture(new Unsent(reason, mayPass));
+  }
+
+  /**
+   * @param original null to send the copy
+   */
+  private CompletableFuture<Result> write(
+      DeadLetter dead, ConsumerRecord<byte[], byte[]> original, int partitions) {
     Sent sent = new Sent(original == null);
     if (producer == null) {
       return CompletableFuture.completedFuture(sent);
@@ -90,7 +127,7 @@ final class LetterSender implements AutoCloseable {
     CompletableFuture<Result> result = new CompletableFuture<>();
     producer.send(
         dead.sentBack(original, partitions),
-        (written, failure) -> result.complete(failure == null ? sent : refused(failure)));
+        (written, failure) -> result.complete(failure == null ? sent : refused(dead, failure)));
     return result;
   }
 
@@ -106,29 +143,17 @@ final class LetterSender implements AutoCloseable {
     }
   }
 
-  /** Null if the record is gone. */
-  private ConsumerRecord<byte[], byte[]> original(DeadLetter dead) {
-    long end =
-        ends.computeIfAbsent(dead.source(), its -> Positions.ends(admin, List.of(its)).get(its));
-    long offset = dead.sourceOffset();
-    ConsumerRecord<byte[], byte[]> found =
-        offset < end ? originals.first(dead.source(), offset, offset + 1) : null;
-    return found != null && dead.mayBeAbout(found) ? found : null;
-  }
-
   /** A record that its topic doesn't take must not hold up the letters behind it. */
-  private static Unsent refused(Exception failure) {
+  private Unsent refused(DeadLetter dead, Exception failure) {
     boolean isFinal =
         failure instanceof RecordTooLargeException
             || failure instanceof InvalidRecordException
             || failure instanceof InvalidTopicException;
-    return new Unsent(failure.getMessage(), !isFinal);
-  }
-
-  void flush() {
-    if (producer != null) {
-      producer.flush();
+    Unsent unsent = new Unsent(failure.getMessage(), !isFinal);
+    if (!isFinal) {
+      failures.putIfAbsent(dead.source(), unsent);
     }
+    return unsent;
   }
 
   @Override

@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import milena.cli.client.ClusterOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -25,12 +27,12 @@ final class PartitionReader implements AutoCloseable {
 
   private long askedOffset;
 
-  PartitionReader(ClusterOptions cluster) {
+  PartitionReader(ClusterOptions cluster, IsolationLevel isolation) {
     Properties config = cluster.properties();
     config.remove("group.id");
     config.put("allow.auto.create.topics", "false");
     config.put("auto.offset.reset", "earliest"); // retention may pass an offset at any time
-    config.put("isolation.level", "read_uncommitted"); // as share groups do by default
+    config.put("isolation.level", isolation.name().toLowerCase(Locale.ROOT));
     config.put("fetch.max.wait.ms", "1"); // a fetch that waits at the end would hold up the next
     consumer = ClusterOptions.consumer(config);
     timeoutNanos = TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
@@ -39,7 +41,8 @@ final class PartitionReader implements AutoCloseable {
   /**
    * The first record from an offset on and before an end; null if there is none.
    *
-   * @param end at most the partition's end
+   * @param end at most the partition's end, or its last stable offset if only committed records are
+   *     read
    * @throws org.apache.kafka.common.KafkaException when the partition can't be read in time
    */
   ConsumerRecord<byte[], byte[]> first(TopicPartition partition, long offset, long end) {

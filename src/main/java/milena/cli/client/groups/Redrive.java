@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import milena.cli.client.groups.LetterSender.Result;
 import milena.cli.client.groups.LetterSender.Sent;
 import milena.cli.client.groups.LetterSender.Unsent;
@@ -36,13 +37,26 @@ final class Redrive {
   private final PartitionReader letters;
   private final LetterSender sender;
   private final RedriveReport report;
+  private final WaitNotices notices;
+  private final Predicate<String> skips;
   private final Set<Object> recent = new LinkedHashSet<>();
 
-  Redrive(String group, PartitionReader letters, LetterSender sender, RedriveReport report) {
+  /**
+   * @param skips by source topic, whether a record that can't be sent now is given up
+   */
+  Redrive(
+      String group,
+      PartitionReader letters,
+      LetterSender sender,
+      RedriveReport report,
+      WaitNotices notices,
+      Predicate<String> skips) {
     this.group = group;
     this.letters = letters;
     this.sender = sender;
     this.report = report;
+    this.notices = notices;
+    this.skips = skips;
   }
 
   /** Sends the letters of one partition of the dead-letter topic, from a position to an end. */
@@ -89,17 +103,18 @@ final class Redrive {
   private void send(List<ConsumerRecord<byte[], byte[]>> round, RedrivePosition position) {
     Map<DeadLetter, CompletableFuture<Result>> results = new LinkedHashMap<>();
     for (DeadLetter dead : sendable(round, position)) {
-      results.put(dead, sender.send(dead));
+      results.put(dead, notices.during(dead, () -> sender.send(dead)));
     }
-    sender.flush();
     results.forEach(
-        (dead, result) -> {
-          if (result.join() instanceof Sent sent) {
+        (dead, pending) -> {
+          Result result = notices.during(dead, pending::join);
+          if (result instanceof Sent sent) {
             report.sent(dead.source().topic(), sent.isCopy());
             position.done(dead.letter().offset());
-          } else if (result.join() instanceof Unsent unsent) {
-            report.unsent(dead.letter(), unsent.reason(), unsent.mayPass());
-            if (!unsent.mayPass()) {
+          } else if (result instanceof Unsent unsent) {
+            boolean waits = unsent.mayPass() && !skips.test(dead.source().topic());
+            report.unsent(dead.letter(), unsent.reason(), waits);
+            if (!waits) {
               position.done(dead.letter().offset());
             }
           }

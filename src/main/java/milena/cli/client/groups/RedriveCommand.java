@@ -2,6 +2,7 @@ package milena.cli.client.groups;
 
 import static milena.cli.client.Results.await;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import milena.cli.client.Topics;
 import milena.common.config.GroupDefaults;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
@@ -30,7 +32,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Each record is appended to its partition again, with its key, value and headers. So every"
           + " other group that reads the topic sees it again, too, and in a compacted topic it"
-          + " replaces newer values of its key. If the record is gone, the letter's copy is sent.",
+          + " replaces newer values of its key. If the record is gone, the letter's copy is sent."
+          + " Records of aborted transactions are never sent.",
       "",
       "A call takes the letters that are there when it starts. It keeps its position as the"
           + " offsets of the group "
@@ -40,12 +43,23 @@ import picocli.CommandLine.Parameters;
     })
 final class RedriveCommand extends ClientCommand {
   static final String POSITIONS = "milena-redrive-";
+  private static final String ANY_TOPIC = "*";
 
   @Parameters(paramLabel = "GROUP", description = "The share group's name.")
   private String group;
 
   @Option(names = "--dry-run", description = "Only show what would be sent.")
   private boolean isDryRun;
+
+  @Option(
+      names = "--skip",
+      arity = "0..1",
+      fallbackValue = ANY_TOPIC,
+      paramLabel = "TOPIC",
+      description =
+          "List and pass over records that can't be sent within --timeout, instead of stopping at"
+              + " them. Later calls don't try them again. With TOPIC, only records of that topic.")
+  private List<String> skipped = new ArrayList<>();
 
   @Override
   protected void run() {
@@ -58,9 +72,10 @@ final class RedriveCommand extends ClientCommand {
     Map<TopicPartition, RedrivePosition> positions = positions(ends);
     RedriveReport report = new RedriveReport(isDryRun);
     boolean isComplete = false;
-    try (PartitionReader letters = new PartitionReader(cluster);
+    try (PartitionReader letters = new PartitionReader(cluster, IsolationLevel.READ_UNCOMMITTED);
         LetterSender sender = new LetterSender(cluster, admin(), isDryRun)) {
-      Redrive redrive = new Redrive(group, letters, sender, report);
+      WaitNotices notices = new WaitNotices(err(), cluster.timeoutSeconds());
+      Redrive redrive = new Redrive(group, letters, sender, report, notices, this::skips);
       for (TopicPartition each : partitions) {
         redrive.run(each, positions.get(each), ends.get(each), next -> store(Map.of(each, next)));
       }
@@ -70,6 +85,10 @@ final class RedriveCommand extends ClientCommand {
         print(topic, report);
       }
     }
+  }
+
+  private boolean skips(String topic) {
+    return skipped.contains(ANY_TOPIC) || skipped.contains(topic);
   }
 
   private String deadLetterTopic() {

@@ -69,7 +69,8 @@ final class RedriveReport {
           "Left out %s about the same record as another.".formatted(counted(repeated, "letter")));
     }
     if (waiting > 0) {
-      lines.add("Stopped early. Mend the cause and call again: the next call goes on from there.");
+      lines.add(
+          "Stopped early. Fix the cause and call again to continue from there, or pass over these records with --skip.");
     }
     long all = skipped + waiting;
     if (all > 0) {

@@ -65,6 +65,7 @@ public final class DeadLetterSender implements DeadLetters {
   private final Supplier<CompletionStage<Long>> producerIds;
   private final Executor disk;
   private final LetterCounters counters;
+  private final LetterProblems problems;
 
   /** What waits for each broker that has a request under way. Guarded by this object. */
   private final Map<Integer, Queue<Job>> waiting = new HashMap<>();
@@ -78,12 +79,14 @@ public final class DeadLetterSender implements DeadLetters {
       RequestSender brokers,
       Supplier<CompletionStage<Long>> producerIds,
       Executor disk,
-      LetterCounters counters) {
+      LetterCounters counters,
+      LetterProblems problems) {
     this.topics = topics;
     this.brokers = brokers;
     this.producerIds = producerIds;
     this.disk = disk;
     this.counters = counters;
+    this.problems = problems;
   }
 
   @Override
@@ -114,6 +117,7 @@ public final class DeadLetterSender implements DeadLetters {
   public void lost(String group, TopicPartition source, List<DeadRecords> records, String reason) {
     long letters = records.stream().mapToLong(DeadRecords::size).sum();
     counters.lost(group, letters);
+    problems.lost(group, reason);
     log.warn(
         "The share group {} has lost {} dead letters for {}, at offsets {} to {}: {}.",
         ClientText.escaped(group),
@@ -229,11 +233,32 @@ public final class DeadLetterSender implements DeadLetters {
     Errors error = errorOf(job.target().partition(), response);
     if (error == Errors.NONE) {
       counters.written(job.group(), sent.letters().letters());
+      reportMissingContent(job, sent.letters());
     } else {
       counters.failed(job.group());
     }
     String reason = "the write to %s ends with %s".formatted(job.target().topic(), error);
     job.receipt().complete(sent.letters().receipt(error, reason));
+  }
+
+  private void reportMissingContent(Job job, LetterBatch letters) {
+    if (letters.withoutContent() == 0) {
+      return;
+    }
+    counters.withoutContent(job.group(), letters.withoutContent());
+    log.warn(
+        "Share group {} has written {} dead-letter records for {} without content: {}.",
+        ClientText.escaped(job.group()),
+        letters.withoutContent(),
+        job.source().partition(),
+        letters.hasWithheldCopies()
+            ? "the records are encrypted and " + job.target().topic() + " is not"
+            : "the records are deleted or damaged, or "
+                + job.target().topic()
+                + " rejects their copies");
+    if (letters.hasWithheldCopies()) {
+      problems.withheld(job.group(), job.target().topic());
+    }
   }
 
   private static Errors errorOf(TopicIdPartition partition, ProduceResponseData response) {

@@ -25,6 +25,10 @@ public final class LetterCounters implements Metrics.Source {
   private static final Family WRITTEN = family("RecordCount", "Dead letters that were written.");
   private static final Family LOST =
       family("LostRecordCount", "Records that were archived without the letter that was due.");
+  private static final Family WITHOUT_CONTENT =
+      family(
+          "NoContentRecordCount",
+          "Dead-letter records that were written without the copy that was due.");
   private static final Family REQUESTS =
       family("TotalProduceRequestsPerSec", "Tries to write a batch of dead letters.");
   private static final Family FAILURES =
@@ -33,6 +37,7 @@ public final class LetterCounters implements Metrics.Source {
   private static final class Counts {
     private long written;
     private long lost;
+    private long withoutContent;
     private long requests;
     private long failures;
     private long minuteEndMs = Long.MIN_VALUE;
@@ -87,6 +92,10 @@ public final class LetterCounters implements Metrics.Source {
     of(group).lost += letters;
   }
 
+  synchronized void withoutContent(String group, int letters) {
+    of(group).withoutContent += letters;
+  }
+
   /** How many letters of a group this node has given up. */
   public synchronized long lostOf(String group) {
     Counts counts = groups.get(group);
@@ -107,6 +116,9 @@ public final class LetterCounters implements Metrics.Source {
         (group, counts) -> {
           samples.add(WRITTEN, counts.written, group);
           samples.add(LOST, counts.lost, group);
+          if (counts.withoutContent > 0) {
+            samples.add(WITHOUT_CONTENT, counts.withoutContent, group);
+          }
           samples.add(REQUESTS, counts.requests, group);
           samples.add(FAILURES, counts.failures, group);
         });

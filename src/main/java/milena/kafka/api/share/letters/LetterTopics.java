@@ -1,6 +1,7 @@
 package milena.kafka.api.share.letters;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.Keyed;
@@ -118,16 +119,30 @@ public final class LetterTopics {
             Math.min(config.batches().maxBytes(), segmentBytes)));
   }
 
-  private LetterTopic check(ClusterImage image, String group, TopicPartition source) {
+  /** Why a group's topic gets none of its records; empty if it does, or if the group has none. */
+  Optional<String> defect(ClusterImage image, String group) {
+    LetterTopic topic = describe(image, group);
+    if (topic.name().isEmpty()) {
+      return Optional.empty();
+    }
+    return topic.defect(
+        settings.topic(image, topic.name()).compaction().enabled(),
+        isOn(ofGroup(image, group), GroupDefaults.DEAD_LETTER_COPIES));
+  }
+
+  private LetterTopic describe(ClusterImage image, String group) {
     String name = nameOf(image, group);
     var cluster = settings.broker(image).groups().share();
-    LetterTopic topic =
-        new LetterTopic(
-            name,
-            image.topic(name) != null,
-            isOn(image.config(new ConfigResource(ConfigResource.Type.TOPIC, name)), ENABLED),
-            cluster.createsDeadLetterTopics(),
-            cluster.deadLetterPrefix());
+    return new LetterTopic(
+        name,
+        image.topic(name) != null,
+        isOn(image.config(new ConfigResource(ConfigResource.Type.TOPIC, name)), ENABLED),
+        cluster.createsDeadLetterTopics(),
+        cluster.deadLetterPrefix());
+  }
+
+  private LetterTopic check(ClusterImage image, String group, TopicPartition source) {
+    LetterTopic topic = describe(image, group);
     topic
         .refusal(source.topic())
         .ifPresent(
