@@ -60,7 +60,7 @@ final class CredentialsCheck {
     node.voters().stream()
         .filter(voter -> voter.id() == config.nodeId())
         .forEach(
-            voter -> certificate(listener, voter.address().host(), "other nodes", inCluster()));
+            voter -> certificate(listener, node.remoting().host(), "other nodes", inCluster()));
   }
 
   private void broker() {

@@ -14,6 +14,7 @@ import milena.streams.MilenaClient;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.After;
+import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
@@ -58,6 +59,13 @@ public class HostNamesIT extends JUnitSuite {
       }
     }
     MilenaClient.join("localhost:" + ports.get(0)).close();
+
+    MilenaNode.Builder twin =
+        builder(BROKER, "127.0.0.1")
+            .config("listeners", "PLAINTEXT://127.0.0.1:0")
+            .dataDir(folder.newFolder().toPath());
+    String refusal = Assert.assertThrows(CannotStart.class, twin::start).getMessage();
+    Assert.assertTrue(refusal, refusal.contains("node.id 4 is in use"));
   }
 
   private void awaitAllNodesApply(Admin admin, String topic) throws Exception {
@@ -69,20 +77,22 @@ public class HostNamesIT extends JUnitSuite {
   }
 
   private CompletableFuture<MilenaNode> start(int id, String host) {
+    return StartupThread.run("test-" + id, builder(id, host)::start);
+  }
+
+  private MilenaNode.Builder builder(int id, String host) {
     String clients = "PLAINTEXT://%s:%d".formatted(host, ports.get(BROKER + id - 1));
     String controllers = ",CONTROLLER://%s:%d".formatted(host, ports.get(id - 1));
     String voters =
         IntStream.rangeClosed(1, VOTERS)
             .mapToObj(voter -> voter + "@" + host + ":" + ports.get(voter - 1))
             .collect(Collectors.joining(","));
-    MilenaNode.Builder builder =
-        MilenaNode.builder()
-            .config("process.roles", id == BROKER ? "broker" : "broker,controller")
-            .config("node.id", "" + id)
-            .config("controller.quorum.voters", voters)
-            .config("controller.listener.names", "CONTROLLER")
-            .config("listeners", id == BROKER ? clients : clients + controllers)
-            .dataDir(folder.getRoot().toPath().resolve("" + id));
-    return StartupThread.run("test-" + id, builder::start);
+    return MilenaNode.builder()
+        .config("process.roles", id == BROKER ? "broker" : "broker,controller")
+        .config("node.id", "" + id)
+        .config("controller.quorum.voters", voters)
+        .config("controller.listener.names", "CONTROLLER")
+        .config("listeners", id == BROKER ? clients : clients + controllers)
+        .dataDir(folder.getRoot().toPath().resolve("" + id));
   }
 }
