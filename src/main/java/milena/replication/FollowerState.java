@@ -2,6 +2,7 @@ package milena.replication;
 
 import java.util.function.IntFunction;
 import milena.common.OffsetAndEpoch;
+import milena.common.OffsetRange;
 import milena.log.TieredHistory;
 
 /**
@@ -24,6 +25,7 @@ public final class FollowerState {
   private final int leaderEpoch;
   private long highWatermark;
   private long tieredEnd = -1;
+  private OffsetRange gap;
 
   /**
    * Begins a leader epoch.
@@ -44,6 +46,7 @@ public final class FollowerState {
    * @param outOfRange whether the follower's log end is outside the leader's log
    * @param tieredEnd the store surely has the leader's records below it; -1 if that is unknown
    * @param moved null unless only the store has the records at the follower's log end
+   * @param gap the highest offsets that neither the store nor the leader has; null for none
    */
   public record Answer(
       long highWatermark,
@@ -51,7 +54,19 @@ public final class FollowerState {
       OffsetAndEpoch diverging,
       boolean outOfRange,
       long tieredEnd,
-      TieredHistory moved) {
+      TieredHistory moved,
+      OffsetRange gap) {
+    /** An answer without a gap. */
+    public Answer(
+        long highWatermark,
+        long logStart,
+        OffsetAndEpoch diverging,
+        boolean outOfRange,
+        long tieredEnd,
+        TieredHistory moved) {
+      this(highWatermark, logStart, diverging, outOfRange, tieredEnd, moved, null);
+    }
+
     /** The answer for a topic without tiering. */
     public Answer(long highWatermark, long logStart, OffsetAndEpoch diverging, boolean outOfRange) {
       this(highWatermark, logStart, diverging, outOfRange, -1, null);
@@ -84,6 +99,7 @@ public final class FollowerState {
   public Step onAnswer(Answer answer, long logEnd, IntFunction<OffsetAndEpoch> endOfEpoch) {
     forgetTieredEnd();
     if (answer.moved() != null) {
+      gap = answer.gap();
       return new StartBehind(answer.moved());
     }
     if (answer.outOfRange()) {
@@ -91,6 +107,7 @@ public final class FollowerState {
     }
     if (answer.diverging() == null) {
       tieredEnd = answer.tieredEnd();
+      gap = answer.gap();
       return Take.RECORDS;
     }
     OffsetAndEpoch leaders = answer.diverging();
@@ -112,6 +129,15 @@ public final class FollowerState {
   /** What the leader has told may no longer be true, as when the store is emptied. */
   public void forgetTieredEnd() {
     tieredEnd = -1;
+    gap = null;
+  }
+
+  /**
+   * The gap in the store if this log may have the only copy of some of its records; else null. The
+   * follower then uploads those, and ignores {@link #tieredEnd}.
+   */
+  public OffsetRange gapToFill(long localStart) {
+    return gap != null && localStart < gap.to() ? gap : null;
   }
 
   /** The store surely has this log's records below this offset; -1 if that is unknown. */

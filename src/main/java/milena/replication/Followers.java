@@ -120,6 +120,16 @@ final class Followers {
     return low;
   }
 
+  /** The same among these followers, alive or not. */
+  long lowestLogStart(Set<Integer> members) {
+    long low = Long.MAX_VALUE;
+    for (int member : members) {
+      FollowerProgress progress = followers.get(member);
+      low = progress == null ? low : Math.min(low, progress.logStart());
+    }
+    return low;
+  }
+
   List<FollowerPosition> positions(long nowMs) {
     return followers.entrySet().stream()
         .map(each -> each.getValue().position(each.getKey(), nowMs))

@@ -189,6 +189,11 @@ public final class LeaderState {
     return Math.min(ownLogStart, followers.lowestLogStart());
   }
 
+  /** The same among the ISR. */
+  public long inSyncLogStart(long ownLogStart) {
+    return Math.min(ownLogStart, followers.lowestLogStart(inSync.maximal()));
+  }
+
   private boolean advance(long nowMs) {
     if (!hasEnoughInSync()) {
       return false;

@@ -15,9 +15,13 @@ import milena.tier.SegmentChain.Link;
  * different offsets, and a new leader may copy again what it doesn't see yet.
  */
 public final class Links {
-  /** Where no history tells which of two segments is right, the later leader's is. */
+  /**
+   * Records win over a bridge, so a lost object can still be put back. Where no history tells which
+   * of two segments is right, the later leader's is.
+   */
   private static final Comparator<StoredSegment> PREFERRED =
-      Comparator.comparingInt((StoredSegment segment) -> -segment.leaderEpoch())
+      Comparator.comparing(StoredSegment::isBridge)
+          .thenComparingInt(segment -> -segment.leaderEpoch())
           .thenComparingLong(StoredSegment::baseOffset)
           .thenComparingLong(segment -> -segment.nextOffset())
           .thenComparing(StoredSegment::id);
@@ -73,7 +77,7 @@ public final class Links {
     for (Link next = holding(tieredEnd); next != null; next = holding(tieredEnd)) {
       tieredEnd = next.to();
     }
-    return new SegmentChain(ascending, tieredEnd, -1, -1, bytes);
+    return new SegmentChain(ascending, List.of(), tieredEnd, -1, -1, bytes);
   }
 
   /** The link that serves the offset; null for none. */

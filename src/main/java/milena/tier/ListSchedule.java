@@ -38,6 +38,10 @@ final class ListSchedule {
     nextMs = Math.min(nextMs, nowMs + SOON_MS);
   }
 
+  void listNow() {
+    nextMs = Long.MIN_VALUE;
+  }
+
   void onAnnounced(long nowMs) {
     confirmAtMs = nowMs + settleMs;
   }

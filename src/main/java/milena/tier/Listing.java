@@ -24,6 +24,14 @@ public record Listing(
     this(segments, notes, Set.of());
   }
 
+  /** What the leaders up to this epoch have put there. */
+  Listing upTo(int leaderEpoch) {
+    return new Listing(
+        segments.stream().filter(each -> each.leaderEpoch() <= leaderEpoch).toList(),
+        notes.stream().filter(each -> each.leaderEpoch() <= leaderEpoch).toList(),
+        damaged);
+  }
+
   /** The log start that the newest leader has noted; -1 for none. */
   public long logStart() {
     return notes.stream()

@@ -12,6 +12,8 @@ import milena.log.segment.LeaderEpochs;
  * @param closed all segments but the last, oldest first. The first may lie below the log start
  * @param activeBytes the size of the last segment
  * @param retention the total one
+ * @param confirmedMs when the settings were last known to be current; negative if they may be
+ *     outdated, as while the controller is silent
  */
 public record LocalLog(
     Offsets offsets,
@@ -19,17 +21,20 @@ public record LocalLog(
     List<Segment> closed,
     long activeBytes,
     Retention retention,
-    Tiering tiering) {
+    Tiering tiering,
+    long confirmedMs) {
 
   /**
    * @param savedStart the log start that is saved on the leader's disk
    * @param lowWatermark the lowest log start of the live replicas; -1 while one hasn't told its own
+   * @param inSyncStart the same for the ISR
    * @param stable the last stable offset
    */
   public record Offsets(
       long logStart,
       long savedStart,
       long lowWatermark,
+      long inSyncStart,
       long localStart,
       long stable,
       long highWatermark) {}
@@ -42,6 +47,11 @@ public record LocalLog(
 
   public LocalLog {
     closed = List.copyOf(closed);
+  }
+
+  /** Whether the ISR has taken the log start, which an isolated leader can't bring about. */
+  public boolean isStartReplicated() {
+    return Math.max(0, offsets.inSyncStart) >= offsets.logStart;
   }
 
   /** The closed segments that have records at or past the offset. */
@@ -60,7 +70,8 @@ public record LocalLog(
     long end = -1;
     for (Segment each : closed) {
       bytesAfter -= each.sizeInBytes();
-      boolean byTime = limits.ms() >= 0 && nowMs - each.newestMs() > limits.ms();
+      long ageMs = nowMs - each.newestMs(); // if negative, the file's age counts
+      boolean byTime = limits.ms() >= 0 && (ageMs > limits.ms() || ageMs < 0);
       boolean bySize = limits.bytes() >= 0 && bytesAfter >= limits.bytes();
       if (!byTime && !bySize && each.nextOffset() > offsets.logStart) {
         break;
@@ -72,8 +83,14 @@ public record LocalLog(
 
   /** The segment to copy now, so that the store goes on at this offset; null for none. */
   Segment toCopy(long tieredEnd, long nowMs) {
+    Segment due = due(tieredEnd, nowMs);
+    return due != null && due.nextOffset() <= offsets.stable ? due : null;
+  }
+
+  /** The same, even if it must wait for the last stable offset. */
+  Segment due(long tieredEnd, long nowMs) {
     List<Segment> uncopied = closedFrom(tieredEnd);
-    if (!tiering.copies() || uncopied.isEmpty() || uncopied.get(0).nextOffset() > offsets.stable) {
+    if (!tiering.copies() || uncopied.isEmpty()) {
       return null;
     }
     Segment next = uncopied.get(0);

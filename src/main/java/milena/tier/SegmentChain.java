@@ -1,14 +1,17 @@
 package milena.tier;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import milena.common.OffsetRange;
 
 /**
  * The stored segments that count for a partition, as its leader has published them.
  *
- * @param links ascending, and without overlaps. A gap between two is damage
- * @param tieredEnd where the links end that follow each other from the log start; -1 if the store
- *     has not been listed
+ * @param links ascending, and without overlaps.
+ * @param gaps ascending: the offsets of the log that neither a link nor the leader's disk has
+ * @param tieredEnd where the links end that follow each other from the leader's local start, so
+ *     where uploads continue; -1 if the store has not been listed
  * @param settledEnd at most the tiered end: any later leader will find the records below it. It may
  *     fall; -1 if there is none
  * @param verifiedEnd at most the settled end: replicas may delete the records below it from their
@@ -16,7 +19,12 @@ import java.util.Optional;
  * @param bytes the sum of the links' {@link Link#bytes}
  */
 public record SegmentChain(
-    List<Link> links, long tieredEnd, long settledEnd, long verifiedEnd, long bytes) {
+    List<Link> links,
+    List<OffsetRange> gaps,
+    long tieredEnd,
+    long settledEnd,
+    long verifiedEnd,
+    long bytes) {
   /** Of a follower, a topic without tiering, and a leader that hasn't listed the store yet. */
   public static final SegmentChain UNLISTED = new SegmentChain(List.of(), -1);
 
@@ -37,25 +45,54 @@ public record SegmentChain(
 
   public SegmentChain {
     links = List.copyOf(links);
+    gaps = List.copyOf(gaps);
   }
 
   /** A chain of which nothing has settled. */
   public SegmentChain(List<Link> links, long tieredEnd) {
-    this(links, tieredEnd, -1, -1, links.stream().mapToLong(Link::bytes).sum());
+    this(links, List.of(), tieredEnd, -1, -1, links.stream().mapToLong(Link::bytes).sum());
+  }
+
+  /** Moves the tiered end over missing offsets to the local start, and lists those as gaps. */
+  SegmentChain reaching(long logStart, long localStart) {
+    if (tieredEnd >= localStart) {
+      return this;
+    }
+    List<OffsetRange> missing = new ArrayList<>();
+    long end = Math.max(tieredEnd, logStart);
+    for (Link link : links) {
+      if (link.from() > Math.max(end, localStart)) {
+        break;
+      }
+      if (link.from() > end) {
+        missing.add(new OffsetRange(end, link.from()));
+      }
+      end = Math.max(end, link.to());
+    }
+    if (end < localStart) {
+      missing.add(new OffsetRange(end, localStart));
+    }
+    return new SegmentChain(links, missing, Math.max(end, localStart), -1, -1, bytes);
+  }
+
+  /** The highest gap, which is the one that a follower is likeliest to have; null for none. */
+  public OffsetRange lastGap() {
+    return gaps.isEmpty() ? null : gaps.get(gaps.size() - 1);
   }
 
   public SegmentChain withSettledEnd(long end) {
-    return new SegmentChain(links, tieredEnd, end, Math.min(verifiedEnd, end), bytes);
+    return new SegmentChain(links, gaps, tieredEnd, end, Math.min(verifiedEnd, end), bytes);
   }
 
   /** Call it after {@link #withSettledEnd}, which limits this end. */
   public SegmentChain withVerifiedEnd(long end) {
-    return new SegmentChain(links, tieredEnd, settledEnd, Math.min(settledEnd, end), bytes);
+    return new SegmentChain(links, gaps, tieredEnd, settledEnd, Math.min(settledEnd, end), bytes);
   }
 
   /** Whether the two are surely equal. Unlike {@code equals}, it looks at no link. */
   public boolean isSameAs(SegmentChain other) {
     return links == other.links
+        && gaps == other.gaps
         && tieredEnd == other.tieredEnd
         && settledEnd == other.settledEnd
         && verifiedEnd == other.verifiedEnd;

@@ -43,6 +43,8 @@ public final class StoreContents {
   /** The log start of {@link #chain}; -1 if the links have changed since. */
   private long chainStart = -1;
 
+  private long chainLocalStart;
+
   private boolean listed;
 
   StoreContents(int leaderEpoch, long settleMs) {
@@ -56,18 +58,15 @@ public final class StoreContents {
    * changes, and a leader has one task at a time.
    */
   StoreContents after(Listing listing, long askedMs, LocalLog log) {
-    List<StoredSegment> ours =
-        listing.segments().stream().filter(each -> each.leaderEpoch() <= leaderEpoch).toList();
-    List<StartNote> ourNotes =
-        listing.notes().stream().filter(each -> each.leaderEpoch() <= leaderEpoch).toList();
+    Listing ours = listing.upTo(leaderEpoch);
     StoreContents next = new StoreContents(leaderEpoch, settleMs);
     next.listed = true;
     next.hasLaterLeader =
         hasLaterLeader
-            || ours.size() < listing.segments().size()
-            || ourNotes.size() < listing.notes().size();
-    next.notes.putAll(merged(notes, ourNotes, askedMs));
-    Map<StoredSegment, Long> merged = merged(segments.knownSinceMs(), ours, askedMs);
+            || ours.segments().size() < listing.segments().size()
+            || ours.notes().size() < listing.notes().size();
+    next.notes.putAll(merged(notes, ours.notes(), askedMs));
+    Map<StoredSegment, Long> merged = merged(segments.knownSinceMs(), ours.segments(), askedMs);
     merged.forEach(next.segments::put);
     next.hasLost = !merged.keySet().containsAll(segments.all());
     next.fit(reaches, listing.damaged(), log);
@@ -153,9 +152,12 @@ public final class StoreContents {
       links = new Links(segments.all(), each -> reach(each, log, emptied));
       chainStart = -1;
     }
-    if (links != null && chainStart != log.offsets().logStart()) {
+    long localStart = log.offsets().localStart();
+    if (links != null
+        && (chainStart != log.offsets().logStart() || chainLocalStart != localStart)) {
       chainStart = log.offsets().logStart();
-      chain = links.from(chainStart);
+      chainLocalStart = localStart;
+      chain = links.from(chainStart).reaching(notedStart(log.epochs()), localStart);
     }
     return chain;
   }
@@ -195,9 +197,12 @@ public final class StoreContents {
     if (note.leaderEpoch() == leaderEpoch) {
       return note.isEmptying() || note.logStart() < noted;
     }
-    return note.isEmptying()
-        ? segments().stream().allMatch(each -> each.leaderEpoch() > note.leaderEpoch())
-        : note.logStartIn(history) <= noted;
+    if (note.logStart() <= noted) {
+      return true;
+    }
+    // A note of another history still tells a restore where that history's segments start.
+    return (note.isEmptying() || note.logStartIn(history) <= noted)
+        && segments().stream().allMatch(each -> each.leaderEpoch() > note.leaderEpoch());
   }
 
   /** Duplicates and misfits, too; ascending by their ends. */
@@ -216,6 +221,10 @@ public final class StoreContents {
 
   Collection<StartNote> notes() {
     return notes.keySet();
+  }
+
+  boolean isEmpty() {
+    return segments().isEmpty() && notes.isEmpty();
   }
 
   boolean isListed() {

@@ -43,7 +43,9 @@ public record StoredLog(
                 .filter(StartNote::isEmptying)
                 .mapToInt(StartNote::leaderEpoch));
     List<StoredSegment> segments =
-        listing.segments().stream().filter(each -> each.leaderEpoch() > emptiedEpoch).toList();
+        listing.segments().stream()
+            .filter(each -> each.leaderEpoch() > emptiedEpoch && !listing.damaged().contains(each))
+            .toList();
     LeaderEpochs history = history(segments, trailers);
     long logStart =
         listing.notes().stream()
@@ -101,7 +103,7 @@ public record StoredLog(
     return history;
   }
 
-  private static boolean agree(LeaderEpochs one, LeaderEpochs other, long below) {
+  static boolean agree(LeaderEpochs one, LeaderEpochs other, long below) {
     return Stream.concat(one.starts().stream(), other.starts().stream())
         .map(LeaderEpochs.Start::offset)
         .noneMatch(at -> at < below && Fit.differ(one.epochOf(at), other.epochOf(at)));
@@ -114,7 +116,7 @@ public record StoredLog(
 
   /** The links that are no bridges. */
   public List<Link> withRecords() {
-    return links.stream().filter(link -> link.segment().logBytes() > 0).toList();
+    return links.stream().filter(link -> !link.segment().isBridge()).toList();
   }
 
   /** The offset after the last record; 0 if there is none. */
@@ -125,6 +127,15 @@ public record StoredLog(
   /** The largest timestamp of its records; -1 if there is none. */
   public long newestMs() {
     return withRecords().stream().mapToLong(link -> link.segment().newestMs()).max().orElse(-1);
+  }
+
+  /** Whether it has all of these offsets, as far as they lie past its log start. */
+  boolean covers(long from, long to) {
+    long next = Math.max(from, logStart);
+    for (Link link : withRecords()) {
+      next = link.from() <= next ? Math.max(next, link.to()) : next;
+    }
+    return next >= to;
   }
 
   public List<Gap> gaps() {

@@ -6,7 +6,7 @@ package milena.tier;
  * @param id what the store finds it by, within its partition
  * @param nextOffset the offset after its last record
  * @param newestMs its largest timestamp, by which it expires
- * @param logBytes the size of its batches; 0 for a bridge over offsets that a restore skipped
+ * @param logBytes the size of its batches; 0 for a bridge over offsets without records
  * @param epochsCrc {@link milena.log.segment.LeaderEpochs#checksum} of its offsets
  * @param hasAborted false if it is known to have no records of aborted transactions
  * @param leaderEpoch the epoch in which it was copied
@@ -19,4 +19,10 @@ public record StoredSegment(
     int logBytes,
     int epochsCrc,
     boolean hasAborted,
-    int leaderEpoch) {}
+    int leaderEpoch) {
+
+  /** Whether it only leads readers over offsets that were skipped or given up. */
+  public boolean isBridge() {
+    return logBytes == 0;
+  }
+}

@@ -1,5 +1,6 @@
 package milena.tier;
 
+import milena.log.TieredHistory;
 import milena.log.segment.LeaderEpochs;
 
 /** How a {@link TierTask} has ended. */
@@ -9,6 +10,9 @@ public sealed interface TierResult {
   record EpochsRead(LeaderEpochs epochs) implements TierResult {}
 
   record Copied(StoredSegment segment) implements TierResult {}
+
+  /** The log must restart with this history; its records from {@code remoteEnd} on are lost. */
+  record Resumed(TieredHistory history, long remoteEnd) implements TierResult {}
 
   /** A note was made or forgotten, or a segment was deleted. */
   record Done() implements TierResult {}

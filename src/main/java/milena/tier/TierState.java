@@ -18,10 +18,12 @@ import milena.tier.TierTask.Verify;
  * that doesn't know yet that it is deposed can do no harm:
  *
  * <ul>
- *   <li>It lists first, and does nothing else while the store has a gap below the local start.
+ *   <li>It lists first.
+ *   <li>It expires and deletes nothing while its settings may be outdated.
  *   <li>It copies only records below the last stable offset, so leaders' copies agree.
- *   <li>It deletes a segment only after the log start has passed it, and is saved on disk and noted
- *       in the store. A replica that leads later takes its log start from that note.
+ *   <li>It deletes a segment only after the log start has passed it, and is saved on disk, taken by
+ *       the ISR and noted in the store. A replica that leads later takes its log start from that
+ *       note.
  *   <li>It tells replicas that records may leave their disks only when lists show the copies, and
  *       it has read them back.
  *   <li>When tiering is off, it announces that it will empty the store ({@link ListSchedule}).
@@ -38,6 +40,9 @@ public final class TierState {
 
   /** Each try reads the whole segment, and only a change of the leader or the log start helps. */
   static final long DAMAGED_PAUSE_MS = 600_000;
+
+  /** How long a leader changes nothing if all objects seem lost: the listing may be wrong. */
+  static final long DISBELIEF_MS = 60_000;
 
   private final int leaderEpoch;
   private final long settleMs;
@@ -62,7 +67,9 @@ public final class TierState {
   private StoreContents contents;
   private ListSchedule lists;
   private SegmentChain chain = SegmentChain.UNLISTED;
-  private boolean hasGap;
+
+  /** Since when listings have shown a gap and no object at all; -1 if they don't. */
+  private long blankSinceMs = -1;
 
   /** The log start that this leader has noted; -1 for none. */
   private long noted;
@@ -96,14 +103,21 @@ public final class TierState {
       beginAnew(log.tiering().enabled(), nowMs);
     }
     SegmentChain found = enabled ? contents.chain(log) : SegmentChain.UNLISTED;
-    hasGap = found.isListed() && !lagsNote(log) && found.tieredEnd() < log.offsets().localStart();
+    boolean hasGap = !found.gaps().isEmpty();
     if (hasGap) {
       lists.listSoon(nowMs);
     }
+    blankSinceMs = !hasGap || !contents.isEmpty() ? -1 : blankSinceMs < 0 ? nowMs : blankSinceMs;
     long settled = settledEnd.follow(found.tieredEnd(), nowMs);
-    boolean isSure = lists.isConfirmed() && contents.doubtful() == null && !lagsNote(log);
-    chain = found.withSettledEnd(isSure && !hasGap ? settled : -1);
+    boolean isSure = lists.isConfirmed() && contents.doubtful() == null && isReady(log, nowMs);
+    chain = found.withSettledEnd(isSure ? settled : -1);
     chain = chain.withVerifiedEnd(verification.verifiedEnd(log));
+  }
+
+  /** Whether the leader knows the store well enough to change it. */
+  private boolean isReady(LocalLog log, long nowMs) {
+    boolean disbelieves = blankSinceMs >= 0 && Math.abs(nowMs - blankSinceMs) < DISBELIEF_MS;
+    return contents.isListed() && !disbelieves && !lagsNote(log);
   }
 
   /** Whether the log start must still rise to a noted one, which waits for the high watermark. */
@@ -117,8 +131,8 @@ public final class TierState {
     long start = contents.notedStart(log.epochs());
     if (!enabled) {
       start = Math.max(start, log.offsets().localStart());
-    } else if (chain.isListed() && !hasGap && !lagsNote(log)) {
-      start = new TotalRetention(chain, log).logStart(nowMs);
+    } else if (chain.isListed() && isReady(log, nowMs) && log.confirmedMs() >= 0) {
+      start = new TotalRetention(chain, log).logStart(log.confirmedMs());
     }
     return Math.max(log.offsets().logStart(), Math.min(start, log.offsets().highWatermark()));
   }
@@ -143,12 +157,13 @@ public final class TierState {
       StoreContents known = contents;
       return new ListAll(found -> new Listed(found, known.after(found, nowMs, log)));
     }
-    if (!contents.isListed() || hasGap || lagsNote(log)) {
+    if (!isReady(log, nowMs)) {
       return null;
     }
     LocalLog.Segment uncopied = log.toCopy(chain.tieredEnd(), nowMs);
     TierTask chore = enabled ? tidy(log, uncopied != null, nowMs) : empty(log, nowMs);
-    if (chore != null && deleting.isOver(nowMs)) {
+    boolean isHarmless = enabled && chore instanceof Note;
+    if (chore != null && deleting.isOver(nowMs) && (isHarmless || log.confirmedMs() >= 0)) {
       return chore;
     }
     Verify verify = verification.next(chain, log, nowMs);
@@ -197,7 +212,8 @@ public final class TierState {
 
   private TierTask note(LocalLog log) {
     long start = log.offsets().logStart();
-    return log.offsets().savedStart() < start ? null : new Note(new StartNote(start, leaderEpoch));
+    boolean isSafe = log.offsets().savedStart() >= start && log.isStartReplicated();
+    return isSafe ? new Note(new StartNote(start, leaderEpoch)) : null;
   }
 
   /**
@@ -287,6 +303,12 @@ public final class TierState {
     lists.listSoon(nowMs);
   }
 
+  /** Another call has added an object. */
+  public void listNow(LocalLog log, long nowMs) {
+    follow(log, nowMs);
+    lists.listNow();
+  }
+
   /** When the next pause after a failure ends; MAX_VALUE if there is none. */
   public long wakeAtMs(long nowMs) {
     long readsAtMs = Math.min(listing.endMs(nowMs), verification.wakeAtMs(nowMs));
@@ -298,14 +320,14 @@ public final class TierState {
     return chain;
   }
 
-  /** Whether the offsets from the tiered end on are neither in the store nor on this disk. */
+  /** Whether some offsets of the log are neither in the store nor on this disk. */
   public boolean hasGap() {
-    return hasGap;
+    return !chain.gaps().isEmpty();
   }
 
   /** Whether tiering is off and the store is empty, so that no more ticks are needed. */
   public boolean isDone() {
-    return !enabled && lists.hasSeenAll() && oldest().isEmpty() && contents.notes().isEmpty();
+    return !enabled && lists.hasSeenAll() && contents.isEmpty();
   }
 
   /** For the log that was given last. */

@@ -8,7 +8,8 @@ import milena.tier.SegmentChain.Link;
 /**
  * Applies {@code retention.ms} and {@code retention.bytes} to a tiered log: to the store's segments
  * below those on the leader's disk, and to the local ones. So each offset counts once. A stored
- * segment of which only some offsets count has their share of its bytes.
+ * segment of which only some offsets count has their share of its bytes. A gap expires with the
+ * segment after it.
  */
 final class TotalRetention {
   /** Offsets that expire together. */

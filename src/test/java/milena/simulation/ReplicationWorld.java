@@ -395,6 +395,17 @@ final class ReplicationWorld {
         });
   }
 
+  /** The broker stops, and comes back without its records. */
+  void replaceDisk(SimulatedBroker broker) {
+    crash(broker, true);
+    machinesLost.add(broker.id);
+    broker.crash(true, random());
+    for (int partition = 0; partition < partitions(); partition++) {
+      broker.replica(partition).log.restartAt(0);
+      invariants(partition).lost(broker.replica(partition));
+    }
+  }
+
   /** Runs it all. */
   ReplicationWorld run() {
     happenings.runUntil(FAULTS_UNTIL_MS, this::check);

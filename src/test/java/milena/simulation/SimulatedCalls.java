@@ -104,7 +104,11 @@ final class SimulatedCalls {
     StoredSegment segment =
         ObjectName.segment(
             base, next, local.newestMs(), local.sizeInBytes(), crc, false, leaderEpoch);
-    return new Content(segment, entries, epochs);
+    return new Content(
+        segment,
+        entries,
+        epochs,
+        tiering.operator.wipes ? log.historyUpTo(next).batches() : List.of());
   }
 
   private TierResult carryOut(TierTask task, Content copy, int leaderEpoch) {
@@ -116,9 +120,17 @@ final class SimulatedCalls {
       Content content = store.get(read.segment());
       return content == null ? FAILED : new TierResult.EpochsRead(content.epochs());
     } else if (task instanceof TierTask.Verify verify) {
-      return store.get(verify.segment()) == null ? FAILED : DONE;
+      boolean isIntact = store.verify(verify.segment());
+      if (isIntact) {
+        tiering.invariants.trustsUpTo(verify.segment().nextOffset());
+      }
+      return isIntact || tiering.bug == TierBug.TRUST_A_SHORT_OBJECT ? DONE : FAILED;
     } else if (task instanceof TierTask.Copy) {
+      boolean isNew = store.get(copy.segment()) == null;
       store.put(copy, lateMs());
+      if (isNew && tiering.operator.cutsShort(copy.segment())) {
+        return FAILED;
+      }
       return new TierResult.Copied(copy.segment());
     } else if (task instanceof TierTask.Note note) {
       store.put(note.note(), lateMs());
@@ -138,6 +150,9 @@ final class SimulatedCalls {
 
   private Listing list(int leaderEpoch) {
     Listing listing = store.list();
+    if (tiering.bug == TierBug.TRUST_A_SHORT_OBJECT) {
+      return new Listing(listing.segments(), listing.notes());
+    }
     return tiering.bug != TierBug.NOTE_FOR_ALL_HISTORIES
         ? listing
         : new Listing(

@@ -96,6 +96,10 @@ final class SimulatedReplica {
     return leader;
   }
 
+  FollowerState follower() {
+    return follower;
+  }
+
   long highWatermark() {
     return highWatermark;
   }
@@ -149,7 +153,7 @@ final class SimulatedReplica {
 
   /** The store surely has the log's records below this offset; -1 if that is unknown. */
   long tieredEnd() {
-    return follower != null ? follower.tieredEnd() : tier != null ? tier.chain().settledEnd() : -1;
+    return follower != null ? follower.tieredEnd() : tier != null ? tier.chain().verifiedEnd() : -1;
   }
 
   void onDecided(PartitionImage decision) {
@@ -211,6 +215,8 @@ final class SimulatedReplica {
   private void lead(PartitionImage decision, Members members) {
     LeaderState before = world.bug == Bug.FORGET_WHO_WAS_ASKED_IN ? null : leader;
     resign();
+    ifTiered(tiered -> tiered.resume(decision.leaderEpoch()));
+    highWatermark = Math.max(highWatermark, log.localStart());
     log.truncateTo(log.end());
     log.beginEpoch(decision.leaderEpoch());
     world.trace("%s leads", this);
@@ -354,7 +360,8 @@ final class SimulatedReplica {
     long tieredEnd = tieredEnd();
     MemoryLog.History moved =
         diverging == null && !outOfRange && fetch.offset() < log.localStart()
-            ? log.historyUpTo(fetch.skipsCopied() ? Math.min(tieredEnd, highWatermark) : -1)
+            ? log.historyUpTo(
+                fetch.skipsCopied() ? Math.min(tier.chain().settledEnd(), highWatermark) : -1)
             : null;
     boolean agrees = diverging == null && !outOfRange && moved == null;
     if (agrees) {
@@ -373,7 +380,8 @@ final class SimulatedReplica {
             diverging,
             outOfRange,
             tieredEnd,
-            moved == null ? null : moved.told()),
+            moved == null ? null : moved.told(),
+            tier == null ? null : tier.chain().lastGap()),
         agrees ? log.read(fetch.offset(), world.fetchedBatches) : nothing,
         moved);
   }
@@ -514,7 +522,7 @@ final class SimulatedReplica {
       follower.onStartedAt(start.offset());
       highWatermark = follower.highWatermark();
     } else if (step instanceof FollowerState.StartBehind start) {
-      if (!tier.settings().enabled()) {
+      if (!tier.mayStartBehind()) {
         return; // asked again before long
       }
       log.restartBehind(fetched.moved());

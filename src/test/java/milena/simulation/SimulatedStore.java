@@ -1,8 +1,12 @@
 package milena.simulation;
 
+import static java.util.stream.Collectors.toSet;
+
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import milena.log.MemoryLog.Entry;
 import milena.log.segment.LeaderEpochs;
 import milena.tier.Listing;
@@ -11,8 +15,13 @@ import milena.tier.StoredSegment;
 
 /** A partition's objects in one store. Lists may show a put or a deletion late. */
 final class SimulatedStore {
-  /** What a stored segment holds. */
-  record Content(StoredSegment segment, List<Entry> entries, LeaderEpochs epochs) {
+  /**
+   * What a stored segment holds.
+   *
+   * @param batches from the uploader's log start to the segment's end, for a log that resumes
+   */
+  record Content(
+      StoredSegment segment, List<Entry> entries, LeaderEpochs epochs, List<ByteBuffer> batches) {
     /** Null if the offset is not in it. */
     Entry get(long offset) {
       boolean isIn = offset >= segment.baseOffset() && offset < segment.nextOffset();
@@ -28,12 +37,16 @@ final class SimulatedStore {
   private final Map<StoredSegment, Shown> segments = new LinkedHashMap<>();
   private final Map<StartNote, Shown> notes = new LinkedHashMap<>();
 
+  /** Objects that are listed and can't be read; true if listings show that. */
+  private final Map<StoredSegment, Boolean> damaged = new LinkedHashMap<>();
+
   SimulatedStore(Happenings happenings) {
     this.happenings = happenings;
   }
 
   void put(Content content, long lateMs) {
     contents.put(content.segment(), content);
+    damaged.remove(content.segment());
     show(segments, content.segment(), lateMs);
   }
 
@@ -51,7 +64,28 @@ final class SimulatedStore {
   /** Returns what is gone now; null if it was not there. */
   Content delete(StoredSegment segment, long lateMs) {
     hide(segments, segment, lateMs);
+    damaged.remove(segment);
     return contents.remove(segment);
+  }
+
+  /** A listing shows that an object is short. Other damage shows only when it is read. */
+  void damage(StoredSegment segment, boolean isShort) {
+    contents.remove(segment);
+    damaged.put(segment, isShort);
+  }
+
+  /** Reads the object back. Listings remember the damage that this finds. */
+  boolean verify(StoredSegment segment) {
+    damaged.replace(segment, true);
+    return contents.containsKey(segment);
+  }
+
+  boolean isDamaged(StoredSegment segment) {
+    return damaged.containsKey(segment);
+  }
+
+  List<StoredSegment> intact() {
+    return List.copyOf(contents.keySet());
   }
 
   void delete(StartNote note, long lateMs) {
@@ -78,7 +112,8 @@ final class SimulatedStore {
   }
 
   Listing list() {
-    return new Listing(shown(segments), shown(notes));
+    Set<StoredSegment> known = damaged.keySet().stream().filter(damaged::get).collect(toSet());
+    return new Listing(shown(segments), shown(notes), known);
   }
 
   private <T> List<T> shown(Map<T, Shown> objects) {

@@ -2,16 +2,25 @@ package milena.simulation;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import milena.common.OffsetRange;
 import milena.common.config.LogConfig.Tiering;
 import milena.log.MemoryLog;
 import milena.log.RetentionPlan;
+import milena.log.TieredHistory;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.SegmentFacts;
+import milena.metadata.ClusterImage;
+import milena.metadata.SettingsLease;
+import milena.record.RecordBatch;
 import milena.replication.LeaderState;
 import milena.tier.LocalLog;
+import milena.tier.Resumption;
 import milena.tier.SegmentChain;
+import milena.tier.StoredSegment;
 import milena.tier.TierResult;
 import milena.tier.TierState;
 import milena.tier.TierTask;
@@ -47,6 +56,17 @@ final class SimulatedTier {
   /** Null while the replica doesn't lead. */
   private TierState state;
 
+  private SettingsLease lease;
+
+  /** As the tier mark's; it survives a crash. */
+  private int tierEpoch;
+
+  /** The follower's gap, how far it has uploaded that, and whether an upload runs. */
+  private OffsetRange gap;
+
+  private long gapUploadedEnd;
+  private boolean isFillingGap;
+
   SimulatedTier(ReplicationWorld world, SimulatedReplica replica) {
     this.world = world;
     this.tiering = world.tiering;
@@ -63,11 +83,62 @@ final class SimulatedTier {
     }
     state = null;
     isDeleting = false;
+    isFillingGap = false;
+    lease = new SettingsLease();
     calls = new SimulatedCalls(world, replica);
     tick();
   }
 
+  /** A wiped replica is about to lead. A real one waits for these calls, and serves nothing. */
+  void resume(int leaderEpoch) {
+    if (!tiering.operator.wipes
+        || log.end() > 0
+        || tiering.bug == TierBug.START_EMPTY_AFTER_A_WIPE) {
+      return;
+    }
+    SimulatedStore store = store();
+    LocalLog empty =
+        new LocalLog(
+            new LocalLog.Offsets(0, 0, 0, 0, 0, 0, 0),
+            LeaderEpochs.EMPTY,
+            List.of(),
+            0,
+            tiering.retention(image()),
+            settings(),
+            -1);
+    try {
+      Resumption.of(store.list(), each -> store.get(each).epochs(), empty, 0, leaderEpoch)
+          .ifPresent(plan -> restartBehind(plan.history(false)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void restartBehind(TieredHistory history) {
+    world.trace("%s resumes at %d", replica, history.localStart());
+    if (history.localStart() == history.logStart()) {
+      log.restartAt(history.logStart());
+      return;
+    }
+    List<ByteBuffer> batches = new ArrayList<>();
+    long next = history.logStart();
+    while (next < history.localStart()) {
+      long offset = next;
+      StoredSegment holder =
+          store().intact().stream()
+              .filter(each -> each.baseOffset() <= offset && offset < each.nextOffset())
+              .max(Comparator.comparingInt(StoredSegment::leaderEpoch))
+              .orElseThrow();
+      store().get(holder).batches().stream()
+          .filter(batch -> RecordBatch.at(batch, 0).lastOffset() >= offset)
+          .forEach(batches::add);
+      next = holder.nextOffset();
+    }
+    log.restartBehind(new MemoryLog.History(history, batches));
+  }
+
   void lead(int leaderEpoch) {
+    followTierEpoch();
     state = new TierState(leaderEpoch, tiering.settleMs());
     tiering.invariants.leads(replica, leaderEpoch);
     calls.later(0, this::step);
@@ -75,6 +146,7 @@ final class SimulatedTier {
 
   void resign() {
     state = null;
+    gap = null;
   }
 
   void pauseUntil(long worldMs) {
@@ -90,10 +162,78 @@ final class SimulatedTier {
   }
 
   Tiering settings() {
-    return tiering.settings(world.broker(replica.id).image());
+    return tiering.settings(image());
+  }
+
+  private ClusterImage image() {
+    return world.broker(replica.id).image();
+  }
+
+  private long confirmedMs() {
+    long nowMs = tiering.wallMs();
+    return tiering.bug == TierBug.EXPIRE_WHILE_ISOLATED ? nowMs : lease.confirmedMs(nowMs);
+  }
+
+  private void followTierEpoch() {
+    int epoch = SimulatedTiering.tierEpoch(image());
+    if (epoch > tierEpoch && tiering.bug != TierBug.MISS_A_SWITCH) {
+      tierEpoch = epoch;
+      tiering.invariants.switchedOff(log.localStart());
+      leave();
+    }
+  }
+
+  /** Whether the follower may discard its log, and start where the leader's disk does. */
+  boolean mayStartBehind() {
+    followTierEpoch();
+    fillGap();
+    return settings().enabled() && confirmedMs() >= 0 && nextOfGap() == null;
+  }
+
+  /** The gap in the store whose records this follower may have; null for none. */
+  OffsetRange gapToFill() {
+    return replica.follower() == null ? null : replica.follower().gapToFill(log.localStart());
+  }
+
+  private void fillGap() {
+    OffsetRange wanted = settings().copies() ? gapToFill() : null;
+    if (wanted != null && !wanted.equals(gap)) {
+      gapUploadedEnd = wanted.from();
+    }
+    gap = wanted;
+    LocalLog.Segment next = nextOfGap();
+    if (next != null && !isFillingGap && tiering.bug != TierBug.DELETE_THE_GAPS_LAST_COPY) {
+      isFillingGap = true;
+      calls.call(
+          new TierTask.Copy(next),
+          replica.follower().leaderEpoch(),
+          result -> {
+            isFillingGap = false;
+            if (result instanceof TierResult.Copied && wanted.equals(gap)) {
+              gapUploadedEnd = next.nextOffset();
+            }
+          });
+    }
+  }
+
+  private LocalLog.Segment nextOfGap() {
+    return gap == null
+        ? null
+        : closed().stream()
+            .filter(
+                each ->
+                    Math.max(gapUploadedEnd, each.baseOffset())
+                        < Math.min(gap.to(), each.nextOffset()))
+            .filter(each -> each.nextOffset() <= replica.highWatermark())
+            .findFirst()
+            .orElse(null);
   }
 
   private void tick() {
+    long sequence = world.quorum.image().lastSequence();
+    lease.onHeartbeat(tiering.wallMs(), sequence, image().lastSequence(), tiering.leaseMs());
+    followTierEpoch();
+    fillGap();
     List<Long> bases = log.segmentBases();
     if (log.end() - bases.get(bases.size() - 1) >= segmentRecords) {
       log.roll();
@@ -101,7 +241,7 @@ final class SimulatedTier {
     if (world.random().nextBoolean()) {
       log.saveStart();
     }
-    if (world.random().nextBoolean()) {
+    if (world.random().nextBoolean() && confirmedMs() >= 0) {
       applyRetention();
     }
     step();
@@ -111,11 +251,13 @@ final class SimulatedTier {
   private void applyRetention() {
     List<Facts> segments = segments();
     long committed = replica.highWatermark();
-    long tieredEnd = tiering.bug == TierBug.DELETE_UNCOPIED ? committed : replica.tieredEnd();
+    boolean keepsAll = gapToFill() != null && tiering.bug != TierBug.DELETE_THE_GAPS_LAST_COPY;
+    long tieredEnd =
+        tiering.bug == TierBug.DELETE_UNCOPIED ? committed : keepsAll ? -1 : replica.tieredEnd();
     var offsets = new RetentionPlan.Offsets(log.start(), log.end(), committed, tieredEnd);
     RetentionPlan plan;
     try {
-      plan = RetentionPlan.of(segments, tiering.config(settings()), offsets, tiering.wallMs());
+      plan = RetentionPlan.of(segments, tiering.config(image()), offsets, confirmedMs());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -126,13 +268,14 @@ final class SimulatedTier {
       }
       world.trace("%s deletes its segments below %d", replica, end);
       tiering.invariants.leavesToStore(replica, log.localStart(), end);
+      tiering.invariants.deletesLocally(replica, log.localStart(), end);
       log.deleteSegments(plan.segmentCount());
     }
   }
 
   /** Tiering is off: the replica gives up what only the store has. */
   void leave() {
-    raiseStart(log.localStart());
+    replica.raiseStart(log.localStart());
     log.leaveTier();
   }
 
@@ -216,13 +359,15 @@ final class SimulatedTier {
             log.start(),
             log.savedStart(),
             leader.lowWatermark(log.start()),
+            leader.inSyncLogStart(log.start()),
             log.localStart(),
             tiering.bug == TierBug.COPY_UNCOMMITTED ? log.end() : committed,
             committed),
         tiering.bug == TierBug.TRUST_ANY_HISTORY ? LeaderEpochs.EMPTY : log.epochs(),
         closed,
         log.end() - firstUncounted,
-        tiering.retention,
-        settings());
+        tiering.retention(image()),
+        settings(),
+        confirmedMs());
   }
 }

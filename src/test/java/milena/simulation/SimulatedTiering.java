@@ -1,5 +1,6 @@
 package milena.simulation;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import milena.common.config.LogConfig;
@@ -18,6 +19,8 @@ final class SimulatedTiering {
   private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "t");
   private static final String MODE = "mode";
   private static final String OFFS = "offs";
+  private static final String KEEPS_ALL = "keeps-all";
+  private static final int LEASE_MS = 150;
   private static final long HOUR_MS = 3_600_000;
 
   /** What an operator has made of the topic's settings. */
@@ -29,7 +32,8 @@ final class SimulatedTiering {
 
   final TierBug bug;
   final boolean unclean;
-  final Retention retention;
+  private final Retention limited;
+  final TierOperator operator;
 
   /** How late the store may be with a call's effect, and its lists with that; world's time. */
   final int lateMs;
@@ -52,21 +56,27 @@ final class SimulatedTiering {
   private long skippedMs;
   private long awayUntilMs;
   private int offs;
+  private Mode mode = Mode.ON;
+  private boolean keepsAll;
 
   SimulatedTiering(ReplicationWorld world, TierBug bug) {
     this.world = world;
     this.random = world.random();
     this.bug = bug;
-    this.unclean = random.nextInt(3) == 0 || bug.needsUncleanElections();
-    this.switches = random.nextInt(3) == 0;
-    this.mistakes = random.nextInt(5) == 0 || bug == TierBug.SKIP_THE_GAP;
-    this.lateMs = random.nextInt(3) == 0 ? 0 : 100;
+    boolean wipes =
+        bug == TierBug.START_EMPTY_AFTER_A_WIPE || bug == TierBug.NONE && random.nextInt(8) == 0;
+    boolean damages = bug.needsDamage() || bug == TierBug.NONE && !wipes && random.nextInt(3) == 0;
+    this.unclean = !wipes && random.nextInt(3) == 0 || bug.needsUncleanElections();
+    this.switches = !wipes && random.nextInt(3) == 0 || bug == TierBug.MISS_A_SWITCH;
+    this.mistakes = !wipes && !damages && random.nextInt(5) == 0 || bug == TierBug.SKIP_THE_GAP;
+    this.lateMs = wipes || random.nextInt(3) == 0 ? 0 : 100;
     this.speed = random.nextBoolean() ? 100 : 1000;
-    this.retention = new Retention(true, limit(100, 800), limit(500 * speed, 4000 * speed));
+    this.limited = new Retention(true, limit(100, 800), limit(500 * speed, 4000 * speed));
     this.local = new Retention(true, limit(0, 100), limit(0, 500 * speed));
     this.store = new SimulatedStore(world.happenings);
     this.wrongStore = new SimulatedStore(world.happenings);
     this.invariants = new TierInvariants(world, this);
+    this.operator = new TierOperator(world, this, wipes, damages);
     world.happenings.every(600, this::fault);
   }
 
@@ -84,17 +94,26 @@ final class SimulatedTiering {
   }
 
   Tiering settings(ClusterImage image) {
-    Mode mode = Mode.valueOf(image.config(TOPIC).getOrDefault(MODE, Mode.ON.name()));
-    return new Tiering(mode != Mode.OFF, mode == Mode.ON, local, 0, -1, true);
+    Mode set = Mode.valueOf(image.config(TOPIC).getOrDefault(MODE, Mode.ON.name()));
+    return new Tiering(set != Mode.OFF, set == Mode.ON, local, 0, -1, true);
   }
 
-  LogConfig config(Tiering settings) {
+  /** As {@code broker.session.timeout.ms}; by the wall clock. */
+  long leaseMs() {
+    return (long) LEASE_MS * speed;
+  }
+
+  Retention retention(ClusterImage image) {
+    return image.config(TOPIC).containsKey(KEEPS_ALL) ? new Retention(true, -1, -1) : limited;
+  }
+
+  LogConfig config(ClusterImage image) {
     LogConfig usual = LogConfig.DEFAULT;
     return new LogConfig(
         usual.segments(),
         usual.flush(),
-        retention,
-        settings,
+        retention(image),
+        settings(image),
         usual.compaction(),
         usual.batches(),
         world.minInSync,
@@ -104,11 +123,12 @@ final class SimulatedTiering {
 
   /** Whether tiering is on in the image, and has not been switched off since. */
   boolean isInForce(ClusterImage image) {
-    return settings(image).enabled() && offsIn(image).equals(offsIn(world.quorum.image()));
+    return settings(image).enabled() && tierEpoch(image) == tierEpoch(world.quorum.image());
   }
 
-  private static String offsIn(ClusterImage image) {
-    return image.config(TOPIC).getOrDefault(OFFS, "0");
+  /** How often tiering was turned off. */
+  static int tierEpoch(ClusterImage image) {
+    return Integer.parseInt(image.config(TOPIC).getOrDefault(OFFS, "0"));
   }
 
   /** The store that a broker uses until it is started again. */
@@ -135,12 +155,34 @@ final class SimulatedTiering {
     if (decided.hasLeader() && random.nextInt(5) == 0) {
       pause(world.broker(decided.leader()));
     }
+    if (random.nextInt(4) == 0) {
+      changeRetention();
+    }
   }
 
-  private void switchTo(Mode mode) {
-    world.trace("an operator wants %s", mode);
+  /** The operator lifts the limits while a broker is cut off, or puts them back. */
+  private void changeRetention() {
+    keepsAll = !keepsAll;
+    if (keepsAll) {
+      world.cutOff(world.brokers().get(random.nextInt(world.brokers().size())));
+      world.happenings.in(300 + random.nextInt(1500), world.network::heal);
+    }
+    commitSettings();
+  }
+
+  private void switchTo(Mode wanted) {
+    mode = wanted;
     offs += mode == Mode.OFF ? 1 : 0;
-    var change = new ConfigsReplaced(TOPIC, Map.of(MODE, mode.name(), OFFS, "" + offs));
+    commitSettings();
+  }
+
+  private void commitSettings() {
+    Map<String, String> settings = new HashMap<>(Map.of(MODE, mode.name(), OFFS, "" + offs));
+    if (keepsAll) {
+      settings.put(KEEPS_ALL, "");
+    }
+    world.trace("an operator wants %s", settings);
+    var change = new ConfigsReplaced(TOPIC, settings);
     world.quorum.controllers().forEach(controller -> controller.commit(change));
   }
 
@@ -177,7 +219,11 @@ final class SimulatedTiering {
 
   /** Another stretch without faults begins, an hour later: so each leader lists the store again. */
   void settle() {
-    skippedMs += HOUR_MS;
+    skipAnHour();
     invariants.settle();
+  }
+
+  void skipAnHour() {
+    skippedMs += HOUR_MS;
   }
 }

@@ -22,7 +22,21 @@ enum TierBug {
    */
   SKIP_THE_GAP,
   /** After a restart, a log starts at its first local segment (KAFKA-15351). */
-  RESTART_AT_THE_LOCAL_START;
+  RESTART_AT_THE_LOCAL_START,
+  /** An object counts by its name, although its upload was cut short. */
+  TRUST_A_SHORT_OBJECT,
+  /** An isolated replica goes on applying the retention that it last knew. */
+  EXPIRE_WHILE_ISOLATED,
+  /** A replica that was down doesn't notice that tiering was turned off and on. */
+  MISS_A_SWITCH,
+  /** A follower applies local retention to records that the store has lost. */
+  DELETE_THE_GAPS_LAST_COPY,
+  /** After all replicas were wiped, the log starts at offset 0 again. */
+  START_EMPTY_AFTER_A_WIPE;
+
+  boolean needsDamage() {
+    return this == TRUST_A_SHORT_OBJECT || this == DELETE_THE_GAPS_LAST_COPY;
+  }
 
   boolean needsUncleanElections() {
     return this == TRUST_ANY_HISTORY || this == NOTE_FOR_ALL_HISTORIES;

@@ -1,10 +1,12 @@
 package milena.simulation;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import milena.common.OffsetRange;
 import milena.common.config.LogConfig.Retention;
 import milena.log.MemoryLog;
 import milena.log.MemoryLog.Entry;
@@ -14,6 +16,7 @@ import milena.simulation.SimulatedStore.Content;
 import milena.tier.LocalLog;
 import milena.tier.SegmentChain;
 import milena.tier.SegmentChain.Link;
+import milena.tier.StoredSegment;
 
 /**
  * What must always be true of a tiered partition. A record is <i>owed</i> to readers from its
@@ -39,11 +42,19 @@ final class TierInvariants {
   /** Replicas were told that the records below it may leave their disks. */
   private long toldUpTo;
 
-  /**
-   * Switching off has given up the records below it, since some disk lacked them. A replica that
-   * has missed the switch still counts them to its log, and has a gap if it comes to lead.
-   */
+  /** Switching off has given up the records below it, since some disk lacked them. */
   private long switchedOffBelow;
+
+  /** The offsets of objects that were damaged, and how far objects were found intact before. */
+  private final BitSet damaged = new BitSet();
+
+  private long trustedUpTo;
+  private boolean isWiped;
+
+  /** The limits of retention, and until when they were in force. */
+  private final Retention limits;
+
+  private long limitedUntilMs = Long.MIN_VALUE / 2;
 
   private SegmentChain checked;
   private ClusterImage image;
@@ -59,6 +70,7 @@ final class TierInvariants {
   TierInvariants(ReplicationWorld world, SimulatedTiering tiering) {
     this.world = world;
     this.tiering = tiering;
+    this.limits = tiering.retention(ClusterImage.EMPTY);
   }
 
   long copies() {
@@ -91,12 +103,60 @@ final class TierInvariants {
       leaderEpoch = epoch;
       countedUpTo = 0;
       histories.add(replica.log.epochs());
+      mustResume(replica);
       owed.entrySet().removeIf(each -> !each.getValue().equals(replica.log.get(each.getKey())));
       toldUpTo = Math.min(toldUpTo, owed.isEmpty() ? 0 : owed.lastKey() + 1);
       if (isInForce(replica)) {
         mustBeStored(0, replica.log.localStart(), "at its election");
       }
     }
+  }
+
+  void wiped() {
+    isWiped = true;
+  }
+
+  /** A record that only the store has is still in the new leader's log. */
+  private void mustResume(SimulatedReplica replica) {
+    if (!isWiped || replica.log.end() > replica.log.localStart()) {
+      return;
+    }
+    owed.forEach(
+        (offset, entry) -> {
+          if (!entry.equals(replica.log.get(offset)) && holding(offset, entry) != null) {
+            throw new Violation("RemoteDataSurvives", replica + " leads without " + offset);
+          }
+        });
+  }
+
+  void damaged(StoredSegment object) {
+    damaged.set((int) object.baseOffset(), (int) object.nextOffset());
+  }
+
+  /** Nobody can know of later damage to the objects below this offset before the next listing. */
+  void trustsUpTo(long offset) {
+    trustedUpTo = Math.max(trustedUpTo, offset);
+  }
+
+  /** A replica keeps what the store lacks, unless it was read back and no gap is known. */
+  void deletesLocally(SimulatedReplica replica, long from, long end) {
+    OffsetRange gap = replica.tier.gapToFill();
+    long first = Math.min(Math.max(from, switchedOffBelow), end);
+    for (Map.Entry<Long, Entry> each : owed.subMap(first, end).entrySet()) {
+      long offset = each.getKey();
+      boolean isKnown = gap != null && gap.from() <= offset && offset < gap.to();
+      if (damaged.get((int) offset)
+          && (offset >= trustedUpTo || isKnown)
+          && each.getValue().equals(replica.log.get(offset))
+          && holding(offset, each.getValue()) == null) {
+        throw new Violation("LastCopyStays", replica + " deletes " + each);
+      }
+    }
+  }
+
+  /** A replica has noticed that tiering was turned off. */
+  void switchedOff(long localStart) {
+    switchedOffBelow = Math.max(switchedOffBelow, localStart);
   }
 
   private void count(MemoryLog log, long from, long to, boolean isOwed) {
@@ -130,14 +190,16 @@ final class TierInvariants {
 
   /** The log start rises only as retention allows, or over what switching off has given up. */
   void raisesStart(SimulatedReplica replica, long start) {
-    Retention limits = tiering.retention;
+    afterEach();
+    boolean mayExpire = tiering.wallMs() - limitedUntilMs <= tiering.leaseMs();
     long from = replica.tier.settings().enabled() ? 0 : replica.log.localStart();
     for (Map.Entry<Long, Entry> each : owed.subMap(Math.min(from, start), start).entrySet()) {
-      long ageMs = tiering.wallMs() - each.getValue().timestampMs();
+      long ageMs = limitedUntilMs - each.getValue().timestampMs();
       long following = replica.log.end() - each.getKey() - 1;
       boolean expired =
-          limits.ms() >= 0 && ageMs > limits.ms()
-              || limits.bytes() >= 0 && following >= limits.bytes();
+          mayExpire
+              && (limits.ms() >= 0 && ageMs > limits.ms()
+                  || limits.bytes() >= 0 && following >= limits.bytes());
       if (!expired && each.getValue().equals(replica.log.get(each.getKey()))) {
         throw new Violation(
             "OnlyExpiredGoes",
@@ -159,6 +221,9 @@ final class TierInvariants {
       switchedOffBelow = Math.max(switchedOffBelow, end);
     } else if (end > from) {
       recordsLeft += end - from;
+      if (replica.log.localStart() == end) {
+        trustsUpTo(end); // it starts behind the store
+      }
       long to = from;
       while (to < end && replica.log.get(to).equals(owed.getOrDefault(to, replica.log.get(to)))) {
         to++;
@@ -186,7 +251,7 @@ final class TierInvariants {
       if (last == null || !each.getValue().equals(last.get(each.getKey()))) {
         last = holding(each.getKey(), each.getValue());
       }
-      if (last == null) {
+      if (last == null && !damaged.get(each.getKey().intValue())) {
         throw new Violation("NoGap", "%s no object has %s: %s".formatted(when, each, leader));
       }
     }
@@ -224,9 +289,13 @@ final class TierInvariants {
   }
 
   void afterEach() {
+    if (image != null && tiering.retention(image).equals(limits)) {
+      limitedUntilMs = tiering.wallMs();
+    }
     if (image != world.quorum.image()) {
+      int tierEpoch = image == null ? 0 : SimulatedTiering.tierEpoch(image);
       image = world.quorum.image();
-      if (!tiering.settings(image).enabled()) {
+      if (!tiering.settings(image).enabled() || SimulatedTiering.tierEpoch(image) > tierEpoch) {
         toldUpTo = 0;
         for (SimulatedReplica each : world.replicas(0)) {
           switchedOffBelow = Math.max(switchedOffBelow, each.log.localStart());
@@ -244,14 +313,19 @@ final class TierInvariants {
     if (leader == null) {
       return;
     }
-    long gapEnd = Math.min(switchedOffBelow, leader.log.localStart());
-    SegmentChain chain = leader.tier.chain();
-    if (chain.isListed() && chain.tieredEnd() < gapEnd) {
-      leader.raiseStart(gapEnd); // an operator deletes the records, as the problem's text says
-    }
     List<LocalLog.Segment> closed = leader.tier.closed();
     closedBefore = closed.isEmpty() ? 0 : closed.get(closed.size() - 1).nextOffset();
     startBefore = leader.log.start();
+  }
+
+  /** Only damage explains a gap, and only if no follower has its end in a closed segment. */
+  private boolean isLostForGood(OffsetRange gap) {
+    boolean isUploadable =
+        leader.tier.settings().copies()
+            && world.decided(0).replicas().stream()
+                .flatMap(broker -> world.replica(broker, 0).tier.closed().stream())
+                .anyMatch(each -> each.baseOffset() < gap.to() && gap.to() <= each.nextOffset());
+    return damaged.nextClearBit((int) gap.from()) >= gap.to() && !isUploadable;
   }
 
   /** All that is closed is copied, all that counts is there, and nothing else stays. */
@@ -262,7 +336,10 @@ final class TierInvariants {
         leader.tier.settings().enabled()
             ? chain.tieredEnd() >= (leader.tier.settings().copies() ? closedBefore : 0)
                 && chain.tieredEnd() >= leader.log.localStart()
-                && chain.links().stream().allMatch(link -> store.get(link.segment()) != null)
+                && chain.gaps().stream().allMatch(this::isLostForGood)
+                && chain.links().stream()
+                    .map(Link::segment)
+                    .allMatch(each -> store.get(each) != null || store.isDamaged(each))
                 && store.list().segments().stream().allMatch(s -> s.nextOffset() > startBefore)
             : store.list().segments().isEmpty() && store.list().notes().isEmpty();
     // That mistake leaves notes behind, too, but a world must find its real harm.

@@ -61,8 +61,12 @@ final class PaperLeader {
   // Each of these is as high as it may be, unless a test lowers it.
   long savedStart = Long.MAX_VALUE;
   long lowWatermark = Long.MAX_VALUE;
+  long inSyncStart = Long.MAX_VALUE;
   long stable = Long.MAX_VALUE;
   long highWatermark = Long.MAX_VALUE;
+
+  /** Whether the controller is silent. */
+  boolean isIsolated;
 
   /** The tasks that fail without an effect, by their text. */
   Predicate<String> failing = any -> false;
@@ -98,6 +102,7 @@ final class PaperLeader {
             logStart,
             Math.min(savedStart, logStart),
             Math.min(lowWatermark, logStart),
+            Math.min(inSyncStart, logStart),
             Math.max(bounds[0], logStart),
             Math.min(stable, committed),
             committed),
@@ -105,7 +110,8 @@ final class PaperLeader {
         closed,
         bytesOf(active),
         config.retention(),
-        config.tiering());
+        config.tiering(),
+        isIsolated ? -1 : store.nowMs);
   }
 
   private int bytesOf(int segment) {

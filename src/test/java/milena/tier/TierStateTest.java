@@ -5,7 +5,9 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
+import java.util.List;
 import java.util.Set;
+import milena.common.OffsetRange;
 import milena.log.segment.LeaderEpochs;
 import milena.tier.TierSizes.Amount;
 import org.junit.Test;
@@ -168,7 +170,8 @@ public class TierStateTest extends JUnitSuite {
     copiedUpTo(200);
     PaperLeader unclean = leader(2, 140, 150);
     unclean.failing = task -> task.startsWith("read");
-    assertEquals("list, read 100-200 fails", unclean.run());
+    assertEquals(
+        "list, read 100-200 fails, note 0, list, read 100-200 fails, forget 0", unclean.run());
     assertEquals("0-100@1", unclean.links());
     unclean.failing = any -> false;
     unclean.runAfter(ListSchedule.SOON_MS);
@@ -227,6 +230,7 @@ public class TierStateTest extends JUnitSuite {
   public void anEmptyStoreIsAGapUntilTheRightOneIsBack() {
     copiedUpTo(200);
     store.listed = any -> false;
+    store.notes.clear();
     PaperLeader leader = leader(2, 100, 200, 300, 350).set("retention.bytes", 2500);
     assertEquals("list", leader.run());
     assertEquals("list", leader.runAfter(ListSchedule.SOON_MS));
@@ -252,6 +256,62 @@ public class TierStateTest extends JUnitSuite {
     leader.logStart = 200;
     assertEquals("note 200, delete 0-100, forget 0", leader.run());
     assertEquals(300, leader.settledEnd());
+  }
+
+  private PaperLeader withGapFrom100To200() {
+    copiedUpTo(300);
+    store.segments.keySet().removeIf(segment -> segment.baseOffset() == 100);
+    return leader(2, 300, 400, 450);
+  }
+
+  @Test
+  public void aGapStopsNeitherUploadsNorLocalRetention() {
+    PaperLeader leader = withGapFrom100To200().set("local.retention.ms", 1);
+    assertEquals("list, note 0, list, forget 0, copy 300-400", leader.run());
+    assertEquals(List.of(new OffsetRange(100, 200)), leader.state.chain().gaps());
+    assertEquals(400, leader.state.chain().verifiedEnd());
+  }
+
+  @Test
+  public void aGapExpiresWithTheSegmentAfterIt() {
+    PaperLeader leader = withGapFrom100To200().set("retention.ms", 750);
+    leader.run();
+    assertEquals("200-300 is too young", 100, leader.logStart);
+    leader.runAfter(100);
+    assertEquals(300, leader.logStart);
+    assertFalse(leader.state.hasGap());
+  }
+
+  @Test
+  public void uploadsContinueAMinuteAfterAllObjectsWereLost() {
+    PaperLeader leader = leader(2, 100, 200, 250);
+    assertEquals("list", leader.run());
+    leader.runAfter(TierState.DISBELIEF_MS);
+    assertEquals("100-200@2", store.toString());
+  }
+
+  @Test
+  public void aLostObjectThatIsPutBackReplacesItsBridge() {
+    PaperLeader leader = withGapFrom100To200();
+    store.segments.put(
+        ObjectName.segment(100, 200, 0, 0, FIRST.checksum(100, 200), false, 2), FIRST);
+    leader.run();
+    assertFalse(leader.state.hasGap());
+    store.put(100, 200, 1, FIRST);
+    leader.runAfter(ListSchedule.INTERVAL_MS);
+    assertEquals("0-100@1 100-200@1 200-300@1 300-400@2", leader.links());
+  }
+
+  @Test
+  public void uploadsHaveStalledWhenADueSegmentWaitsForTwoMinutes() {
+    PaperLeader leader = leader(1, 0, 100, 150);
+    UploadStall stall = new UploadStall();
+    assertNull(stall.follow(SegmentChain.UNLISTED, leader.log(), false, 1_000));
+    long laterMs = 1_000 + UploadStall.LIMIT_MS;
+    assertNull(stall.follow(SegmentChain.UNLISTED, leader.log(), true, laterMs));
+    assertEquals(0, stall.follow(SegmentChain.UNLISTED, leader.log(), false, laterMs).baseOffset());
+    leader.run();
+    assertNull(stall.follow(leader.state.chain(), leader.log(), false, laterMs));
   }
 
   @Test
@@ -321,6 +381,35 @@ public class TierStateTest extends JUnitSuite {
     leader.lowWatermark = 120;
     assertEquals("a duplicate, too", "delete 0-90, delete 0-100", leader.run());
     assertEquals(Set.of(new StartNote(120, 1)), store.notes);
+  }
+
+  @Test
+  public void anIsolatedLeaderNeitherExpiresNorEmpties() {
+    PaperLeader leader = copiedUpTo(200).set("retention.ms", 1).set("retention.bytes", 0);
+    leader.isIsolated = true;
+    assertEquals("", leader.runAfter(TierState.PATIENCE_MS));
+    assertEquals(0, leader.logStart);
+    assertEquals("list", leader.set("remote.storage.enable", false).run());
+  }
+
+  @Test
+  public void aLogStartIsNotedOnlyWhenTheIsrHasIt() {
+    PaperLeader leader = copiedUpTo(200);
+    leader.logStart = 100;
+    leader.inSyncStart = 0;
+    assertEquals("", leader.runAfter(2 * TierState.PATIENCE_MS));
+    leader.inSyncStart = 100;
+    assertEquals("note 100, delete 0-100, forget 0", leader.run());
+  }
+
+  @Test
+  public void aLeaderOfAnotherHistoryKeepsTheNoteOfTheOldSegments() {
+    PaperLeader first = copiedUpTo(300);
+    first.logStart = 100;
+    first.run();
+    PaperLeader empty = new PaperLeader(store, 2, 0, LeaderEpochs.EMPTY, 0, 0);
+    empty.run();
+    assertEquals(Set.of(new StartNote(100, 1), new StartNote(0, 2)), store.notes);
   }
 
   @Test
@@ -469,7 +558,7 @@ public class TierStateTest extends JUnitSuite {
   }
 
   @Test
-  public void aReplicaThatMissedBothSwitchesHasAGapUntilAnotherOneLeads() {
+  public void aGapClosesWhenAReplicaThatHasTheRecordsLeads() {
     PaperLeader first = copiedUpTo(200);
     first.bounds = new long[] {100, 200, 250};
     first.set("remote.storage.enable", false).run();

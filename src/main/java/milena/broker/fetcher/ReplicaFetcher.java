@@ -18,6 +18,7 @@ import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.ResponseMemory;
 import milena.common.OffsetAndEpoch;
+import milena.common.OffsetRange;
 import milena.common.TopicIdPartition;
 import milena.log.TieredHistory;
 import milena.metadata.BrokerImage.Endpoint;
@@ -270,9 +271,16 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             ? null
             : new OffsetAndEpoch(data.divergingEpoch().endOffset(), data.divergingEpoch().epoch());
     long tieredEnd = setup.hasStore() ? TierFields.tieredEnd(data) : -1;
+    OffsetRange gap = setup.hasStore() ? TierFields.gap(data) : null;
     Answer answer =
         new Answer(
-            data.highWatermark(), data.logStartOffset(), diverging, outOfRange, tieredEnd, null);
+            data.highWatermark(),
+            data.logStartOffset(),
+            diverging,
+            outOfRange,
+            tieredEnd,
+            null,
+            gap);
     pass(partition, answer, data, memory);
   }
 
@@ -291,7 +299,15 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       partitions.pause(partition, System.nanoTime());
       return;
     }
-    Answer answer = new Answer(data.highWatermark(), history.logStart(), null, false, -1, history);
+    Answer answer =
+        new Answer(
+            data.highWatermark(),
+            history.logStart(),
+            null,
+            false,
+            -1,
+            history,
+            TierFields.gap(data));
     pass(partition, answer, data, memory);
   }
 

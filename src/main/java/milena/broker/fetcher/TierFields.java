@@ -1,7 +1,9 @@
 package milena.broker.fetcher;
 
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.util.function.BooleanSupplier;
+import milena.common.OffsetRange;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -22,6 +24,12 @@ public final class TierFields {
 
   /** With OFFSET_MOVED_TO_TIERED_STORAGE: the bytes of a {@link milena.log.TieredHistory}. */
   private static final int HISTORY_TAG = 10_001;
+
+  /**
+   * Instead of the tiered end while the store has a gap, 24 bytes: the tiered end and the gap. So a
+   * follower of an earlier release deletes nothing.
+   */
+  private static final int GAP_TAG = 10_002;
 
   private TierFields() {}
 
@@ -47,8 +55,30 @@ public final class TierFields {
     }
   }
 
+  public static void putGap(PartitionData data, long tieredEnd, OffsetRange gap) {
+    ByteBuffer bytes = ByteBuffer.allocate(3 * Long.BYTES);
+    put(data, GAP_TAG, bytes.putLong(tieredEnd).putLong(gap.from()).putLong(gap.to()).array());
+  }
+
+  /** Null if the leader tells none. */
+  public static OffsetRange gap(PartitionData data) {
+    LongBuffer fields = gapFields(data);
+    return fields == null ? null : new OffsetRange(fields.get(1), fields.get(2));
+  }
+
+  private static LongBuffer gapFields(PartitionData data) {
+    byte[] bytes = get(data, GAP_TAG);
+    return bytes == null || bytes.length != 3 * Long.BYTES
+        ? null
+        : ByteBuffer.wrap(bytes).asLongBuffer();
+  }
+
   /** -1 if the leader tells none. */
   public static long tieredEnd(PartitionData data) {
+    LongBuffer withGap = gapFields(data);
+    if (withGap != null) {
+      return withGap.get(0);
+    }
     byte[] bytes = get(data, TIERED_END_TAG);
     return bytes == null || bytes.length != Long.BYTES ? -1 : ByteBuffer.wrap(bytes).getLong();
   }

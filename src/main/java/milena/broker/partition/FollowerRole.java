@@ -6,6 +6,7 @@ import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
+import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.broker.tier.work.TierWork;
 import milena.log.PartitionLog;
 import milena.log.TieredHistory;
@@ -33,6 +34,9 @@ final class FollowerRole extends ReplicaRole {
 
   /** Whether a reassignment is adding this replica. */
   private boolean joins;
+
+  /** Null until the leader reports a gap in remote storage that this replica may fill. */
+  private GapUpload gapUpload;
 
   /**
    * Begins at the log's end and drops trailing epochs that have no records. A damaged log is
@@ -69,7 +73,35 @@ final class FollowerRole extends ReplicaRole {
   @Override
   long tieredEnd() {
     // The leader's store may be a folder that only the leader sees.
-    return host.tier().filter(TierWork::doubtsStore).isPresent() ? -1 : state.tieredEnd();
+    boolean doubtsStore = host.tier().filter(TierWork::doubtsStore).isPresent();
+    return doubtsStore || hasGapToFill() ? -1 : state.tieredEnd();
+  }
+
+  private boolean hasGapToFill() {
+    return state.gapToFill(log.get().localStartOffset()) != null;
+  }
+
+  private void fillGap() throws IOException {
+    if (gapUpload == null && hasGapToFill()) {
+      gapUpload = host.tier().map(work -> new GapUpload(this, state, work)).orElse(null);
+    }
+    if (gapUpload != null) {
+      gapUpload.step();
+    }
+  }
+
+  @Override
+  void onTierTick() throws IOException {
+    if (gapUpload != null) {
+      gapUpload.onPauseEnded();
+    }
+  }
+
+  @Override
+  void onStoreAnswered(StoreAnswered answered) throws IOException {
+    if (gapUpload != null) {
+      gapUpload.onAnswered(answered);
+    }
   }
 
   @Override
@@ -92,6 +124,9 @@ final class FollowerRole extends ReplicaRole {
   @Override
   ReplicaRole resign(Errors error) {
     host.replication().tellFetchers(new Unfollow(handle.id()));
+    if (gapUpload != null) {
+      gapUpload.cancel();
+    }
     return super.resign(error);
   }
 
@@ -140,6 +175,7 @@ final class FollowerRole extends ReplicaRole {
     publish();
     log.saveStart();
     log.flushWhenDue();
+    fillGap();
   }
 
   /**
@@ -220,6 +256,10 @@ final class FollowerRole extends ReplicaRole {
 
   private boolean startBehind(TieredHistory history) throws IOException {
     PartitionLog open = log.get();
+    fillGap();
+    if (gapUpload != null && gapUpload.hasLastCopy()) {
+      return false;
+    }
     long end = open.logEndOffset();
     boolean started = false;
     handle.counter().one(ReplicaCount.BEHIND_TIER);

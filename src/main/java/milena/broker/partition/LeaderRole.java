@@ -8,6 +8,7 @@ import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.InSyncAnswered;
+import milena.broker.partition.PartitionReplica.SkipGap;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.common.config.LogConfig;
 import milena.log.PartitionLog;
@@ -104,7 +105,17 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   long highWatermark() {
-    return state.highWatermark();
+    return isOutdated() ? log.get().logEndOffset() : state.highWatermark();
+  }
+
+  @Override
+  boolean isOutdated() {
+    return tier != null && tier.endCheck().hasRestartedLog();
+  }
+
+  /** False while the leader finds out whether remote storage has more than its log. */
+  private boolean serves() {
+    return tier == null || !tier.endCheck().holdsPartition();
   }
 
   @Override
@@ -122,16 +133,17 @@ final class LeaderRole extends ReplicaRole {
   }
 
   @Override
-  void onReconfigured() {
+  void onReconfigured() throws IOException {
     state.onLimits(limits(), host.nowMs());
-    publish(); // searches by time take their limit from the view
     LogConfig.Tiering tiering = log.get().config().tiering();
-    if (tier == null && (tiering.enabled() || tiering.deletesOnDisable())) {
-      tier = host.tier().map(work -> new LeaderTier(this, state, work)).orElse(null);
+    boolean usesTier = tiering.enabled() || tiering.deletesOnDisable();
+    if (tier == null && usesTier && host.tier().isPresent()) {
+      tier = new LeaderTier(this, state, host.tier().get());
     }
     if (tier != null) {
       tier.onReconfigured();
     }
+    publish(); // searches by time take their limit from the view
   }
 
   @Override
@@ -157,6 +169,10 @@ final class LeaderRole extends ReplicaRole {
 
   private void stage(Append append, long nowMs) throws IOException {
     counter.one(ReplicaCount.PRODUCED);
+    if (!serves()) {
+      refuse(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
+      return;
+    }
     if (append.requiredLeaderEpoch() >= 0 && append.requiredLeaderEpoch() != state.leaderEpoch()) {
       refuse(
           append,
@@ -293,7 +309,7 @@ final class LeaderRole extends ReplicaRole {
   @Override
   void publish() {
     boolean awaited = unanswered.awaitFollowers() || !deletions.isEmpty() || handle.isAwaited();
-    handle.publish(image, log.get(), state.highWatermark(), true, awaited);
+    handle.publish(image, log.get(), state.highWatermark(), serves(), awaited);
     unanswered.acknowledge(safeEnd, state.highWatermark());
     deletions.answer();
     scheduleExpiry();
@@ -325,6 +341,9 @@ final class LeaderRole extends ReplicaRole {
           state.onFollowerFetched(follower, fetched.brokerEpoch(), fetched.offset(), host.nowMs());
       state.onFollowerLogStart(follower, fetched.brokerEpoch(), fetched.logStart());
       deletions.answer();
+      if (tier != null) {
+        tier.onFollowerFetched();
+      }
       if (moved) {
         publish();
       }
@@ -367,6 +386,15 @@ final class LeaderRole extends ReplicaRole {
     deletions.begin(delete);
     publish();
     log.saveStart();
+  }
+
+  @Override
+  void skipGap(SkipGap skip) {
+    if (tier == null) {
+      skip.answer().complete(Errors.OFFSET_OUT_OF_RANGE);
+    } else {
+      tier.skipGap(skip);
+    }
   }
 
   @Override

@@ -3,15 +3,18 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import milena.broker.partition.PartitionReplica.SkipGap;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.broker.tier.work.StoreCall;
 import milena.broker.tier.work.TierTroubles;
 import milena.broker.tier.work.TierWork;
+import milena.common.OffsetRange;
 import milena.common.config.LogConfig;
 import milena.log.ClosedSegment;
 import milena.log.LogView;
 import milena.log.PartitionLog;
+import milena.log.segment.LeaderEpochs;
 import milena.replication.LeaderState;
 import milena.tier.LocalLog;
 import milena.tier.SegmentChain;
@@ -19,6 +22,8 @@ import milena.tier.TierResult;
 import milena.tier.TierState;
 import milena.tier.TierTask;
 import milena.tier.TieredPartition;
+import milena.tier.UploadStall;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Carries out what a leader's {@link TierState} decides. Its calls to the store run on the threads
@@ -32,6 +37,8 @@ final class LeaderTier {
   private final TieredPartition partition;
   private final TierState state;
   private final TierTroubles troubles;
+  private final RemoteEndCheck endCheck;
+  private final UploadStall stall = new UploadStall();
 
   /** The running call, or null; its task; and the log as it was opened and set when it began. */
   private StoreCall call;
@@ -45,20 +52,32 @@ final class LeaderTier {
 
   private long wakeAtMs = Long.MAX_VALUE;
 
-  LeaderTier(LeaderRole role, LeaderState leader, TierWork work) {
+  /** The log start that the ISR has yet to take; -1 for none. */
+  private long awaitedStart = -1;
+
+  /** Set on any thread when a gap was bridged. */
+  private volatile boolean isListingOutdated;
+
+  LeaderTier(LeaderRole role, LeaderState leader, TierWork work) throws IOException {
     this.role = role;
     this.leader = leader;
     this.work = work;
-    ReplicaHandle handle = role.handle;
-    this.partition =
-        new TieredPartition(handle.name().topic(), handle.id().topicId(), handle.id().partition());
+    this.partition = role.handle.tiered();
     this.state = new TierState(leader.leaderEpoch(), work.settleMs());
     this.troubles = work.troublesOf(partition);
+    this.endCheck = new RemoteEndCheck(role, leader.leaderEpoch(), work, troubles);
+  }
+
+  RemoteEndCheck endCheck() {
+    return endCheck;
   }
 
   /** Ends a call that the new settings no longer want, and looks what they want. */
   void onReconfigured() {
     LogConfig.Tiering now = role.log.get().config().tiering();
+    if (!now.enabled()) {
+      endCheck.end();
+    }
     if (call != null
         && (now.enabled() != taskSettings.enabled()
             || task instanceof TierTask.Copy && !now.copies())) {
@@ -77,10 +96,55 @@ final class LeaderTier {
     if (work.hasNewDamage(partition)) {
       state.onDamageSuspected(read(), role.host.nowMs());
     }
+    if (isListingOutdated) {
+      isListingOutdated = false;
+      state.listNow(read(), role.host.nowMs());
+    }
     step();
   }
 
+  /** A follower has reported its log start. */
+  void onFollowerFetched() {
+    if (awaitedStart >= 0 && leader.inSyncLogStart(awaitedStart) >= awaitedStart) {
+      awaitedStart = -1;
+      role.handle.replica().tell(Tick.TIER);
+    }
+  }
+
+  /** Bridges the offsets if they are a gap, so that consumers pass over them. */
+  void skipGap(SkipGap skip) {
+    OffsetRange gap = skip.gap();
+    if (!state.chain().gaps().contains(gap)) {
+      skip.answer().complete(Errors.OFFSET_OUT_OF_RANGE);
+      return;
+    }
+    // Like the gap, the bridge expires with the segment after it.
+    long newestMs =
+        state
+            .chain()
+            .holding(gap.to())
+            .map(next -> next.segment().newestMs())
+            .orElse(role.host.nowMs());
+    LeaderEpochs known = role.log.get().view().epochs().truncatedTo(gap.to());
+    LeaderEpochs epochs = known.latest() < 0 ? known.with(0, gap.from()) : known;
+    work.bridge(partition, gap, epochs, newestMs)
+        .whenComplete(
+            (isBridged, failure) -> {
+              isListingOutdated = true;
+              role.handle.replica().tell(Tick.TIER);
+              skip.answer()
+                  .complete(
+                      failure != null
+                          ? Errors.KAFKA_STORAGE_ERROR
+                          : isBridged ? Errors.NONE : Errors.POLICY_VIOLATION);
+            });
+  }
+
   void onAnswered(StoreAnswered answered) throws IOException {
+    if (endCheck.isItsCall(answered)) {
+      onResult(endCheck.onAnswered(answered.result()));
+      return;
+    }
     if (answered.call() != call) {
       step(); // an earlier role's, for which this one may have waited
       return;
@@ -94,13 +158,17 @@ final class LeaderTier {
     } else if (failed != null && failed.getClass() == task.getClass()) {
       endFailure();
     }
-    if (answered.result() instanceof TierResult.Listed listed && !state.chain().isListed()) {
-      troubles.listed(listed.listing(), leader.leaderEpoch(), role.log.get().view().epochs());
-    }
     call = null;
     taskLog = null;
-    state.onResult(answered.result(), read(), role.host.nowMs());
-    step();
+    boolean isListing = task instanceof TierTask.ListAll;
+    onResult(isListing ? endCheck.onListing(answered.result(), read()) : answered.result());
+  }
+
+  private void onResult(TierResult result) throws IOException {
+    if (result != null) {
+      state.onResult(result, read(), role.host.nowMs());
+      step();
+    }
   }
 
   /** Raises the log start, publishes the chain, and starts the next task. */
@@ -120,7 +188,8 @@ final class LeaderTier {
     if (next != null) {
       start(next);
     }
-    report(local);
+    report(local, nowMs);
+    awaitedStart = local.isStartReplicated() ? -1 : local.offsets().logStart();
     long atMs = state.wakeAtMs(nowMs);
     if (atMs != wakeAtMs && atMs != Long.MAX_VALUE) {
       role.timers.tier(atMs - nowMs);
@@ -144,12 +213,24 @@ final class LeaderTier {
             view.logStartOffset(),
             role.log.savedStart(),
             leader.lowWatermark(view.logStartOffset()),
+            leader.inSyncLogStart(view.logStartOffset()),
             view.localStartOffset(),
             open.lastStableOffset(leader.highWatermark()),
             leader.highWatermark());
     LogConfig config = open.config();
     return new LocalLog(
-        offsets, view.epochs(), closed, activeBytes, config.retention(), config.tiering());
+        offsets,
+        view.epochs(),
+        closed,
+        activeBytes,
+        config.retention(),
+        config.tiering(),
+        confirmedMs());
+  }
+
+  /** Any thread. */
+  private long confirmedMs() {
+    return role.host.settings().confirmedMs(role.host.nowMs());
   }
 
   private void start(TierTask next) {
@@ -162,24 +243,18 @@ final class LeaderTier {
               .filter(each -> each.baseOffset() == copy.segment().baseOffset())
               .findFirst()
               .orElseThrow();
-      call = work.copy(partition, segment, leader.leaderEpoch(), this::answer);
+      call = work.copy(partition, segment, leader.leaderEpoch(), role.handle::answer);
     } else {
-      call = work.start(partition, next, this::answer);
+      call = work.start(partition, next, () -> confirmedMs() >= 0, role.handle::answer);
     }
   }
 
-  /** Called on any thread. */
-  private void answer(StoreCall ended, TierResult result) {
-    role.handle.replica().tell(new StoreAnswered(ended, result));
-  }
-
-  private void report(LocalLog local) {
+  private void report(LocalLog local, long nowMs) {
     role.handle.tierSizes = state.isDone() ? null : state.sizes(local);
-    if (state.hasGap()) {
-      troubles.gap(state.chain(), local.offsets().localStart());
-    } else {
-      troubles.noGap();
-    }
+    troubles.gaps(state.chain().gaps());
+    boolean isUploading = call != null && task instanceof TierTask.Copy;
+    LocalLog.Segment stalled = stall.follow(state.chain(), local, isUploading, nowMs);
+    troubles.stalled(failed == null ? stalled : null, local.offsets().stable());
     if (failed instanceof TierTask.Copy copy
         && (!local.tiering().copies()
             || state.chain().tieredEnd() >= copy.segment().nextOffset())) {
@@ -200,8 +275,8 @@ final class LeaderTier {
         role.handle.lateDeletion = call;
       }
     }
-    troubles.noGap();
-    troubles.noFailure();
+    endCheck.end();
+    troubles.resign();
     role.handle.stored = SegmentChain.UNLISTED;
     role.handle.tierSizes = null;
   }

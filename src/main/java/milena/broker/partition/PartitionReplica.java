@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.broker.tier.work.StoreCall;
+import milena.common.OffsetRange;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.log.LogFlush;
@@ -176,6 +177,13 @@ public final class PartitionReplica {
    */
   public record DeleteRecords(
       long beforeOffset, long deadlineNanos, ActorRef<RecordsDeleted> replyTo)
+      implements LocalCommand {}
+
+  /**
+   * Gives up the records of a gap in remote storage. The answer is OFFSET_OUT_OF_RANGE unless
+   * exactly these offsets are a gap, and POLICY_VIOLATION with a plugin.
+   */
+  public record SkipGap(OffsetRange gap, CompletableFuture<Errors> answer)
       implements LocalCommand {}
 
   /** The low watermark after {@link DeleteRecords}, or why it was refused. */

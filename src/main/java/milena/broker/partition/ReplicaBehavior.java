@@ -122,6 +122,12 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
         handle.lateDeletion = null;
       }
       role.onStoreAnswered(answered);
+      if (role.isOutdated()) {
+        role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+        takeRole();
+      }
+    } else if (message instanceof PartitionReplica.SkipGap skip) {
+      role.skipGap(skip);
     } else if (message instanceof TakeOver offer) {
       onTakeOver(offer);
     } else if (message instanceof Delete delete) {
@@ -171,6 +177,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
 
   private void onFetched(Fetched fetched) throws IOException {
     try {
+      followSettings();
       role.onFetched(fetched);
     } finally {
       fetched.memory().release();

@@ -14,7 +14,9 @@ import milena.log.PartitionLog;
 import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCounter;
 import milena.tier.SegmentChain;
+import milena.tier.TierResult;
 import milena.tier.TierSizes;
+import milena.tier.TieredPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,6 +106,16 @@ final class ReplicaHandle implements PartitionHandle {
 
   TopicPartition name() {
     return view.name();
+  }
+
+  /** The partition as remote storage names it. */
+  TieredPartition tiered() {
+    return new TieredPartition(name().topic(), id.topicId(), id.partition());
+  }
+
+  /** Passes the result of a call to remote storage on to the replica. Any thread. */
+  void answer(StoreCall ended, TierResult result) {
+    replica.tell(new PartitionReplica.StoreAnswered(ended, result));
   }
 
   @Override

@@ -14,6 +14,7 @@ import milena.common.FileErrors;
 import milena.common.config.LogConfig;
 import milena.log.LogFlush;
 import milena.log.PartitionLog;
+import milena.log.UncheckedEnd;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.segment.DamagedLogException;
 import milena.metadata.PartitionImage;
@@ -114,6 +115,8 @@ final class ReplicaLog {
             ? directory.reopening(name, host.producerIdExpirationMs())
             : directory.firstOpening(name, topicId, host.producerIdExpirationMs());
     tried = true;
+    boolean mayReplaceLost =
+        config.tiering().enabled() && image.leaderEpoch() > 0 && UncheckedEnd.lacksSegments(folder);
     PartitionLog opened = PartitionLog.open(folder, name, topicId, config, options, host.nowMs());
     if (needsAll && opened.logEndOffset() < committedEnd) {
       opened.closeWithoutFlush();
@@ -123,6 +126,9 @@ final class ReplicaLog {
     }
     use(opened);
     recovery.check(directory.highWatermark(name));
+    if (mayReplaceLost) {
+      UncheckedEnd.mark(opened);
+    }
     note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
     committedEnd =
         Math.min(

@@ -8,6 +8,7 @@ import milena.broker.partition.PartitionReplica.Fetched;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.InSyncAnswered;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
+import milena.broker.partition.PartitionReplica.SkipGap;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.metadata.PartitionImage;
 import milena.replication.FollowerPosition;
@@ -70,6 +71,11 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
     return false;
   }
 
+  /** Whether the log has restarted at another offset, so that the role must start again. */
+  boolean isOutdated() {
+    return false;
+  }
+
   /** Answers the pending requests with this error, and returns the lack of a role. */
   ReplicaRole resign(Errors error) {
     log.committedEnd(highWatermark());
@@ -92,6 +98,10 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   /** Raises the log start; answers once it is saved here and all live replicas have reached it. */
   void deleteRecords(DeleteRecords delete) throws IOException {
     delete.replyTo().tell(new RecordsDeleted(whyNotLeading().code(), -1));
+  }
+
+  void skipGap(SkipGap skip) {
+    skip.answer().complete(whyNotLeading());
   }
 
   private Errors whyNotLeading() {
@@ -128,7 +138,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   void onStoreAnswered(StoreAnswered answered) throws IOException {}
 
   /** The log has new settings. */
-  void onReconfigured() {}
+  void onReconfigured() throws IOException {}
 
   // What a follower does.
 

@@ -137,6 +137,7 @@ public final class BrokerActors {
     core = present;
     coordinators = CoordinatorActors.of(core, registry, groupPlugins);
     host.settings().follow(core.images(), core.settings());
+    host.settings().confirmBy(registration.lease());
     core.metrics().add(host.counters());
     core.metrics()
         .add(

@@ -34,17 +34,17 @@ import milena.broker.throttle.RateLimit;
 import milena.broker.tier.store.BucketSegments;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.StoreException;
-import milena.broker.tier.work.TierTroubles;
 import milena.broker.tier.work.TierWork;
+import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.common.config.TierConfig;
 import milena.log.disk.LogDirectory;
-import milena.testing.LogLines;
 import milena.testing.ShownMetrics;
 import milena.tier.ObjectName;
+import milena.tier.Resumption;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
@@ -369,23 +369,53 @@ public class LeaderTierTest extends JUnitSuite {
     awaitTieredEnd(2);
   }
 
-  @Test
-  public void aLeaderThatLacksCopiedRecordsSaysSo() throws IOException {
-    try (LogLines lines = new LogLines(TierTroubles.class)) {
-      ActorRef<Command> leader = leaderOf(0, 3, tiered());
-      leader.tell(Tick.TIER);
-      awaitTieredEnd(2);
-      leader.tell(
-          new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), tiered(), node.directory));
-      await(true, () -> node.view(0).leaderEpoch() == 1 && node.view(0).stored().isListed());
-      assertEquals(List.of(), lines.all());
+  /** Uploads offsets 0 and 1, and then leads with a new disk while the store is away. */
+  private ActorRef<Command> leaderWithANewDisk() throws IOException {
+    leaderOf(0, 3, tiered()).tell(Tick.TIER);
+    awaitTieredEnd(2);
+    node.close();
+    store.away = true;
+    node = new Replicas(folder.newFolder().toPath(), Optional.of(work));
+    ActorRef<Command> leader = node.spawn(0);
+    leader.tell(new BecomeReplica("t", Replicas.image(2, 2, SELF, SELF), tiered(), node.directory));
+    await(List.of(Problem.Kind.UNREADABLE), this::kinds);
+    return leader;
+  }
 
-      node.close();
-      node = new Replicas(folder.newFolder().toPath(), Optional.of(work));
-      node.spawn(0)
-          .tell(new BecomeReplica("t", Replicas.image(2, 2, SELF, SELF), tiered(), node.directory));
-      await(1, () -> lines.containing("t-0 has lost its records from offset 0 on").size());
-    }
+  private List<Problem.Kind> kinds() {
+    return problems.own().stream().map(Problem::kind).toList();
+  }
+
+  @Test
+  public void aLeaderWithANewDiskWaitsForTheStoreEvenAfterARestart() throws IOException {
+    ActorRef<Command> first = leaderWithANewDisk();
+    node.stop(first, true);
+    await(null, () -> node.registry.all().stream().findAny().orElse(null));
+    ActorRef<Command> leader = node.spawn(0);
+    leader.tell(new BecomeReplica("t", Replicas.image(3, 3, SELF, SELF), tiered(), node.directory));
+    assertEquals(
+        Errors.NOT_LEADER_OR_FOLLOWER, node.append(leader, -1, node.batch("x")).await().error());
+    assertFalse(node.view(0).leading());
+
+    store.away = false;
+    await(
+        true,
+        () -> {
+          node.nowMs.addAndGet(1_000);
+          return node.view(0).leading();
+        });
+    assertEquals(0, node.view(0).log().logStartOffset());
+    assertEquals(2 + Resumption.OFFSETS_SKIPPED, node.view(0).highWatermark());
+    awaitTieredEnd(2 + Resumption.OFFSETS_SKIPPED);
+    assertEquals(List.of(Problem.Kind.DATA_LOSS), kinds());
+  }
+
+  @Test
+  public void aPartitionThatWasAlwaysEmptyDoesNotWaitForTheStore() {
+    store.away = true;
+    ActorRef<Command> leader = leaderOf(0, 0, tiered());
+    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), tiered(), node.directory));
+    append(leader);
   }
 
   @Test

@@ -123,17 +123,16 @@ public final class BucketSegments implements SegmentStore {
     trailer(partition, segment);
   }
 
-  /**
-   * Puts a segment without records, which leads readers over the offsets that a restore skips.
-   *
-   * @param epochs the last one begins at {@code from}
-   */
-  public void bridge(TieredPartition partition, long from, long to, LeaderEpochs epochs, long nowMs)
+  @Override
+  public boolean bridge(
+      TieredPartition partition, long from, long to, LeaderEpochs epochs, long newestMs)
       throws IOException {
     StoredSegment bridge =
-        ObjectName.segment(from, to, nowMs, 0, epochs.checksum(from, to), false, epochs.latest());
+        ObjectName.segment(
+            from, to, newestMs, 0, epochs.checksum(from, to), false, epochs.latest());
     SegmentTrailer trailer = new SegmentTrailer(epochs, List.of(), Long.MAX_VALUE, List.of());
     objects.put(key(partition, bridge.id()), ObjectStore.Content.of(TrailerFormat.encode(trailer)));
+    return true;
   }
 
   @Override

@@ -3,6 +3,7 @@ package milena.broker.tier.store;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import milena.log.ClosedSegment;
+import milena.log.segment.LeaderEpochs;
 import milena.tier.Listing;
 import milena.tier.SegmentTrailer;
 import milena.tier.StartNote;
@@ -35,6 +36,17 @@ public interface SegmentStore extends AutoCloseable {
 
   /** Whether a read has found a damaged segment since the last {@link #list}. Doesn't block. */
   default boolean hasNewDamage(TieredPartition partition) {
+    return false;
+  }
+
+  /**
+   * Puts a segment without records, which leads readers over these offsets.
+   *
+   * @return false if this store can't hold such segments
+   */
+  default boolean bridge(
+      TieredPartition partition, long from, long to, LeaderEpochs epochs, long newestMs)
+      throws IOException {
     return false;
   }
 

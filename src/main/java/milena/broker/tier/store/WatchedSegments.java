@@ -6,6 +6,7 @@ import java.util.List;
 import milena.broker.tier.store.StoreCounters.Count;
 import milena.broker.tier.store.StoreHealth.Work;
 import milena.log.ClosedSegment;
+import milena.log.segment.LeaderEpochs;
 import milena.tier.Listing;
 import milena.tier.SegmentTrailer;
 import milena.tier.StartNote;
@@ -68,6 +69,14 @@ public final class WatchedSegments implements SegmentStore {
               store.verify(partition, segment);
               return null;
             }));
+  }
+
+  @Override
+  public boolean bridge(
+      TieredPartition partition, long from, long to, LeaderEpochs epochs, long newestMs)
+      throws IOException {
+    return health.watch(
+        Work.COPY, partition, call -> store.bridge(partition, from, to, epochs, newestMs));
   }
 
   @Override

@@ -2,6 +2,7 @@ package milena.broker.tier.work;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.tier.TieredPartition;
@@ -12,6 +13,7 @@ import milena.tier.TieredPartition;
  */
 final class TierProblems {
   private final Problems board;
+  private final Problem.Kind kind;
   private final String key;
   private final String ended;
   private final Map<TieredPartition, String> texts = new LinkedHashMap<>();
@@ -19,8 +21,9 @@ final class TierProblems {
   /**
    * @param ended the line for the log when no partition is left
    */
-  TierProblems(Problems board, String key, String ended) {
+  TierProblems(Problems board, Problem.Kind kind, String key, String ended) {
     this.board = board;
+    this.kind = kind;
     this.key = key;
     this.ended = ended;
   }
@@ -40,6 +43,19 @@ final class TierProblems {
     }
   }
 
+  /** Reports an event, which stays on the board until the executor runs its end. */
+  void reportUntil(TieredPartition partition, String text, Executor later) {
+    if (report(partition, text)) {
+      later.execute(() -> endIfStill(partition, text));
+    }
+  }
+
+  private synchronized void endIfStill(TieredPartition partition, String text) {
+    if (texts.remove(partition, text)) {
+      show();
+    }
+  }
+
   private void show() {
     if (texts.isEmpty()) {
       board.end(key, ended);
@@ -51,6 +67,6 @@ final class TierProblems {
             ? ""
             : " So it is with %d more partition%s.".formatted(others, others == 1 ? "" : "s");
     String text = texts.values().iterator().next() + more;
-    board.update(key, new Problem(Problem.Kind.TIERED_STORE, board.nodeId(), text));
+    board.update(key, new Problem(kind, board.nodeId(), text));
   }
 }

@@ -1,15 +1,19 @@
 package milena.broker.tier.work;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import milena.broker.tier.store.StoreException;
 import milena.common.FileErrors;
+import milena.common.OffsetRange;
+import milena.common.Problem.Kind;
+import milena.common.Problems;
 import milena.log.segment.DamagedLogException;
-import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogClosedException;
 import milena.log.segment.OffsetOutOfLogException;
-import milena.tier.Listing;
-import milena.tier.SegmentChain;
-import milena.tier.StoredSegment;
+import milena.tier.LocalLog;
 import milena.tier.TieredPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,61 +25,124 @@ import org.slf4j.LoggerFactory;
 public final class TierTroubles {
   private static final Logger LOG = LoggerFactory.getLogger(TierTroubles.class);
 
-  private final TieredPartition partition;
-  private final int nodeId;
-  private final String store;
-  private final TierProblems gaps;
-  private final TierProblems faults;
+  private static final Executor IN_AN_HOUR =
+      CompletableFuture.delayedExecutor(1, TimeUnit.HOURS, Runnable::run);
 
-  TierTroubles(
-      TieredPartition partition, int nodeId, String store, TierProblems gaps, TierProblems faults) {
-    this.partition = partition;
-    this.nodeId = nodeId;
-    this.store = store;
-    this.gaps = gaps;
-    this.faults = faults;
-  }
-
-  /** The offsets from the chain's tiered end on are neither in the store nor on disk. */
-  public void gap(SegmentChain chain, long localStart) {
-    long end =
-        chain.links().stream()
-            .mapToLong(SegmentChain.Link::from)
-            .filter(from -> from > chain.tieredEnd())
-            .reduce(localStart, Math::min);
-    gaps.report(
-        partition,
-        ("The tiered store %s lacks offsets %d to %d of %s, and broker %d no longer has them on"
-                + " its disk. Their consumers wait, and nothing of that partition is copied or"
-                + " deleted. Check that the broker has the right store. If the records are lost,"
-                + " delete the records before offset %d to go on.")
-            .formatted(store, chain.tieredEnd(), end - 1, partition, nodeId, end));
-  }
-
-  /**
-   * Warns if earlier leaders have copied records that this one never had. Give it the first list.
-   */
-  public void listed(Listing listing, int leaderEpoch, LeaderEpochs history) {
-    long began = history.endOf(leaderEpoch - 1, Long.MAX_VALUE).offset();
-    long storedEnd =
-        listing.segments().stream()
-            .filter(each -> each.leaderEpoch() < leaderEpoch)
-            .mapToLong(StoredSegment::nextOffset)
-            .max()
-            .orElse(-1);
-    if (began >= 0 && storedEnd > began) {
-      LOG.warn(
-          "{} has lost its records from offset {} on, and the tiered store {} has them up to {}."
-              + " They no longer count, and will be deleted. To keep them, copy the store now.",
-          partition,
-          began,
-          store,
-          storedEnd - 1);
+  /** One problem of each kind for all of a broker's leaders. */
+  record Boards(
+      TierProblems gaps,
+      TierProblems waits,
+      TierProblems losses,
+      TierProblems faults,
+      TierProblems stalls) {
+    static Boards on(Problems board) {
+      String noGap = "No partition that this broker leads has a gap any more.";
+      return new Boards(
+          new TierProblems(board, Kind.UNREADABLE, "tier gap", noGap),
+          new TierProblems(board, Kind.UNREADABLE, "tier wait", null),
+          new TierProblems(board, Kind.DATA_LOSS, "tier loss", null),
+          new TierProblems(board, Kind.UPLOAD_STALLED, "tier fault", null),
+          new TierProblems(board, Kind.UPLOAD_STALLED, "tier stall", null));
     }
   }
 
-  public void noGap() {
-    gaps.end(partition);
+  private final TieredPartition partition;
+  private final int nodeId;
+  private final String store;
+  private final Boards boards;
+
+  TierTroubles(TieredPartition partition, int nodeId, String store, Boards boards) {
+    this.partition = partition;
+    this.nodeId = nodeId;
+    this.store = store;
+    this.boards = boards;
+  }
+
+  /** These offsets are neither in the store nor on disk; there may be none. */
+  public void gaps(List<OffsetRange> gaps) {
+    if (gaps.isEmpty()) {
+      boards.gaps.end(partition);
+      return;
+    }
+    OffsetRange gap = gaps.get(0);
+    boards.gaps.report(
+        partition,
+        ("The tiered store %s lacks offsets %s of %s, and broker %d no longer has them on its"
+                + " disk. Consumers wait at this gap. Check that the broker has the right store,"
+                + " and put missing or damaged objects back. If the records are lost, give them up"
+                + " with 'milena topics skip-gap %s --partition %d --offsets %d-%d'.")
+            .formatted(
+                store,
+                gap,
+                partition,
+                nodeId,
+                partition.topic(),
+                partition.index(),
+                gap.from(),
+                gap.to() - 1));
+  }
+
+  /** The leader serves nothing, since it could not find out where the remote data end. */
+  public void waitsForStore() {
+    boards.waits.report(
+        partition,
+        ("Broker %d may have lost records of %s, and can't read from the tiered store %s where the"
+                + " partition ends. Its producers and consumers wait. Repair the store, or give up"
+                + " its records with 'milena configs set topic %s remote.storage.enable=false"
+                + " remote.log.delete.on.disable=true'.")
+            .formatted(nodeId, partition, store, partition.topic()));
+  }
+
+  public void noWait() {
+    boards.waits.end(partition);
+  }
+
+  /** The log continues after the remote data. */
+  public void resumed(long remoteEnd, long nextOffset) {
+    lost(
+        ("Broker %d leads %s without its newest records, and has recovered those below offset %d"
+                + " from the tiered store. Later records were never uploaded and are lost. New"
+                + " records start at offset %d.")
+            .formatted(nodeId, partition, remoteEnd, nextOffset));
+  }
+
+  /** Earlier leaders have uploaded records at offsets that this log uses for other records. */
+  public void diverged(OffsetRange offsets) {
+    lost(
+        ("%s has lost its records from offset %d on, and the tiered store %s has them up to %d."
+                + " New records have taken their offsets, and retention will delete the old ones."
+                + " To keep them, copy the store now.")
+            .formatted(partition, offsets.from(), store, offsets.to() - 1));
+  }
+
+  private void lost(String text) {
+    LOG.error("{}", text); // the board shows only the first partition
+    boards.losses.reportUntil(partition, text + " This error clears after an hour.", IN_AN_HOUR);
+  }
+
+  /**
+   * @param segment the one at which uploads have stalled; null for none
+   */
+  public void stalled(LocalLog.Segment segment, long lastStableOffset) {
+    if (segment == null) {
+      boards.stalls.end(partition);
+      return;
+    }
+    String advice =
+        segment.nextOffset() > lastStableOffset
+            ? "Its records are not committed: check the ISR, and run 'milena transactions find-hanging'"
+                + " for a hanging transaction."
+            : "Check the tiered store, and that all replicas in the ISR are fetching.";
+    boards.stalls.report(
+        partition,
+        "Broker %d has stopped uploading %s at offset %d, so its disk fills. %s"
+            .formatted(nodeId, partition, segment.baseOffset(), advice));
+  }
+
+  /** The leader epoch ends. A loss stays on the board. */
+  public void resign() {
+    List.of(boards.gaps, boards.waits, boards.faults, boards.stalls)
+        .forEach(each -> each.end(partition));
   }
 
   /**
@@ -100,13 +167,13 @@ public final class TierTroubles {
     String text =
         "Broker %d can't go on tiering %s: %s. What isn't copied stays on its disk. %s"
             .formatted(nodeId, partition, why, advice);
-    if (faults.report(partition, text) && !(failure instanceof IOException)) {
+    if (boards.faults.report(partition, text) && !(failure instanceof IOException)) {
       LOG.error("A call to the tiered store failed unexpectedly for {}.", partition, failure);
     }
     return true;
   }
 
   public void noFailure() {
-    faults.end(partition);
+    boards.faults.end(partition);
   }
 }

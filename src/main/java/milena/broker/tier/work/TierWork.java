@@ -1,6 +1,8 @@
 package milena.broker.tier.work;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,14 +13,20 @@ import java.util.function.BooleanSupplier;
 import milena.broker.dispatch.IdleThreads;
 import milena.broker.tier.store.Pace;
 import milena.broker.tier.store.SegmentStore;
+import milena.common.OffsetRange;
 import milena.common.Problems;
 import milena.common.config.TierConfig;
 import milena.log.ClosedSegment;
+import milena.log.segment.LeaderEpochs;
 import milena.metrics.Distribution;
 import milena.metrics.Family;
 import milena.metrics.Metrics;
 import milena.metrics.Recent;
 import milena.metrics.Samples;
+import milena.tier.Listing;
+import milena.tier.LocalLog;
+import milena.tier.Resumption;
+import milena.tier.StoredLog;
 import milena.tier.TierResult;
 import milena.tier.TierTask;
 import milena.tier.TieredPartition;
@@ -47,8 +55,7 @@ public final class TierWork implements Metrics.Source {
   private final CopyQuota quota = new CopyQuota(System::nanoTime, LockSupport::parkNanos);
   private final Distribution throttledMs = new Distribution();
   private final Recent recentlyThrottled = new Recent(1, throttledMs);
-  private final TierProblems gaps;
-  private final TierProblems faults;
+  private final TierTroubles.Boards boards;
 
   public TierWork(
       SegmentStore store, BooleanSupplier isConfirmed, TierConfig config, Problems problems) {
@@ -58,10 +65,7 @@ public final class TierWork implements Metrics.Source {
     this.nodeId = problems.nodeId();
     this.copiers = threads("copy");
     this.others = threads("list");
-    this.gaps =
-        new TierProblems(
-            problems, "tier gap", "No partition that this broker leads has a gap any more.");
-    this.faults = new TierProblems(problems, "tier fault", null);
+    this.boards = TierTroubles.Boards.on(problems);
     change(config.copying());
   }
 
@@ -146,10 +150,62 @@ public final class TierWork implements Metrics.Source {
     return copied;
   }
 
-  /** As {@link #copy}, for any other task. */
+  /**
+   * As {@link #copy}, for any other task.
+   *
+   * @param mayDelete asked right before a deletion, which may have waited long for a thread
+   */
   public StoreCall start(
-      TieredPartition partition, TierTask task, BiConsumer<StoreCall, TierResult> ended) {
-    return new StoreCall(others, call -> run(partition, task), ended).start();
+      TieredPartition partition,
+      TierTask task,
+      BooleanSupplier mayDelete,
+      BiConsumer<StoreCall, TierResult> ended) {
+    StoreCall.Action action =
+        call ->
+            task instanceof TierTask.Delete && !mayDelete.getAsBoolean()
+                ? new TierResult.Failed(false)
+                : run(partition, task);
+    return new StoreCall(others, action, ended).start();
+  }
+
+  /**
+   * Prepares the {@link Resumption} of a log. The result is {@link TierResult.Resumed}, or {@link
+   * TierResult.Done} if the remote data don't continue the log.
+   */
+  public StoreCall resume(
+      TieredPartition partition,
+      Listing listing,
+      LocalLog log,
+      long logEnd,
+      BiConsumer<StoreCall, TierResult> ended) {
+    StoreCall.Action action =
+        call -> {
+          StoredLog.Trailers trailers = segment -> store.trailer(partition, segment).epochs();
+          Resumption plan =
+              Resumption.of(listing, trailers, log, logEnd, log.epochs().latest()).orElse(null);
+          if (plan == null) {
+            return new TierResult.Done();
+          }
+          long nowMs = System.currentTimeMillis();
+          boolean isBridged =
+              store.bridge(partition, plan.remoteEnd(), plan.bridgeEnd(), plan.epochs(), nowMs);
+          return new TierResult.Resumed(plan.history(isBridged), plan.remoteEnd());
+        };
+    return new StoreCall(others, action, ended).start();
+  }
+
+  /** Bridges a gap. The result is false if the store can't hold bridges. */
+  public CompletableFuture<Boolean> bridge(
+      TieredPartition partition, OffsetRange gap, LeaderEpochs epochs, long newestMs) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return store.bridge(partition, gap.from(), gap.to(), epochs, newestMs);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        others);
   }
 
   private TierResult run(TieredPartition partition, TierTask task) throws IOException {
@@ -186,6 +242,6 @@ public final class TierWork implements Metrics.Source {
 
   /** Where a leader reports what an operator must mend. */
   public TierTroubles troublesOf(TieredPartition partition) {
-    return new TierTroubles(partition, nodeId, store.toString(), gaps, faults);
+    return new TierTroubles(partition, nodeId, store.toString(), boards);
   }
 }

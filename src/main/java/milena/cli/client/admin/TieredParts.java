@@ -3,14 +3,25 @@ package milena.cli.client.admin;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.stream.Collectors;
+import milena.cli.client.BrokerQuestions;
+import milena.kafka.api.data.RemoteGaps;
 import milena.kafka.lag.TieredOffsets;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Asks the leaders of a tiered topic where its records lie. */
 final class TieredParts {
@@ -41,6 +52,44 @@ final class TieredParts {
       }
     }
     return parts;
+  }
+
+  /** By partition; those whose leaders don't tell are missing. */
+  static Map<Integer, RemoteGaps> gaps(Properties settings, TopicDescription topic) {
+    Map<Node, ListOffsetsTopic> byLeader = new HashMap<>();
+    for (TopicPartitionInfo each : topic.partitions()) {
+      if (each.leader() != null && !each.leader().isEmpty()) {
+        byLeader
+            .computeIfAbsent(each.leader(), any -> new ListOffsetsTopic().setName(topic.name()))
+            .partitions()
+            .add(
+                new ListOffsetsPartition()
+                    .setPartitionIndex(each.partition())
+                    .setTimestamp(ListOffsetsRequest.LATEST_TIERED_TIMESTAMP));
+      }
+    }
+    Map<Integer, RemoteGaps> gaps = new HashMap<>();
+    try (BrokerQuestions brokers = new BrokerQuestions(settings)) {
+      byLeader.forEach((leader, led) -> addGaps(brokers, leader, led, gaps));
+    }
+    return gaps;
+  }
+
+  /** Kafka's admin client drops tagged fields. */
+  private static void addGaps(
+      BrokerQuestions brokers, Node leader, ListOffsetsTopic led, Map<Integer, RemoteGaps> into) {
+    ListOffsetsRequest.Builder request =
+        ListOffsetsRequest.Builder.forConsumer(
+                false, IsolationLevel.READ_UNCOMMITTED, false, false, true, false)
+            .setTargetTimes(List.of(led));
+    try {
+      var response = (ListOffsetsResponseData) brokers.ask(leader, request, TIMEOUT_MS).data();
+      response.topics().stream()
+          .flatMap(topic -> topic.partitions().stream())
+          .forEach(each -> into.put(each.partitionIndex(), RemoteGaps.in(each)));
+    } catch (KafkaException unreachable) {
+      // The table shows no numbers for this leader's partitions.
+    }
   }
 
   private static ListOffsetsResult ask(Admin admin, List<TopicPartition> led, OffsetSpec which) {

@@ -3,6 +3,7 @@ package milena.kafka.api.changes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import milena.kafka.api.data.RemoteGaps;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
@@ -80,6 +81,7 @@ public final class TopicChanges {
               topic.name()
                   + "-"
                   + each.partitionIndex()
+                  + RemoteGaps.skipped(each).map(gap -> " in the gap " + gap).orElse("")
                   + (each.lowWatermark() < 0 ? "" : " before offset " + each.lowWatermark()));
     }
   }

@@ -7,10 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
 import milena.common.Keyed;
+import milena.common.OffsetRange;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
@@ -61,12 +63,28 @@ record DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler)
               LocalPartitions.whyMissing(topicImage, Uuid.ZERO_UUID, wanted.partitionIndex())
                   .code());
         } else {
-          deletions.add(delete(handle, wanted.offset(), timeout, answer));
+          deletions.add(
+              RemoteGaps.skipped(wanted)
+                  .<CompletableFuture<?>>map(gap -> skip(handle, gap, timeout, answer))
+                  .orElseGet(() -> delete(handle, wanted.offset(), timeout, answer)));
         }
       }
     }
     return CompletableFuture.allOf(deletions.toArray(CompletableFuture[]::new))
         .thenApply(all -> response);
+  }
+
+  private static CompletableFuture<?> skip(
+      PartitionHandle handle,
+      OffsetRange gap,
+      Duration timeout,
+      DeleteRecordsPartitionResult answer) {
+    CompletableFuture<Errors> skipped = new CompletableFuture<>();
+    RemoteGaps.confirmSkip(gap, answer);
+    handle.replica().tell(new PartitionReplica.SkipGap(gap, skipped));
+    return skipped
+        .completeOnTimeout(Errors.REQUEST_TIMED_OUT, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApply(error -> answer.setErrorCode(error.code()));
   }
 
   private CompletableFuture<?> delete(

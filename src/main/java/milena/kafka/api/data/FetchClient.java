@@ -2,6 +2,7 @@ package milena.kafka.api.data;
 
 import milena.broker.partition.PartitionView;
 import milena.broker.throttle.ReplicationThrottle;
+import milena.common.OffsetRange;
 import milena.metadata.PartitionImage;
 
 /**
@@ -38,6 +39,11 @@ record FetchClient(
   /** The offset below which a follower may delete its copies; -1 for none, and for a consumer. */
   long tieredEnd(PartitionView view) {
     return isFollower() ? view.stored().verifiedEnd() : -1;
+  }
+
+  /** The gap in remote storage that a follower may fill; null for none, and for a consumer. */
+  OffsetRange gap(PartitionView view) {
+    return isFollower() ? view.stored().lastGap() : null;
   }
 
   /** Whether a fetch from this offset may be answered from the new view, if not from the old. */

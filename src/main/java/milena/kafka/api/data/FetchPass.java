@@ -16,6 +16,7 @@ import milena.broker.reading.WholeLog;
 import milena.broker.tier.cache.TierCache;
 import milena.common.Keyed;
 import milena.common.OffsetAndEpoch;
+import milena.common.OffsetRange;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.MissingKeyException;
@@ -280,7 +281,7 @@ final class FetchPass {
     long tieredEnd = params.client().tieredEnd(view);
     if (slice == null
         && changesOnly
-        && position.isSent(view.highWatermark(), logStart, tieredEnd)) {
+        && position.isSent(view.highWatermark(), logStart, tieredEnd, params.client().gap(view))) {
       return;
     }
     urgent |=
@@ -437,8 +438,13 @@ final class FetchPass {
       }
       if (data.errorCode() == Errors.NONE.code()) {
         long tieredEnd = params.client().tieredEnd(each.view);
-        TierFields.putTieredEnd(data, tieredEnd);
-        each.position.sent(data.highWatermark(), data.logStartOffset(), tieredEnd);
+        OffsetRange gap = params.client().gap(each.view);
+        if (gap == null) {
+          TierFields.putTieredEnd(data, tieredEnd);
+        } else {
+          TierFields.putGap(data, tieredEnd, gap);
+        }
+        each.position.sent(data.highWatermark(), data.logStartOffset(), tieredEnd, gap);
       } else {
         each.position.sentError();
       }

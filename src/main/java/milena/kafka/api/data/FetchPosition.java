@@ -1,9 +1,11 @@
 package milena.kafka.api.data;
 
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.broker.fetcher.TierFields;
 import milena.broker.partition.PartitionView;
 import milena.common.OffsetAndEpoch;
+import milena.common.OffsetRange;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -41,6 +43,7 @@ final class FetchPosition {
   private long sentHighWatermark = UNSENT;
   private long sentLogStart = UNSENT;
   private long sentTieredEnd = -1;
+  private OffsetRange sentGap;
   private boolean wasTiered;
 
   FetchPosition(Key key, FetchPartition wanted) {
@@ -107,10 +110,11 @@ final class FetchPosition {
   }
 
   /** Whether the client knows these offsets. */
-  boolean isSent(long highWatermark, long logStart, long tieredEnd) {
+  boolean isSent(long highWatermark, long logStart, long tieredEnd, OffsetRange gap) {
     return sentHighWatermark == highWatermark
         && sentLogStart == logStart
-        && sentTieredEnd == tieredEnd;
+        && sentTieredEnd == tieredEnd
+        && Objects.equals(sentGap, gap);
   }
 
   /** Whether the client knows another high watermark than this. */
@@ -118,11 +122,12 @@ final class FetchPosition {
     return sentHighWatermark != UNSENT && sentHighWatermark != highWatermark;
   }
 
-  void sent(long highWatermark, long logStart, long tieredEnd) {
+  void sent(long highWatermark, long logStart, long tieredEnd, OffsetRange gap) {
     sentHighWatermark = highWatermark;
     sentLogStart = logStart;
     sentTieredEnd = tieredEnd;
-    wasTiered |= tieredEnd >= 0;
+    sentGap = gap;
+    wasTiered |= tieredEnd >= 0 || gap != null;
   }
 
   /** The client got an error, so the next answer lists the partition in any case. */

@@ -47,6 +47,9 @@ final class MovedPartitions {
       try {
         byte[] history = each.view.log().historyUpTo(each.upTo).toBytes();
         TierFields.putHistory(each.data, history);
+        if (each.view.stored().lastGap() != null) {
+          TierFields.putGap(each.data, -1, each.view.stored().lastGap());
+        }
         bytes += history.length;
       } catch (IOException e) {
         each.data.setErrorCode(

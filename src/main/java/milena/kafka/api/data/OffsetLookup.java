@@ -51,6 +51,7 @@ record OffsetLookup(
     } else if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
       long tieredEnd = view.stored().tieredEnd();
       answer(tieredEnd > view.log().logStartOffset() ? tieredEnd - 1 : NONE);
+      RemoteGaps.describe(view.stored(), view.log().logStartOffset(), answer);
     } else if (timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
       long pending = Math.max(view.stored().tieredEnd(), view.log().logStartOffset());
       answer(view.stored().isListed() ? pending : NONE);

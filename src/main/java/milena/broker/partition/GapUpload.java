@@ -1,0 +1,105 @@
+package milena.broker.partition;
+
+import java.io.IOException;
+import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.tier.work.StoreCall;
+import milena.broker.tier.work.TierWork;
+import milena.common.OffsetRange;
+import milena.log.ClosedSegment;
+import milena.log.PartitionLog;
+import milena.replication.FollowerState;
+import milena.tier.TierResult;
+
+/**
+ * Uploads a follower's segments that hold records which both remote storage and the leader lack.
+ * The leader's next listing finds them. They are committed and agree with the leader's log, so they
+ * are as good as its own uploads. Part of the {@link FollowerRole}.
+ */
+final class GapUpload {
+  private static final long RETRY_MS = 30_000;
+
+  private final FollowerRole role;
+  private final FollowerState follower;
+  private final TierWork work;
+
+  /** The gap, and how far it is uploaded; the running call, or null. */
+  private OffsetRange gap;
+
+  private long uploadedEnd;
+  private StoreCall call;
+  private boolean isPaused;
+
+  GapUpload(FollowerRole role, FollowerState follower, TierWork work) {
+    this.role = role;
+    this.follower = follower;
+    this.work = work;
+  }
+
+  void step() throws IOException {
+    PartitionLog log = role.log.get();
+    OffsetRange wanted =
+        log.config().tiering().copies() ? follower.gapToFill(log.localStartOffset()) : null;
+    if (wanted != null && !wanted.equals(gap)) {
+      uploadedEnd = wanted.from();
+    }
+    gap = wanted;
+    if (gap == null || call != null || isPaused) {
+      return;
+    }
+    if (log.rollForTier(role.host.nowMs())) {
+      role.publish();
+      role.log.flushWhenDue();
+    }
+    ClosedSegment next = next();
+    if (next == null) {
+      pause(); // the records are in the active segment, or the leader has yet to list the uploads
+    } else {
+      call = work.copy(role.handle.tiered(), next, follower.leaderEpoch(), role.handle::answer);
+    }
+  }
+
+  /** Whether a segment is still to be uploaded, so that the log must not be discarded. */
+  boolean hasLastCopy() {
+    return gap != null && next() != null;
+  }
+
+  private ClosedSegment next() {
+    PartitionLog log = role.log.get();
+    long from = Math.max(gap.from(), uploadedEnd);
+    long stable = log.lastStableOffset(follower.highWatermark());
+    return log.view().closedSegments().stream()
+        .filter(each -> Math.max(from, each.baseOffset()) < Math.min(gap.to(), each.nextOffset()))
+        .filter(each -> each.nextOffset() <= stable)
+        .findFirst()
+        .orElse(null);
+  }
+
+  void onAnswered(StoreAnswered answered) throws IOException {
+    if (answered.call() != call) {
+      return;
+    }
+    call = null;
+    if (answered.result() instanceof TierResult.Copied copied) {
+      uploadedEnd = copied.segment().nextOffset();
+      step();
+    } else {
+      pause();
+    }
+  }
+
+  private void pause() {
+    isPaused = true;
+    role.timers.tier(Math.min(RETRY_MS, Math.max(1_000, work.tickMs())));
+  }
+
+  void onPauseEnded() throws IOException {
+    isPaused = false;
+    step();
+  }
+
+  void cancel() {
+    if (call != null) {
+      call.cancel();
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package milena.broker.partition;
+
+import java.io.IOException;
+import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.tier.work.StoreCall;
+import milena.broker.tier.work.TierTroubles;
+import milena.broker.tier.work.TierWork;
+import milena.common.OffsetRange;
+import milena.log.PartitionLog;
+import milena.log.UncheckedEnd;
+import milena.tier.Listing;
+import milena.tier.LocalLog;
+import milena.tier.Resumption;
+import milena.tier.StoredSegment;
+import milena.tier.TierResult;
+
+/**
+ * Compares a new leader's log with its first listing, and restarts the log after the remote data if
+ * those reach further ({@link Resumption}). The leader serves nothing meanwhile. A log that may
+ * replace a lost one ({@link UncheckedEnd}) also waits for that listing; no other log ever waits
+ * for remote storage. Part of the {@link LeaderTier}.
+ */
+final class RemoteEndCheck {
+  private final LeaderRole role;
+  private final TierWork work;
+  private final TierTroubles troubles;
+  private final int leaderEpoch;
+  private boolean isDone;
+  private boolean holdsPartition;
+  private boolean hasRestartedLog;
+
+  /** The running call, or null; and the listing that it follows. */
+  private StoreCall call;
+
+  private TierResult.Listed listed;
+
+  RemoteEndCheck(LeaderRole role, int leaderEpoch, TierWork work, TierTroubles troubles)
+      throws IOException {
+    this.role = role;
+    this.leaderEpoch = leaderEpoch;
+    this.work = work;
+    this.troubles = troubles;
+    this.holdsPartition = UncheckedEnd.isMarked(role.log.get());
+  }
+
+  /** Whether the replica must not act as the leader yet. */
+  boolean holdsPartition() {
+    return holdsPartition;
+  }
+
+  /** Whether the log has restarted, so that the replica needs a new role. */
+  boolean hasRestartedLog() {
+    return hasRestartedLog;
+  }
+
+  boolean isItsCall(StoreAnswered answered) {
+    return answered.call() == call;
+  }
+
+  /** Sees the result of a listing first. Returns the result to continue with; null for none yet. */
+  TierResult onListing(TierResult result, LocalLog local) throws IOException {
+    if (isDone) {
+      return result;
+    }
+    if (!(result instanceof TierResult.Listed found)) {
+      return failed(result);
+    }
+    listed = found;
+    long logEnd = role.log.get().logEndOffset();
+    boolean isUntouched = local.epochs().epochOf(logEnd - 1) != leaderEpoch;
+    if (!isUntouched || Resumption.listedEnd(found.listing(), leaderEpoch) <= logEnd) {
+      return withoutResumption();
+    }
+    holdsPartition = true;
+    role.publish();
+    call = work.resume(role.handle.tiered(), found.listing(), local, logEnd, role.handle::answer);
+    return null;
+  }
+
+  /** Takes the result of its own call. Returns the listing's result; null if the role has ended. */
+  TierResult onAnswered(TierResult result) throws IOException {
+    call = null;
+    if (isDone) {
+      return new TierResult.Failed(false);
+    }
+    if (!(result instanceof TierResult.Resumed resumed)) {
+      return result instanceof TierResult.Done ? withoutResumption() : failed(result);
+    }
+    PartitionLog log = role.log.get();
+    log.restartBehind(resumed.history());
+    UncheckedEnd.clear(log);
+    hasRestartedLog = true;
+    troubles.resumed(resumed.remoteEnd(), resumed.history().localStart());
+    return null;
+  }
+
+  private TierResult failed(TierResult result) {
+    if (holdsPartition) {
+      troubles.waitsForStore();
+    }
+    return result;
+  }
+
+  private TierResult withoutResumption() throws IOException {
+    TierResult.Listed result = listed;
+    reportDivergence(result.listing());
+    UncheckedEnd.clear(role.log.get());
+    end();
+    role.publish();
+    return result;
+  }
+
+  private void reportDivergence(Listing listing) {
+    long began = role.log.get().view().epochs().endOf(leaderEpoch - 1, Long.MAX_VALUE).offset();
+    long remoteEnd =
+        listing.segments().stream()
+            .filter(each -> each.leaderEpoch() < leaderEpoch && !each.isBridge())
+            .filter(each -> !hasDivergedBefore(each, began))
+            .mapToLong(StoredSegment::nextOffset)
+            .max()
+            .orElse(-1);
+    if (began >= 0 && remoteEnd > began) {
+      troubles.diverged(new OffsetRange(began, remoteEnd));
+    }
+  }
+
+  /** Whether an earlier leader has already written over the segment's history, and reported it. */
+  private boolean hasDivergedBefore(StoredSegment segment, long began) {
+    return role.log.get().view().epochs().epochOf(began - 1) > segment.leaderEpoch();
+  }
+
+  /** Tiering is off, or the role ends. A running call's result no longer counts. */
+  void end() {
+    if (call != null) {
+      call.cancel();
+    }
+    isDone = true;
+    holdsPartition = false;
+    listed = null;
+    troubles.noWait();
+  }
+}

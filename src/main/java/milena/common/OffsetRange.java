@@ -1,0 +1,14 @@
+package milena.common;
+
+/** The offsets {@code from} (inclusive) {@code to} (exclusive). */
+public record OffsetRange(long from, long to) {
+  public long count() {
+    return to - from;
+  }
+
+  /** For operators, with the last offset that belongs to the range: "100 to 199". */
+  @Override
+  public String toString() {
+    return from + " to " + (to - 1);
+  }
+}
