@@ -171,7 +171,7 @@ public final class BrokerWiring {
                 LogbackLevels.ofThisProcess(),
                 certificates,
                 brokers(),
-                coordinators.plugins().streams().nameOrDefault(null)),
+                core.taskAssignor()),
             ClusterWiring.apis(parts, new DescribeClusterHandler(parts.nodeId(), parts.images())),
             ClusterWiring.ofDirectories(
                 parts, node.directories(), node.reconciler(), core.problems()),
