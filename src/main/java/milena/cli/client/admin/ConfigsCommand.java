@@ -9,6 +9,7 @@ import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Configs;
+import milena.cli.client.Confirmation;
 import milena.cli.client.Numbers;
 import milena.cli.client.Rows;
 import org.apache.kafka.clients.admin.Admin;
@@ -16,6 +17,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -113,10 +115,13 @@ public final class ConfigsCommand extends ClusterCommandGroup {
         description = "New values.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
+    @Mixin private Confirmation confirmation;
+
     @Override
     protected void run() {
       Admin admin = admin();
       ConfigResource resource = resource(admin);
+      new RecordLoss(admin, confirmation).confirm(new CleanupChange(resource, settings, List.of()));
       Configs.alter(admin, resource, settings, List.of());
       tell("Set " + settings.keySet() + " of " + what() + ".", Map.of("set", settings));
       DeadLetterAdvice.after(admin, resource, settings)
@@ -129,11 +134,14 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     @Parameters(index = "2..*", arity = "1..*", paramLabel = "NAME", description = "Setting names.")
     private List<String> settings;
 
+    @Mixin private Confirmation confirmation;
+
     @Override
     protected void run() {
       Admin admin = admin();
       ConfigResource resource = resource(admin);
       Config before = Configs.of(admin, resource);
+      new RecordLoss(admin, confirmation).confirm(new CleanupChange(resource, Map.of(), settings));
       Configs.alter(admin, resource, Map.of(), settings);
       List<String> unset =
           settings.stream()

@@ -16,6 +16,7 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Configs;
+import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.Rows;
 import milena.cli.client.Topics;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -201,6 +203,8 @@ public final class TransactionsCommand extends ClusterCommandGroup {
         description = "Its first record, as find-hanging shows it.")
     private long startOffset;
 
+    @Mixin private Confirmation confirmation;
+
     @Override
     protected void run() {
       Admin admin = admin();
@@ -222,6 +226,10 @@ public final class TransactionsCommand extends ClusterCommandGroup {
               producer.producerId(),
               (short) producer.producerEpoch(),
               producer.coordinatorEpoch().orElse(0));
+      confirmation.askAtTerminal(
+          "This hides the records that producer %d wrote to %s from offset %d on from read_committed consumers, for good."
+              .formatted(producer.producerId(), at, startOffset),
+          "yes");
       await(admin.abortTransaction(abort).all());
       tell(
           "Aborted the transaction at offset %d of %s.".formatted(startOffset, at),

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.Numbers;
 import milena.cli.client.Positions;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -107,7 +109,9 @@ public final class GroupsCommand extends ClusterCommandGroup {
       private Long records;
     }
 
-    @Option(names = "--execute", description = "Commit the new offsets.")
+    @Option(
+        names = {"--execute", "--yes"},
+        description = "Commit the new offsets.")
     private boolean execute;
 
     @Override
@@ -191,9 +195,14 @@ public final class GroupsCommand extends ClusterCommandGroup {
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "Group names.")
     private List<String> groups;
 
+    @Mixin private Confirmation confirmation;
+
     @Override
     protected void run() {
       BrokerChecks.requireGroups(admin());
+      confirmation.askAtTerminal(
+          "This deletes " + String.join(", ", groups) + " with all committed offsets.",
+          groups.size() == 1 ? groups.get(0) : "yes");
       reportEach(
           "Deleted", "deleted", admin().deleteConsumerGroups(groups).deletedGroups(), Set.of());
     }

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.Numbers;
 import milena.cli.client.Rows;
@@ -27,6 +28,7 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -109,6 +111,8 @@ public final class ReassignCommand extends ClusterCommandGroup {
         description = "Write a plan that undoes this one to this file.")
     private Path rollback;
 
+    @Mixin private Confirmation confirmation;
+
     @Override
     protected void run() throws IOException {
       ReassignmentPlan plan = readPlan(file);
@@ -124,6 +128,16 @@ public final class ReassignCommand extends ClusterCommandGroup {
         if (!before.containsKey(each)) {
           throw new CommandFailure("The plan names " + each + ", but there is no such partition.");
         }
+      }
+      long shrinking =
+          before.keySet().stream()
+              .filter(each -> plan.replicas().get(each).size() < before.get(each).size())
+              .count();
+      if (shrinking > 0) {
+        confirmation.askAtTerminal(
+            "The plan lowers the replication factor of %d partitions and deletes their surplus replicas."
+                .formatted(shrinking),
+            "yes");
       }
       if (rollback != null) {
         Files.writeString(rollback, Json.pretty(new ReassignmentPlan(before).asJson()) + "\n");
