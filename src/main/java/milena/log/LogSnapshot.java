@@ -47,6 +47,7 @@ record LogSnapshot(
     long logStartOffset,
     long localStartOffset,
     long logEndOffset,
+    long damagedFrom,
     long sealedBytes,
     LeaderEpochs epochs,
     ProducerStates producers,
@@ -200,7 +201,7 @@ record LogSnapshot(
     return headers;
   }
 
-  private long endOffsetOf(int i) {
+  long endOffsetOf(int i) {
     return i == segments.length - 1 ? logEndOffset : segments[i + 1].baseOffset();
   }
 

@@ -24,6 +24,9 @@ public interface LogView {
   /** Offset that the next record gets. */
   long logEndOffset();
 
+  /** As {@link PartitionLog#damagedFrom}. */
+  long damagedFrom();
+
   long sizeInBytes();
 
   int segmentCount();

@@ -19,6 +19,7 @@ public final class SettingsLease {
 
   private volatile long durationMs;
   private volatile long confirmedMs = NEVER;
+  private volatile long clockJumpMs;
 
   /** The heartbeat whose metadata are awaited: when it was sent, and the controller's sequence. */
   private long awaitedMs = NEVER;
@@ -68,6 +69,13 @@ public final class SettingsLease {
    */
   public long confirmedMs(long nowMs) {
     long confirmed = confirmedMs;
-    return Math.abs(nowMs - confirmed) > durationMs ? NEVER : Math.min(confirmed, nowMs);
+    return Math.abs(nowMs - confirmed) > durationMs
+        ? NEVER
+        : Math.min(confirmed, nowMs) - clockJumpMs;
+  }
+
+  /** Has {@link #confirmedMs} ignore a forward jump of the clock; 0 for none. Any thread. */
+  public void ignoreClockJump(long jumpMs) {
+    clockJumpMs = jumpMs;
   }
 }

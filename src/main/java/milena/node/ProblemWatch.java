@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import milena.broker.membership.Absences;
+import milena.broker.partition.StorageWatch;
 import milena.common.Problem;
 import milena.common.config.TierConfig;
 import milena.kafka.client.LinkCheck;
@@ -18,9 +20,11 @@ import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.metadata.TieredTopics;
+import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
 import milena.node.network.NodePort;
 import milena.node.serving.BrokerNetwork;
+import milena.node.storage.ClockWatch;
 import milena.node.storage.DiskWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +41,9 @@ final class ProblemWatch {
   private final Optional<LinkCheck> links;
   private final List<FailingClients> clients = new ArrayList<>();
   private final DiskWatch disks;
+  private final ClockWatch clock;
+  private final Optional<BrokerParts> broker;
+  private final Optional<StorageWatch> storage;
   private final Set<Path> directories = new HashSet<>();
   private CompletableFuture<Void> diskLook = CompletableFuture.completedFuture(null);
   private Object checkedSettings;
@@ -51,6 +58,11 @@ final class ProblemWatch {
     network.ifPresent(each -> clients.add(each.server().failingClients()));
     port.ifPresent(each -> clients.add(each.server().failingClients()));
     this.disks = new DiskWatch(core.problems());
+    this.clock = new ClockWatch(core.problems(), System.currentTimeMillis(), monotonicMs());
+    this.broker = network.map(BrokerNetwork::parts);
+    this.storage =
+        broker.map(
+            parts -> new StorageWatch(parts.registry(), parts.directories(), core.problems()));
     if (core.config().isBroker()) {
       directories.addAll(core.config().directories().logs());
     }
@@ -87,6 +99,13 @@ final class ProblemWatch {
   }
 
   private void lookAround() {
+    // In time: after a jump of the clock, the lease takes two seconds to be held again.
+    broker.ifPresent(
+        parts ->
+            parts
+                .registration()
+                .lease()
+                .ignoreClockJump(clock.look(System.currentTimeMillis(), monotonicMs())));
     ClusterImage image = core.images().current();
     absences.look(image, core.log().quorum().leader(), silent(image), Set.copyOf(core.refusing()));
     links.ifPresent(each -> each.look(image));
@@ -97,8 +116,17 @@ final class ProblemWatch {
       lookForTieredTopics(image);
     }
     if (diskLook.isDone()) { // a disk that hangs gets one thread at most
-      diskLook = CompletableFuture.runAsync(() -> disks.look(directories), core.blocking());
+      diskLook = CompletableFuture.runAsync(this::lookAtDisks, core.blocking());
     }
+  }
+
+  private void lookAtDisks() {
+    disks.look(directories);
+    storage.ifPresent(StorageWatch::look);
+  }
+
+  private static long monotonicMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   /** Only the controller's store is checked when a topic becomes tiered. */

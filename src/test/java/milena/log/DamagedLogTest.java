@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.log.compaction.Compaction;
 import milena.log.disk.LogFiles;
 import milena.log.producer.AppendOutcome;
@@ -219,6 +222,96 @@ public class DamagedLogTest extends JUnitSuite {
     try (PartitionLog log = open(false, 100)) {
       assertEquals(-1, log.damagedFrom());
       assertEquals(1, log.logEndOffset());
+    }
+  }
+
+  /** Writes a segment for each value, and closes the log. */
+  private void writeSegments(String... values) throws Exception {
+    try (PartitionLog log = open(true, 0)) {
+      log.reconfigure(TestSettings.topic(Map.of("segment.ms", 1L)));
+      for (int i = 0; i < values.length; i++) {
+        log.append(TestBatches.plain(NOW + 10 * i, values[i]), 5, AppendOrigin.CLIENT, NOW);
+      }
+    }
+  }
+
+  /** The sizes of the files with batches that recovery has cut off. */
+  private List<Long> strayBytes() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .filter(file -> file.toString().endsWith("-stray"))
+          .map(file -> file.toFile().length())
+          .toList();
+    }
+  }
+
+  @Test
+  public void keepsTheValidBatchesThatRecoveryCutsOff() throws Exception {
+    write(false, "a", "b", "c", "d");
+    overwrite(2 * BATCH - 1, (byte) 77);
+    try (PartitionLog log = open(false, 0)) {
+      assertEquals(List.of("a"), values(log, 0));
+    }
+    assertEquals(List.of(2L * BATCH), strayBytes());
+  }
+
+  @Test
+  public void keepsTheSegmentsBehindAMissingOneWithoutACheckpoint() throws Exception {
+    writeSegments("a", "b", "c", "d");
+    Files.delete(segment(1));
+    open(false, 0).close();
+    assertEquals(List.of((long) BATCH, (long) BATCH), strayBytes());
+  }
+
+  @Test
+  public void keepsRecordsBelowTheLogStartOfALongerCopy() throws Exception {
+    for (boolean clean : List.of(true, false)) {
+      directory = folder.newFolder().toPath();
+      writeSegments("a", "b");
+      var foreign = new PartitionLog.OpenOptions(150, 100, 0, clean, 86_400_000);
+      TopicPartition name = new TopicPartition("orders", 3);
+      try (PartitionLog log =
+          PartitionLog.open(directory, name, new Uuid(1, 2), LogConfig.DEFAULT, foreign, NOW)) {
+        assertEquals(0, log.logStartOffset());
+        assertEquals(2, log.damagedFrom());
+        assertTrue("offsets are not reused", log.logEndOffset() >= 100);
+        assertTrue(log.cleanup().planRetention(NOW, log.logEndOffset()).isEmpty());
+      }
+    }
+  }
+
+  /** A higher start would make the followers and remote storage delete their intact copies. */
+  @Test
+  public void keepsItsStartWhenTheFirstSegmentsAreMissing() throws Exception {
+    writeSegments("a", "b", "c");
+    Files.delete(segment(0));
+    try (PartitionLog log = open(true, 3)) {
+      assertEquals(0, log.logStartOffset());
+      assertEquals(List.of("b", "c"), values(log, 0));
+    }
+    LogConfig tiered = TestSettings.topic(Map.of("remote.storage.enable", true));
+    var clean = new PartitionLog.OpenOptions(3, 0, 0, true, 86_400_000);
+    try (PartitionLog log =
+        PartitionLog.open(
+            directory, new TopicPartition("orders", 3), new Uuid(1, 2), tiered, clean, NOW)) {
+      assertEquals(0, log.logStartOffset());
+      assertEquals(1, log.localStartOffset());
+    }
+  }
+
+  @Test
+  public void keepsASegmentThatAShortenedTimeIndexCallsExpired() throws Exception {
+    long week = LogConfig.DEFAULT.retention().ms();
+    try (PartitionLog log = open(true, 0)) {
+      for (long timestampMs : List.of(NOW, NOW + 1, NOW + week, NOW + 2 * week)) {
+        log.append(TestBatches.plain(timestampMs, "x".repeat(5000)), 5, AppendOrigin.CLIENT, NOW);
+      }
+    }
+    Path index = directory.resolve(LogFiles.name(0, LogFiles.TIME_INDEX));
+    Files.write(index, Arrays.copyOf(Files.readAllBytes(index), 12));
+    try (PartitionLog log = open(true, 4)) {
+      assertEquals(2, log.view().segmentCount());
+      assertTrue(log.cleanup().planRetention(NOW + week + 10, 4).isEmpty());
     }
   }
 

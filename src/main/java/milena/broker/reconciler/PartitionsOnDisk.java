@@ -37,6 +37,10 @@ import org.slf4j.LoggerFactory;
 final class PartitionsOnDisk {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionsOnDisk.class);
 
+  /** Why a directory is set aside and not deleted. */
+  static final String NOT_REMOVED =
+      "the metadata neither lists this replica nor shows that it was removed";
+
   /** How many partitions a log line names. */
   private static final int NAMED = 5;
 
@@ -93,7 +97,7 @@ final class PartitionsOnDisk {
    *
    * @param image must be up to date
    */
-  void sortOut(ClusterImage image, boolean knewThisNode) {
+  void sortOut(ClusterImage image) {
     Map<PartitionDirectory, ReplicaDirectory> withoutId = new LinkedHashMap<>();
     for (ReplicaDirectory directory : directories) {
       List<PartitionDirectory> removed = new ArrayList<>();
@@ -106,7 +110,7 @@ final class PartitionsOnDisk {
         } else if (wasRemoved(image, folder)) {
           removed.add(folder);
         } else {
-          setAside(directory, folder.name(), ReplicaChanges.NOT_REMOVED);
+          setAside(directory, folder.name(), NOT_REMOVED);
         }
       }
       if (!removed.isEmpty()) {
@@ -130,8 +134,7 @@ final class PartitionsOnDisk {
     if (!isOurs && wasRemoved(image, folder)) {
       dropCopy(folder.name(), copy);
     } else {
-      String why =
-          isOurs ? "the log that it was copied from is missing" : ReplicaChanges.NOT_REMOVED;
+      String why = isOurs ? "the log that it was copied from is missing" : NOT_REMOVED;
       host.onDisk(copy.directory(), () -> copy.directory().setCopyAside(folder.name(), why));
     }
     return false;
@@ -223,7 +226,7 @@ final class PartitionsOnDisk {
     }
   }
 
-  private void setAside(ReplicaDirectory directory, TopicPartition name, String why) {
+  void setAside(ReplicaDirectory directory, TopicPartition name, String why) {
     host.onDisk(directory, () -> directory.setAside(name, why));
   }
 

@@ -60,6 +60,9 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     PartitionImage image;
     boolean leaving;
 
+    /** Whether it leaves without proof that the cluster has removed it, so that its files stay. */
+    boolean isStray;
+
     Local(TopicPartition name, ReplicaDirectory directory, PartitionImage image) {
       this.name = name;
       this.directory = directory;
@@ -163,7 +166,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     List<ReplicaChanges.Ours> ours = changes.ours();
     if (before == ClusterImage.EMPTY) {
       PartitionsOnDisk onDisk = placement.onDisk();
-      onDisk.sortOut(now, firstEpoch.get() < brokerEpoch);
+      onDisk.sortOut(now);
       if (firstEpoch.get() < brokerEpoch) {
         ours.stream()
             .filter(each -> !onDisk.has(each.id()) && !isNew(each.partition()))
@@ -220,10 +223,14 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     Local local = locals.get(id);
     sendDecision(id, local);
     if (local.leaving) {
-      setup
-          .tell()
-          .accept(id, new Delete(stoppedAdapter)); // the decision before tells it what to delete
+      sendRemoval(id, local); // the decision before tells it what to delete
     }
+  }
+
+  private void sendRemoval(TopicIdPartition id, Local local) {
+    setup
+        .tell()
+        .accept(id, local.isStray ? new Stop(true, stoppedAdapter) : new Delete(stoppedAdapter));
   }
 
   private void sendDecision(TopicIdPartition id, Local local) {
@@ -264,9 +271,11 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     Local local = locals.get(id);
     if (local != null && !local.leaving) {
       local.leaving = true;
+      local.isStray =
+          !image.removals().hasReplica(id, setup.host().brokerId(), local.image.leaderEpoch());
       moves.cancel(id);
       if (!openings.isWaiting(id)) {
-        setup.tell().accept(id, new Delete(stoppedAdapter));
+        sendRemoval(id, local);
       }
     }
   }
@@ -278,6 +287,9 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     if (local != null) {
       if (!message.stopped().safe()) {
         unclean.add(local.directory);
+      }
+      if (local.isStray && local.directory.isOnline()) {
+        placement.onDisk().setAside(local.directory, local.name, PartitionsOnDisk.NOT_REMOVED);
       }
       local.directory.replicaRemoved();
       TopicIdPartition next = names.release(local.name, id);

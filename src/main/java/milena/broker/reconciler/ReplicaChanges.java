@@ -19,10 +19,6 @@ record ReplicaChanges(List<Ours> ours, List<TopicIdPartition> othersNow, List<To
   /** A partition that has a replica on the broker. */
   record Ours(TopicIdPartition id, String topic, PartitionImage partition) {}
 
-  /** Why a directory is set aside and not deleted. */
-  static final String NOT_REMOVED =
-      "the metadata neither lists this replica nor shows that it was removed";
-
   private static final ReplicaChanges NONE = new ReplicaChanges(List.of(), List.of(), List.of());
 
   static ReplicaChanges between(ClusterImage before, ClusterImage now, int brokerId) {

@@ -59,6 +59,7 @@ public abstract class SparseIndex {
   /** Replaces this index's file by another index of the same segment. */
   final synchronized void replaceBy(SparseIndex sealed) throws IOException {
     Files.move(sealed.path, path, StandardCopyOption.ATOMIC_MOVE);
+    loaded = new SoftReference<>(null);
   }
 
   /** Number of entries in an active segment. */

@@ -80,6 +80,7 @@ public final class BrokerNetwork {
   private volatile Optional<Authorizer> started = Optional.empty();
   private volatile ApiTable apis;
   private volatile ApiRegistry unchecked;
+  private volatile BrokerParts served;
 
   /**
    * Starts to bind the ports on another thread.
@@ -161,6 +162,7 @@ public final class BrokerNetwork {
   public LocalBroker open(
       BrokerParts parts, BiFunction<ApiRegistry, BrokerParts, ApiRegistry> filter)
       throws ExecutionException, InterruptedException {
+    served = parts;
     NodeCore core = parts.core();
     acceptClients();
     images.complete(core.images());
@@ -186,6 +188,11 @@ public final class BrokerNetwork {
     return connection("broker-" + nodeId, Requester.anonymous(InetAddress.getLoopbackAddress()))
         .send(unchecked::find, "broker-" + nodeId, version, request)
         .thenApply(answer -> answer);
+  }
+
+  /** The broker that it serves, once it does. */
+  public BrokerParts parts() {
+    return served;
   }
 
   private LocalBroker localBroker(BrokerParts parts) {

@@ -286,6 +286,11 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
     }
 
     @Override
+    public long damagedFrom() {
+      return -1;
+    }
+
+    @Override
     public long logStartOffset() {
       return start;
     }

@@ -3,6 +3,7 @@ package milena.broker.reconciler;
 import static org.junit.Assert.assertEquals;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,8 +19,11 @@ import milena.log.disk.LogDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
+import milena.record.BatchBuilder;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
@@ -115,6 +119,60 @@ public class DirectoryChoiceTest extends JUnitSuite {
     assertEquals(List.of("stray"), folders(first));
   }
 
+  @Test
+  public void prefersTheLongerOfTwoCopiesToTheOneThatTheControllerKnows() throws IOException {
+    hold(first, TOPIC);
+    hold(second, TOPIC);
+    addRecord(second.path().resolve("t-0"));
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
+    assertEquals(List.of("stray"), folders(first));
+  }
+
+  @Test
+  public void usesTheOnlyReplicaAlthoughItsTopicIdIsMissing() throws IOException {
+    addRecord(Files.createDirectory(second.path().resolve("t-0")));
+    assertEquals(Optional.of(SECOND), choice(bothDirectories(), SECOND));
+    assertEquals(TOPIC, second.topicIdOf(new TopicPartition("t", 0)));
+  }
+
+  @Test
+  public void keepsTheCopyOfAMoveWhoseSourceIsMissing() throws IOException {
+    hold(second, TOPIC);
+    Files.move(second.path().resolve("t-0"), second.path().resolve("t-0.abc-future"));
+    choice(bothDirectories(), FIRST);
+    assertEquals(List.of("stray"), folders(second));
+  }
+
+  @Test
+  public void deletesAnotherBrokersPartitionOnlyIfItWasMovedFromHere() throws IOException {
+    Uuid other = new Uuid(8, 8);
+    history.add(new TopicEvent.TopicCreated(other, "u", List.of(placedOn(2, 0))));
+    assertEquals("copied from broker 2", List.of("stray"), leftOf(other, 0));
+    history.add(new TopicEvent.PartitionChanged(new TopicIdPartition(other, 0), placedOn(1, 1)));
+    history.add(new TopicEvent.PartitionChanged(new TopicIdPartition(other, 0), placedOn(2, 2)));
+    assertEquals("moved away", List.of("stray"), leftOf(other, 1));
+    assertEquals("moved back since", List.of("stray", "stray"), leftOf(other, 3));
+  }
+
+  private static PartitionImage placedOn(int broker, int epoch) {
+    return new PartitionImage(
+        List.of(broker), List.of(FIRST), List.of(broker), List.of(), broker, epoch, epoch);
+  }
+
+  /** The directories after a start that finds u-0 with this leader epoch. */
+  private List<String> leftOf(Uuid topicId, int leaderEpoch) throws IOException {
+    hold(first, topicId);
+    Path log = Files.move(first.path().resolve("t-0"), first.path().resolve("u-0"));
+    Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n1\n" + leaderEpoch + " 0\n");
+    choice(bothDirectories(), FIRST);
+    return folders(first);
+  }
+
+  private static void addRecord(Path log) throws IOException {
+    ByteBuffer batch = new BatchBuilder(Compression.NONE).append(0, null, new byte[1]).build();
+    Files.write(log.resolve("00000000000000000000.log"), Utils.toArray(batch));
+  }
+
   private static void tear(LogDirectory directory) throws IOException {
     Path partition = Files.createDirectory(directory.path().resolve("t-0"));
     Files.createFile(partition.resolve("partition.metadata"));
@@ -173,8 +231,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
         .sortOut(
             ClusterImage.EMPTY
                 .applyAll(history)
-                .apply(new TopicEvent.TopicCreated(TOPIC, "t", List.of(image))),
-            true);
+                .apply(new TopicEvent.TopicCreated(TOPIC, "t", List.of(image))));
     return choice
         .of(new TopicIdPartition(TOPIC, 0), new TopicPartition("t", 0), image, cordoned)
         .map(ReplicaDirectory::id);

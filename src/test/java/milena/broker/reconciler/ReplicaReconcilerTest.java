@@ -35,6 +35,7 @@ import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig;
+import milena.it.Await;
 import milena.log.disk.LogDirectory;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -254,6 +255,19 @@ public class ReplicaReconcilerTest extends JUnitSuite {
               assertFalse(Files.exists(path.resolve("gone-0")));
               return null;
             });
+  }
+
+  @Test
+  public void keepsTheRecordsOfATopicThatVanishesWithoutADeletion() {
+    ClusterImage older = withBroker(ClusterImage.EMPTY, 10);
+    images.change(image -> withTopic(older, 1, "t", 1, 1));
+    reconciler.tell(new ReplicaReconciler.Begin(10));
+    awaitPartitions("t-0");
+    node.append(actors.get(new TopicIdPartition(new Uuid(1, 1), 0)), 1, node.batch("a")).await();
+    images.change(image -> older);
+    Path stray = node.directory.path().resolve("t-0." + new Uuid(1, 1) + "-stray");
+    Await.until("the directory is set aside", () -> Files.exists(stray));
+    assertTrue(stray.resolve("00000000000000000000.log").toFile().length() > 0);
   }
 
   @Test

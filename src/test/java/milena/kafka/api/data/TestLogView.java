@@ -14,6 +14,11 @@ import milena.record.VerificationGuard;
 /** A log that has a length and a size, and nothing to read. */
 public record TestLogView(long logEndOffset, long sizeInBytes) implements LogView {
   @Override
+  public long damagedFrom() {
+    return -1;
+  }
+
+  @Override
   public long logStartOffset() {
     return 0;
   }

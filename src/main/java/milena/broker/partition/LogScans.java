@@ -1,0 +1,230 @@
+package milena.broker.partition;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import milena.log.LogCheck;
+import milena.log.LogCheck.Flaw;
+import milena.log.LogView;
+import milena.log.segment.LogClosedException;
+import milena.log.segment.StrayBatches;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads all logs of a node in the background, again and again, to find damaged batches, missing
+ * segments and what recovery has set aside. It reads the published views, so no replica waits for
+ * it. Not thread-safe; blocks.
+ */
+final class LogScans {
+  /** Read in one round while logs haven't been scanned since they were opened. */
+  private static final int FIRST_SCAN_BYTES = 8 << 20;
+
+  /** Later scans read this many times less. */
+  private static final int LATER_SCAN_SLOWDOWN = 8;
+
+  private static final int STEP_BYTES = 1 << 20;
+
+  /** What a step counts at least, which limits the files that a round opens. */
+  private static final int STEP_BYTES_MIN = 64 << 10;
+
+  private static final int ROUNDS_BETWEEN_SCANS = 30;
+  private static final long SCANNING = Long.MAX_VALUE;
+
+  /** Each round verifies the findings again. Later scans find those that had no room. */
+  private static final int FINDINGS_MAX = 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(LogScans.class);
+
+  private static final class Scan {
+    final ReplicaHandle replica;
+    final boolean isFirst;
+    final long endOffset;
+    long offset = -1;
+    Flaw firstGap;
+    boolean sawInnerGap;
+
+    Scan(ReplicaHandle replica, boolean isFirst) {
+      this.replica = replica;
+      this.isFirst = isFirst;
+      this.endOffset = replica.view().log().logEndOffset();
+    }
+  }
+
+  private final PartitionRegistry registry;
+  private final Deque<Scan> firstScans = new ArrayDeque<>();
+  private final Deque<Scan> laterScans = new ArrayDeque<>();
+  private final Map<ReplicaHandle, Flaw> flaws = new HashMap<>();
+  private final Map<ReplicaHandle, List<StrayBatches>> strays = new HashMap<>();
+
+  /** Flaws of this round. A truncation may have caused them, so the next round confirms them. */
+  private final Map<ReplicaHandle, Flaw> suspected = new HashMap<>();
+
+  /** The round in which each replica's next scan starts. */
+  private final Map<ReplicaHandle, Long> nextScans = new WeakHashMap<>();
+
+  private long round;
+
+  LogScans(PartitionRegistry registry) {
+    this.registry = registry;
+  }
+
+  /** The first unreadable offsets of each damaged replica. */
+  Map<ReplicaHandle, Flaw> flaws() {
+    return flaws;
+  }
+
+  /** What recovery has set aside and the replica hasn't fetched again. */
+  Map<ReplicaHandle, List<StrayBatches>> strays() {
+    return strays;
+  }
+
+  void runRound() {
+    round++;
+    flaws.putAll(suspected);
+    suspected.clear();
+    flaws.entrySet().removeIf(each -> !persists(each.getKey(), each.getValue()));
+    List.copyOf(strays.keySet()).forEach(this::lookForStrays);
+    for (PartitionHandle handle : registry.all()) {
+      if (handle instanceof ReplicaHandle replica && nextScans.getOrDefault(replica, 0L) <= round) {
+        Scan scan = new Scan(replica, nextScans.put(replica, SCANNING) == null);
+        (scan.isFirst ? firstScans : laterScans).add(scan);
+      }
+    }
+    long budget = FIRST_SCAN_BYTES;
+    while (budget > 0 && !(firstScans.isEmpty() && laterScans.isEmpty())) {
+      Deque<Scan> queue = firstScans.isEmpty() ? laterScans : firstScans;
+      Scan scan = queue.remove();
+      long bytes = Math.max(STEP_BYTES_MIN, stepOrGiveUp(scan));
+      budget -= scan.isFirst ? bytes : bytes * LATER_SCAN_SLOWDOWN;
+      if (scan.offset < scan.endOffset) {
+        queue.add(scan);
+      } else {
+        finish(scan);
+      }
+    }
+  }
+
+  private int stepOrGiveUp(Scan scan) {
+    try {
+      return step(scan);
+    } catch (RuntimeException e) { // one log must not end the scans of the others
+      LOG.error("The scan of {} failed, so damage in it may go unnoticed.", scan.replica, e);
+      scan.offset = scan.endOffset;
+      return 0;
+    }
+  }
+
+  /** Returns the bytes that it has read. */
+  private int step(Scan scan) {
+    ReplicaHandle replica = scan.replica;
+    if (scan.offset < 0) {
+      lookForStrays(replica);
+      // Recovery's finding needs no scan up to it.
+      check(replica, replica.view().log().damagedFrom(), 0)
+          .flatMap(LogCheck::flaw)
+          .ifPresent(flaw -> suspect(replica, flaw));
+    }
+    long from = Math.max(scan.offset, replica.view().log().localStartOffset());
+    Optional<LogCheck> checked = check(replica, from, STEP_BYTES);
+    scan.offset = checked.map(LogCheck::nextOffset).orElse(scan.endOffset);
+    scan.sawInnerGap |= checked.filter(LogCheck::sawInnerGap).isPresent();
+    Flaw flaw = checked.flatMap(LogCheck::flaw).orElse(null);
+    if (flaw != null && !flaw.isGap()) {
+      suspect(replica, flaw);
+      scan.offset = scan.endOffset;
+    } else if (scan.firstGap == null) {
+      scan.firstGap = flaw;
+    }
+    return checked.map(LogCheck::bytes).orElse(0);
+  }
+
+  private void finish(Scan scan) {
+    ReplicaHandle replica = scan.replica;
+    nextScans.put(replica, round + ROUNDS_BETWEEN_SCANS);
+    if (scan.firstGap != null
+        && !scan.sawInnerGap
+        && !replica.compacted
+        && !replica.directory().wasCompacted(replica.name())) {
+      suspect(replica, scan.firstGap);
+    }
+  }
+
+  private void suspect(ReplicaHandle replica, Flaw flaw) {
+    if (!flaws.containsKey(replica) && flaws.size() + suspected.size() < FINDINGS_MAX) {
+      suspected.putIfAbsent(replica, flaw);
+    }
+  }
+
+  private boolean persists(ReplicaHandle replica, Flaw flaw) {
+    long from = Math.max(flaw.from(), replica.view().log().localStartOffset());
+    boolean persists =
+        from < flaw.to()
+            && check(replica, from, 0)
+                .flatMap(LogCheck::flaw)
+                .filter(now -> now.isGap() == flaw.isGap())
+                .isPresent();
+    if (!persists && nextScans.get(replica) != SCANNING) {
+      nextScans.put(replica, round); // more damage may follow
+    }
+    return persists;
+  }
+
+  /** Empty if the replica doesn't have this offset, or its log is closed. */
+  private Optional<LogCheck> check(ReplicaHandle replica, long from, int maxBytes) {
+    LogView log = replica.view().log();
+    if (!isOpen(replica) || from < log.localStartOffset() || from >= log.logEndOffset()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(LogCheck.of(log, from, maxBytes));
+    } catch (LogClosedException closed) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean isOpen(ReplicaHandle replica) {
+    return registry.find(replica.id()) == replica && !replica.isOffline();
+  }
+
+  private void lookForStrays(ReplicaHandle replica) {
+    strays.remove(replica);
+    if (!isOpen(replica)) {
+      return;
+    }
+    List<StrayBatches> kept = new ArrayList<>();
+    try {
+      for (StrayBatches stray :
+          StrayBatches.in(replica.directory().partitionPath(replica.name()))) {
+        if (isFetchedAgain(replica.view(), stray)) {
+          Files.delete(stray.file());
+          LOG.info("Deleted {}: the replica has these records again.", stray.file());
+        } else {
+          kept.add(stray);
+        }
+      }
+    } catch (NoSuchFileException movedOrDeleted) {
+      return;
+    } catch (IOException e) {
+      LOG.debug("Can't list the files of {}.", replica, e); // the replica reports a failing disk
+    }
+    if (!kept.isEmpty() && strays.size() < FINDINGS_MAX) {
+      strays.put(replica, kept);
+    }
+  }
+
+  /** Two logs with the same leader epoch at an offset have the same records up to there. */
+  private static boolean isFetchedAgain(PartitionView view, StrayBatches stray) {
+    return stray.firstOffset() >= view.log().logStartOffset()
+        && stray.lastOffset() < view.highWatermark()
+        && view.log().epochOfOffset(stray.lastOffset()) == stray.leaderEpoch();
+  }
+}
