@@ -47,7 +47,7 @@ final class ReplicaRecovery {
   /** The partition's directory has vanished since the node's last run. */
   void onMissing() {
     // Creating the directory again clears its checkpoints.
-    missing = new IncompleteMark(0, handle.directory().highWatermark(handle.name()));
+    missing = new IncompleteMark(0, handle.directory().highWatermark(handle.name()), 0);
   }
 
   /**
@@ -59,16 +59,22 @@ final class ReplicaRecovery {
     PartitionLog open = log.get();
     Optional<IncompleteMark> earlier =
         missing != null ? Optional.of(missing) : IncompleteMark.read(open.directory());
+    long expectedEnd = Math.max(committedEnd, earlier.map(IncompleteMark::committedEnd).orElse(0L));
     long end = open.damagedFrom() >= 0 ? open.damagedFrom() : open.logEndOffset();
     incomplete = null;
-    if (earlier.isPresent() || end < Math.max(committedEnd, open.logEndOffset())) {
-      incomplete =
-          new IncompleteMark(
-              Math.min(end, earlier.map(IncompleteMark::intactEnd).orElse(end)),
-              Math.max(committedEnd, earlier.map(IncompleteMark::committedEnd).orElse(0L)));
-      incomplete.write(open.directory());
+    if (earlier.isPresent() && open.view().sizeInBytes() <= earlier.get().logBytes()) {
+      mark(Math.min(end, earlier.get().intactEnd()), expectedEnd);
+    } else if (end < Math.max(expectedEnd, open.logEndOffset())) {
+      mark(end, expectedEnd);
+    } else if (earlier.isPresent()) {
+      IncompleteMark.remove(open.directory());
     }
     missing = null;
+  }
+
+  private void mark(long intactEnd, long committedEnd) throws IOException {
+    incomplete = new IncompleteMark(intactEnd, committedEnd, log.get().view().sizeInBytes());
+    incomplete.write(log.get().directory());
   }
 
   /** Whether an elected replica may take the leader's role. */
@@ -115,8 +121,7 @@ final class ReplicaRecovery {
   void onFollowed() throws IOException {
     resumed();
     if (incomplete != null && incomplete.intactEnd() != log.get().logEndOffset()) {
-      incomplete = new IncompleteMark(log.get().logEndOffset(), incomplete.committedEnd());
-      incomplete.write(log.get().directory());
+      mark(log.get().logEndOffset(), incomplete.committedEnd());
     }
   }
 
@@ -220,14 +225,13 @@ final class ReplicaRecovery {
             .formatted(handle.name().topic(), handle.name().partition());
     if (note.dispute().isPresent()) {
       RecoveryNote.Dispute dispute = note.dispute().get();
-      return ("%s is offline: from offset %d on, broker %d has acknowledged records that brokers %s"
-              + " lack, and those may have others. To choose a side, stop the brokers of the other"
-              + " side, whose records are then set aside, and run: %s")
+      return ("%s is offline: from offset %d on, broker %d has acknowledged records that brokers %s lack, and those may have others. An unclean election keeps the log of the first running one in the order %s and sets the other records aside. To choose, stop a broker or reorder the replicas. Then run: %s")
           .formatted(
               handle,
               dispute.offset(),
               dispute.claimant(),
               note.get(RecoveryNote.Brokers.WITNESSES),
+              image.replicas(),
               command);
     }
     List<Integer> silent =

@@ -14,22 +14,26 @@ import java.util.Optional;
  *
  * @param intactEnd the records below this offset are there
  * @param committedEnd the high watermark that the replica had; 0 if it is unknown
+ * @param logBytes the log's size; if it has grown, an operator has put records back
  */
-public record IncompleteMark(long intactEnd, long committedEnd) {
+public record IncompleteMark(long intactEnd, long committedEnd, long logBytes) {
   private static final String FILE = "incomplete";
 
   public static Optional<IncompleteMark> read(Path partition) throws IOException {
     try {
       byte[] bytes = Files.readAllBytes(partition.resolve(FILE));
       String[] fields = new String(bytes, StandardCharsets.UTF_8).strip().split(" ");
-      return Optional.of(new IncompleteMark(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
+      return Optional.of(
+          new IncompleteMark(
+              Long.parseLong(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2])));
     } catch (NoSuchFileException | NumberFormatException | IndexOutOfBoundsException none) {
       return Optional.empty();
     }
   }
 
   public void write(Path partition) throws IOException {
-    byte[] bytes = (intactEnd + " " + committedEnd + "\n").getBytes(StandardCharsets.UTF_8);
+    byte[] bytes =
+        (intactEnd + " " + committedEnd + " " + logBytes + "\n").getBytes(StandardCharsets.UTF_8);
     DurableFiles.replace(partition.resolve(FILE), bytes, false);
   }
 

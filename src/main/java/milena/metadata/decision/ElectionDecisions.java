@@ -71,8 +71,7 @@ public record ElectionDecisions(ElectionRules rules) {
         preferred
             ? Election.preferred(partition, terms)
             : Election.elect(
-                partition,
-                RecoveryDecisions.preferringLongest(delta.image(), id, terms.withUnclean(true)));
+                partition, RecoveryDecisions.narrowed(delta.image(), id, terms.withUnclean(true)));
     if (changed.isEmpty() || !changed.get().hasLeader()) {
       return Outcome.of(
           preferred

@@ -2,6 +2,7 @@ package milena.metadata.decision;
 
 import static milena.metadata.PartitionImage.NO_LEADER;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,15 +186,22 @@ public record RecoveryDecisions(ElectionRules rules) {
     }
   }
 
-  /** Narrows an unclean election to the longest reported log that can lead, unless logs diverge. */
-  static Terms preferringLongest(ClusterImage image, TopicIdPartition id, Terms terms) {
+  /**
+   * Narrows an unclean election to the two sides of a dispute, or else to the longest reported log,
+   * if one of those can lead.
+   */
+  static Terms narrowed(ClusterImage image, TopicIdPartition id, Terms terms) {
     RecoveryNote note = RecoveryNote.of(image, id);
-    Map<Integer, End> ends = ends(image, id);
-    ends.keySet().removeIf(broker -> !terms.canLead().test(broker));
-    return longest(ends, note.get(Brokers.INCOMPLETE))
-        .filter(longest -> note.dispute().isEmpty())
-        .map(longest -> new Terms(terms.minInSync(), terms.unclean(), broker -> broker == longest))
-        .orElse(terms);
+    Set<Integer> best = new HashSet<>(note.get(Brokers.WITNESSES));
+    if (note.dispute().isPresent()) {
+      best.add(note.dispute().get().claimant());
+    } else {
+      Map<Integer, End> ends = ends(image, id);
+      ends.keySet().removeIf(broker -> !terms.canLead().test(broker));
+      longest(ends, note.get(Brokers.INCOMPLETE)).ifPresent(best::add);
+    }
+    best.removeIf(broker -> !terms.canLead().test(broker));
+    return best.isEmpty() ? terms : new Terms(terms.minInSync(), terms.unclean(), best::contains);
   }
 
   /** By the last record's epoch, then by the end offset (KIP-966); a complete log wins a tie. */

@@ -44,7 +44,9 @@ final class RecoveryNotes {
     if (now.replicas().size() == 1) {
       return next;
     }
-    if (ledLast && next.get(Epoch.AUTHORED) < 0) {
+    if (!ledLast) {
+      next = next.with(Epoch.AUTHORED, -1); // it may rightly lack the other's uncommitted records
+    } else if (next.get(Epoch.AUTHORED) < 0) {
       next = next.with(Epoch.AUTHORED, before.leaderEpoch() - 1);
     }
     for (int broker : note.get(Brokers.OVERRULED)) {
