@@ -1,0 +1,170 @@
+package milena.metadata.decision;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import milena.common.TopicIdPartition;
+import milena.metadata.BrokerIdentity;
+import milena.metadata.ClusterImage;
+import milena.metadata.DirectoryHistory;
+import milena.metadata.Images;
+import milena.metadata.LogReport;
+import milena.metadata.LogReport.Kind;
+import milena.metadata.PartitionImage;
+import milena.metadata.PreviousStop;
+import milena.metadata.RecoveryNote;
+import milena.metadata.TopicEvent;
+import milena.metadata.decision.BrokerDecisions.Heartbeat;
+import milena.metadata.decision.ReplicaEvidence.Cut;
+import milena.metadata.decision.ReplicaEvidence.Verdict;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Uuid;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Who leads, and what followers keep, after replicas have lost records. */
+public class RecoveryDecisionsTest extends JUnitSuite {
+  private static final TopicIdPartition ID = new TopicIdPartition(Images.topicId("t"), 0);
+
+  private ElectionRules rules = new ElectionRules(1, false);
+  private ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
+
+  @Test
+  public void aRestoredLastLeaderWaitsForAllLogEndsAndTheLongestLeads() {
+    stop(3, 2, 1);
+    restart(1, Images.directory(1), 50);
+    report(1, Kind.END, 0, 5, 5);
+    unfence(2);
+    report(2, Kind.END, 0, 7, 7);
+    assertFalse(partition().hasLeader());
+
+    unfence(3);
+    report(3, Kind.END, 0, 10, 9);
+
+    assertEquals(3, partition().leader());
+    assertTrue("nobody knows how far 1 had come", evidence(3).isElectedWithLoss());
+  }
+
+  @Test
+  public void anUncleanElectionTakesTheLongestReportedLog() {
+    stop(3, 2, 1);
+    restart(1, Images.directory(1), 50);
+    report(1, Kind.END, 0, 5, 5);
+    unfence(2);
+    report(2, Kind.END, 0, 7, 7);
+
+    electUncleanly();
+
+    assertEquals(2, partition().leader());
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, evidence(3).judge(new Cut(0, 7, 0, 9, 7)));
+    assertEquals(Verdict.SET_ASIDE, evidence(3).judge(new Cut(0, 7, 0, 0, 7)));
+    image = image.apply(new TopicEvent.TopicDeleted(ID.topicId()));
+    assertEquals(Map.of(), RecoveryNote.of(image, ID).settings());
+  }
+
+  @Test
+  public void aNewDirectoryIdCountsOnlyIfTheLastIncarnationUsedTheDirectory() {
+    stop(3, 2, 1);
+    ClusterImage stopped = image;
+    restart(1, new Uuid(8, 8), 50);
+    assertFalse(partition().hasLeader());
+
+    image = stopped;
+    restart(1, new Uuid(8, 8), 101);
+    assertEquals(1, partition().leader());
+    assertFalse(evidence(1).isElectedWithLoss());
+  }
+
+  @Test
+  public void aPlainFailoverTruncatesUncommittedRecordsWithoutTheController() {
+    stop(1);
+    assertEquals(Verdict.DELETE, evidence(1).judge(new Cut(0, 7, 0, 7, 7)));
+    assertEquals(Verdict.DELETE, evidence(3).judge(new Cut(0, 7, 0, 5, 7)));
+    assertEquals(Verdict.KEEP, evidence(3).judge(new Cut(0, 7, 0, 8, 7)));
+  }
+
+  @Test
+  public void aFollowerTakesOverUnlessTheLeaderHasOtherRecords() {
+    stop(3, 2, 1);
+    unfence(1);
+    unfence(2);
+    // Broker 1 wrote these records itself, so they count although the high watermark lags.
+    assertEquals(Verdict.KEEP, evidence(2).judge(new Cut(0, 5, 0, 0, 5)));
+    report(2, Kind.CLAIM, 0, 5, 0);
+    report(2, Kind.END, 0, 10, 0);
+    ClusterImage disputed = image;
+
+    report(1, Kind.END, 0, 5, 5);
+    assertEquals(2, partition().leader());
+
+    image = disputed;
+    report(1, Kind.END, 2, 6, 6);
+    assertFalse(partition().hasLeader());
+    electUncleanly();
+    assertEquals(1, partition().leader());
+  }
+
+  @Test
+  public void aLeadersUncommittedRecordsAreNotHeldAgainstAnotherEligibleReplica() {
+    rules = new ElectionRules(2, false);
+    stop(3, 2, 1);
+    unfence(1);
+    stop(1);
+    unfence(2);
+    assertEquals(Verdict.SET_ASIDE, evidence(1).judge(new Cut(0, 5, 0, 5, 8)));
+  }
+
+  private PartitionImage partition() {
+    return image.partition(ID);
+  }
+
+  private ReplicaEvidence evidence(int broker) {
+    return new ReplicaEvidence(ID, broker, partition(), image, false);
+  }
+
+  private void apply(Proposal<?> proposal) {
+    image = Images.after(image, proposal);
+  }
+
+  private void stop(int... brokers) {
+    for (int broker : brokers) {
+      apply(new BrokerDecisions(rules).fence(image, List.of(image.brokers().get(broker))));
+    }
+  }
+
+  private void restart(int broker, Uuid directory, long recordedEpoch) {
+    BrokerIdentity identity =
+        new BrokerIdentity(
+            broker,
+            new Uuid(4, broker),
+            Optional.empty(),
+            Map.of(),
+            Optional.empty(),
+            List.of(directory),
+            PreviousStop.CLEAN,
+            List.of(new DirectoryHistory(directory, recordedEpoch, List.of())));
+    apply(new BrokerDecisions(rules).register(image, identity, false));
+    unfence(broker);
+  }
+
+  private void unfence(int broker) {
+    long epoch = image.brokers().get(broker).epoch();
+    Heartbeat beat = new Heartbeat(broker, epoch, epoch, false, false, List.of());
+    apply(new BrokerDecisions(rules).heartbeat(image, beat, 0));
+  }
+
+  private void report(int broker, Kind kind, int epoch, long offset, long committedEnd) {
+    LogReport report =
+        new LogReport(ID, partition().leaderEpoch(), kind, epoch, offset, committedEnd);
+    long brokerEpoch = image.brokers().get(broker).epoch();
+    apply(new RecoveryDecisions(rules).report(image, broker, brokerEpoch, List.of(report)));
+  }
+
+  private void electUncleanly() {
+    apply(new ElectionDecisions(rules).elect(image, ElectionType.UNCLEAN, Optional.empty()));
+  }
+}
