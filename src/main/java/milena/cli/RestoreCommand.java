@@ -4,19 +4,21 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import milena.cli.client.Confirmation;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
 import milena.metadata.TieredTopics;
 import milena.node.Restore;
+import milena.node.restore.BackupDirectory;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,7 +30,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Makes a new cluster from a backup, or from the tiered store of a lost cluster.",
       "It writes into the empty log directories of a node that is not running.",
-      "Offsets and ids are those of the old cluster, which can't use the store again."
+      "Offsets and ids are those of the old cluster, which can't use the store again.",
+      "If the old cluster seems to be running, the command asks first."
     },
     mixinStandardHelpOptions = true,
     footer = {
@@ -72,6 +75,21 @@ final class RestoreCommand implements Callable<Integer> {
       })
   private List<Integer> brokers = List.of();
 
+  @Option(
+      names = "--keep-expired",
+      description = "Give unlimited retention to topics whose records would expire at the start.")
+  private boolean keepsExpired;
+
+  @Option(
+      names = "--undo",
+      description = {
+        "Give the remote storage back to the cluster that owned it before the last restore.",
+        "Deletes what the restored cluster has uploaded."
+      })
+  private boolean undoes;
+
+  @Mixin private Confirmation confirmation;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -80,12 +98,18 @@ final class RestoreCommand implements Callable<Integer> {
     ((Logger) LoggerFactory.getLogger("milena")).setLevel(Level.WARN);
     PrintWriter out = spec.commandLine().getOut();
     Path folder = Path.of(source);
-    // A folder that this user may not read counts, so that the error says why.
-    boolean isBackup = Files.isDirectory(folder) && !Files.notExists(folder.resolve(Restore.IMAGE));
+    Restore.Operator operator =
+        new Restore.Operator(
+            keepsExpired, effect -> confirmation.require(effect, "yes"), out::println);
+    if (undoes) {
+      Restore.undo(source, cluster, file, settings, operator);
+      return 0;
+    }
+    boolean isBackup = BackupDirectory.isAt(folder);
     ClusterImage image =
         isBackup
-            ? Restore.run(folder, file, settings, brokers)
-            : Restore.fromStore(source, cluster, file, settings, brokers, out::println);
+            ? Restore.run(folder, file, settings, brokers, operator)
+            : Restore.fromStore(source, cluster, file, settings, brokers, operator);
     out.printf(
         "Restored %d topics of the cluster %s. Start this node with 'milena start --config"
             + " %s'.%n",

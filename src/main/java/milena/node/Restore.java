@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,8 @@ import milena.broker.raft.FoundingLog;
 import milena.broker.raft.RaftSettings;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.StoreException;
-import milena.broker.tier.upkeep.StoredImage;
+import milena.broker.tier.upkeep.ClusterFolder;
+import milena.common.Amounts;
 import milena.common.ClientText;
 import milena.common.FileErrors;
 import milena.common.StartFailure;
@@ -25,12 +27,15 @@ import milena.log.disk.LogDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent.ScramKeysSet;
-import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.format.ImageCodec;
 import milena.node.logging.LogbackLevels;
+import milena.node.restore.BackupDirectory;
+import milena.node.restore.OwnersObjects;
 import milena.node.restore.Placement;
 import milena.node.restore.Rebuild;
+import milena.node.restore.RestoredBackup;
+import milena.node.restore.SignsOfLife;
 import milena.node.restore.StoredCluster;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
@@ -47,7 +52,7 @@ import org.apache.kafka.common.utils.Utils;
  */
 public final class Restore {
   /** The file with the metadata in a backup, whose partitions are those of a log directory. */
-  public static final String IMAGE = "cluster.image";
+  public static final String IMAGE = BackupDirectory.IMAGE;
 
   /** A folder in the metadata directory, for as long as a restore has begun and not ended. */
   private static final String UNFINISHED = "restore.unfinished";
@@ -71,6 +76,27 @@ public final class Restore {
   }
 
   /**
+   * What the operator decides and is told.
+   *
+   * @param keepsExpired whether topics with records past their retention get unlimited retention
+   * @param confirmation gets the description of a harmful step, and throws unless it may proceed
+   * @param report gets the lines that say what came back and what is lost
+   */
+  public record Operator(
+      boolean keepsExpired, Consumer<String> confirmation, Consumer<String> report) {
+
+    /** Confirms nothing. */
+    private static Operator absent(Consumer<String> report) {
+      return new Operator(
+          false,
+          effect -> {
+            throw new CannotStart(effect + " Nothing was changed.");
+          },
+          report);
+    }
+  }
+
+  /**
    * Restores a backup. If the node has no store, no topic is tiered any more.
    *
    * @param brokers the ids of the brokers that get replicas; if there are none, only this node
@@ -79,12 +105,23 @@ public final class Restore {
    */
   public static ClusterImage run(
       Path backup, Path configFile, Map<String, String> overrides, List<Integer> brokers) {
-    return new Restore(configFile, overrides, brokers).fromBackup(backup);
+    return run(backup, configFile, overrides, brokers, Operator.absent(line -> {}));
+  }
+
+  /** The same with an operator. */
+  public static ClusterImage run(
+      Path backup,
+      Path configFile,
+      Map<String, String> overrides,
+      List<Integer> brokers,
+      Operator operator) {
+    return new Restore(configFile, overrides, brokers).fromBackup(backup, operator);
   }
 
   /**
-   * Restores a cluster from its tiered store, which belongs to the new cluster from then on. The
-   * other arguments and the result are those of {@link #run}.
+   * Restores a cluster from its tiered store, which belongs to the new cluster from then on. It
+   * fails if the old cluster seems to be running. The other arguments and the result are those of
+   * {@link #run}.
    *
    * @param store a folder, or s3://BUCKET/PREFIX. The node's settings must name it, too
    * @param clusterId needed if the store has several clusters
@@ -97,60 +134,135 @@ public final class Restore {
       Map<String, String> overrides,
       List<Integer> brokers,
       Consumer<String> report) {
-    return new Restore(configFile, overrides, brokers).fromStore(store, clusterId, report);
+    return fromStore(store, clusterId, configFile, overrides, brokers, Operator.absent(report));
   }
 
-  private ClusterImage fromBackup(Path backup) {
-    if (Files.notExists(backup.resolve(IMAGE))) {
-      throw new CannotStart(backup + " is no backup: it has no " + IMAGE + ".");
+  /** The same with an operator, who may confirm the takeover from a running cluster. */
+  public static ClusterImage fromStore(
+      String store,
+      Optional<String> clusterId,
+      Path configFile,
+      Map<String, String> overrides,
+      List<Integer> brokers,
+      Operator operator) {
+    Restore restore = new Restore(configFile, overrides, brokers);
+    return restore.inStore(store, clusterId, cluster -> restore.rebuild(cluster, operator));
+  }
+
+  /**
+   * Gives a store back to the cluster that owned it before the last restore. The arguments are
+   * those of {@link #fromStore}.
+   */
+  public static void undo(
+      String store,
+      Optional<String> clusterId,
+      Path configFile,
+      Map<String, String> overrides,
+      Operator operator) {
+    new Restore(configFile, overrides, List.of())
+        .inStore(store, clusterId, cluster -> undo(cluster, operator));
+  }
+
+  private ClusterImage fromBackup(Path path, Operator operator) {
+    if (!BackupDirectory.isAt(path)) {
+      throw new CannotStart(path + " is no backup: it has no " + IMAGE + ".");
     }
-    try (LogDirectory source = LogDirectory.open(backup);
+    try (BackupDirectory backup = BackupDirectory.open(path);
         Directories directories = Directories.of(config)) {
-      if (!source.wasStoppedCleanly()) {
-        throw new CannotStart(source.path() + " is not complete: repeat 'milena backup'.");
+      if (!backup.logs().wasStoppedCleanly()) {
+        throw new CannotStart(path + " is not complete: repeat 'milena backup'.");
       }
-      // The old cluster's tiered store has other records than the backup, and stays the old one's.
-      ClusterImage image =
-          image(backup).apply(StoredImage.ownedBy(new Owner(0, System.currentTimeMillis())));
-      if (!config.tier().isEnabled()) {
-        image = TieredTopics.switchedOff(image); // else the node would not start
-      }
-      begin(directories, image);
-      found(directories, image, source);
-      return image;
+      requireEmpty(directories);
+      RestoredBackup restored =
+          RestoredBackup.of(backup, config, operator.keepsExpired(), System.currentTimeMillis());
+      begin(directories, restored.image());
+      write(directories, restored.image(), backup.logs());
+      commit();
+      cleanUp();
+      restored.report().forEach(operator.report());
+      return restored.image();
     } catch (StartFailure e) {
       throw CannotStart.because(e);
     } catch (LogDirectory.InUseException e) {
-      throw new CannotStart("Another command is using " + backup + ".", e);
+      throw new CannotStart("Another command is using " + path + ".", e);
     } catch (IOException e) {
       throw new CannotStart("The backup can't be restored: " + FileErrors.reason(e) + ".", e);
     }
   }
 
-  private ClusterImage fromStore(String name, Optional<String> clusterId, Consumer<String> report) {
+  private interface StoreWork<R> {
+    R on(StoredCluster cluster) throws IOException;
+  }
+
+  private <R> R inStore(String name, Optional<String> clusterId, StoreWork<R> work) {
     TierStore store = ownStore(name);
-    long nowMs = System.currentTimeMillis();
-    try (ObjectStore objects = NodeStore.objectsOf(store);
-        Directories directories = Directories.of(config)) {
-      List<ScramKeysSet> users = NodeConfig.of(config, settings.config()).initialUsers();
-      StoredCluster cluster = StoredCluster.find(objects, clusterId, nowMs);
-      begin(directories, cluster.image());
-      try (LogDirectory logs = LogDirectory.open(unfinished.resolve("logs"))) {
-        Rebuild.Result rebuilt = new Rebuild(cluster, logs, nowMs).run(config.groups().offsets());
-        found(directories, rebuilt.image().applyAll(users), logs);
-        rebuilt.report().forEach(report);
-        return rebuilt.image();
-      }
+    try (ObjectStore objects = NodeStore.objectsOf(store)) {
+      return work.on(StoredCluster.find(objects, clusterId, System.currentTimeMillis()));
     } catch (StartFailure e) {
       throw new CannotStart(settings.withoutSecrets(e.getMessage()), e);
     } catch (StoreException e) {
       throw new CannotStart(
-          "The store %s has failed: %s. Mend it, or move a damaged object away, and repeat the command."
+          "The store %s has failed: %s. Fix it, or move a damaged object away, and repeat the command."
               .formatted(store, ClientText.escaped(e.getMessage())),
           e);
     } catch (IOException e) {
       throw new CannotStart("The cluster can't be restored: " + FileErrors.reason(e) + ".", e);
     }
+  }
+
+  private ClusterImage rebuild(StoredCluster found, Operator operator) throws IOException {
+    try (Directories directories = Directories.of(config)) {
+      List<ScramKeysSet> users = NodeConfig.of(config, settings.config()).initialUsers();
+      requireEmpty(directories);
+      confirmIfAlive(found, operator);
+      // A running cluster may have replaced its metadata copy while the operator decided.
+      long nowMs = System.currentTimeMillis();
+      StoredCluster cluster =
+          StoredCluster.find(found.folder().objects(), found.image().clusterId(), nowMs);
+      begin(directories, cluster.image());
+      Rebuild.Result rebuilt;
+      try (LogDirectory logs = LogDirectory.open(unfinished.resolve("logs"))) {
+        rebuilt = new Rebuild(cluster, logs, nowMs).run(config, operator.keepsExpired());
+        write(directories, rebuilt.image().applyAll(users), logs);
+      }
+      rebuilt.takeover().run(this::commit);
+      cleanUp();
+      rebuilt.report().forEach(operator.report());
+      return rebuilt.image();
+    }
+  }
+
+  private void confirmIfAlive(StoredCluster cluster, Operator operator) throws IOException {
+    SignsOfLife.find(cluster, config)
+        .map(
+            sign ->
+                ("The cluster %s seems to be alive: %s. A restore takes its remote storage %s over,"
+                        + " and that cluster then can't upload or serve tiered records. Stop it"
+                        + " first, or restore a copy of the storage.")
+                    .formatted(cluster.folder().clusterId(), sign, cluster.folder().objects()))
+        .ifPresent(operator.confirmation());
+  }
+
+  private static Void undo(StoredCluster cluster, Operator operator) throws IOException {
+    ClusterFolder folder = cluster.folder();
+    Owner owner = cluster.owner();
+    if (owner.number() == 0) {
+      throw new CannotStart("No restore has taken over " + folder.objects() + ": nothing to undo.");
+    }
+    OwnersObjects added = OwnersObjects.find(folder, owner, StoredCluster.partitions(folder));
+    operator
+        .confirmation()
+        .accept(
+            ("This deletes from %s what the cluster that was restored at %s has uploaded: %s of"
+                    + " records, its metadata and its committed offsets. That cluster must be"
+                    + " stopped, and can never use the storage again.")
+                .formatted(
+                    folder.objects(),
+                    Instant.ofEpochSecond(owner.sinceMs() / 1000),
+                    Amounts.bytes(added.recordBytes())));
+    added.delete();
+    operator.report().accept(folder.objects() + " belongs to its previous cluster again.");
+    return null;
   }
 
   /** The records stay in the store, so it must be the new cluster's. */
@@ -174,12 +286,15 @@ public final class Restore {
     return own;
   }
 
-  /** Requires empty directories, or empties those of a restore that was cut off. */
-  private void begin(Directories directories, ClusterImage image) throws IOException {
+  /** What a restore has left that was cut off counts as empty. */
+  private void requireEmpty(Directories directories) throws IOException {
     if (Files.exists(unfinished.resolveSibling(RaftSettings.DIRECTORY))
         || directories.holdPartitions() && Files.notExists(unfinished)) {
       throw new CannotStart("The log directories of this node are not empty: name new ones.");
     }
+  }
+
+  private void begin(Directories directories, ClusterImage image) throws IOException {
     directories.join(image.clusterId().orElseThrow());
     for (LogDirectory directory : directories.all()) {
       for (LogDirectory.PartitionDirectory left : directory.partitions()) {
@@ -191,7 +306,7 @@ public final class Restore {
   }
 
   /** Copies the logs, and writes the metadata log. */
-  private void found(Directories directories, ClusterImage image, LogDirectory logs)
+  private void write(Directories directories, ClusterImage image, LogDirectory logs)
       throws IOException {
     Placement placement = new Placement(config.nodeId(), brokers, directories, logs);
     List<MetadataEvent> events = new ArrayList<>();
@@ -201,10 +316,17 @@ public final class Restore {
     placement.finish();
     FoundingLog.write(
         new RaftSettings(config.nodeId(), List.of(config.nodeId()), unfinished), events);
+  }
+
+  /** From now on the node can start. */
+  private void commit() throws IOException {
     Files.move(
         unfinished.resolve(RaftSettings.DIRECTORY),
         unfinished.resolveSibling(RaftSettings.DIRECTORY),
         StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private void cleanUp() throws IOException {
     DurableFiles.forceDirectory(unfinished.getParent());
     Utils.delete(unfinished.toFile());
   }
@@ -215,10 +337,6 @@ public final class Restore {
    * @throws IOException when they can't be read
    */
   public static ClusterImage image(Path backup) throws IOException {
-    try {
-      return ImageCodec.decode(Files.readAllBytes(backup.resolve(IMAGE)));
-    } catch (IllegalArgumentException e) {
-      throw new IOException(backup.resolve(IMAGE) + " is damaged: " + e.getMessage(), e);
-    }
+    return BackupDirectory.image(backup);
   }
 }

@@ -10,6 +10,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.TieredTopics;
 import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.CordonDecisions;
+import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.Proposal;
@@ -133,6 +134,34 @@ public final class ClusterCommands {
 
   /** The seal that counts. */
   public record StoreSealed(Outcome outcome, String seal) implements CborSerializable {}
+
+  /** Ends the grace period of each {@link DeletedTopic} that was deleted up to this time. */
+  public record EndGracePeriods(long deletedUpToMs, ActorRef<GracePeriodsEnded> replyTo)
+      implements DecidingCommand<GracePeriodsEnded> {
+
+    @Override
+    public Proposal<GracePeriodsEnded> decide(ClusterImage image, Deciders deciders) {
+      return new Proposal<>(
+          DeletedTopic.all(image).stream()
+              .filter(topic -> topic.deletedMs() <= deletedUpToMs)
+              .map(DeletedTopic::removed)
+              .toList(),
+          new GracePeriodsEnded(Outcome.SUCCESS));
+    }
+
+    @Override
+    public void refuse(Outcome outcome) {
+      replyTo.tell(new GracePeriodsEnded(outcome));
+    }
+
+    @Override
+    public int since() {
+      return ReadableMetadata.WITH_DATA_CHECKS;
+    }
+  }
+
+  /** The result of {@link EndGracePeriods}. */
+  public record GracePeriodsEnded(Outcome outcome) implements CborSerializable {}
 
   /**
    * Lets a running controller vote, or removes one that is gone for good.

@@ -248,7 +248,10 @@ public final class Controller {
 
     @Override
     public Proposal<TopicsDeleted> decide(ClusterImage image, Deciders deciders) {
-      return deciders.topics.delete(image, topicIds).map(TopicsDeleted::new);
+      return (deciders.settings.node().tier().hasOwnStore()
+              ? deciders.topics.deleteWithGrace(image, topicIds, System.currentTimeMillis())
+              : deciders.topics.delete(image, topicIds))
+          .map(TopicsDeleted::new);
     }
 
     @Override

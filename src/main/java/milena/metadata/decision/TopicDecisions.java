@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import milena.common.Outcome;
@@ -11,9 +12,11 @@ import milena.common.config.ConfigRules;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.CreatedTopic;
+import milena.metadata.MetadataEvent;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
+import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
@@ -60,9 +63,13 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
       MetadataDelta delta,
       PartitionPlans plans,
       ClusterImage before,
-      NewTopic topic,
+      NewTopic request,
       RandomGenerator random,
       int madeBefore) {
+    Optional<Undeletion> undeletion =
+        Optional.ofNullable(request.configs().get(DeletedTopic.UNDELETE))
+            .map(id -> Undeletion.of(delta.image(), request));
+    NewTopic topic = undeletion.map(each -> each.topic(before)).orElse(request);
     requireFreeName(delta.image(), before, topic.name());
     Map<String, String> settings = settings(delta.image(), topic);
     int asked = topic.assignments().isEmpty() ? topic.partitions() : topic.assignments().size();
@@ -70,7 +77,14 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     List<PartitionImage> partitions =
         topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic);
     policies.onCreation(topic, partitions).requireOk();
-    Uuid id = newId(delta.image(), random);
+    Uuid id;
+    if (undeletion.isPresent()) {
+      id = undeletion.get().deleted().id();
+      partitions = partitions.stream().map(undeletion.get()::continued).toList();
+      delta.add(undeletion.get().deleted().removed());
+    } else {
+      id = newId(delta.image(), random);
+    }
     KeyDecisions.prepare(delta, resource(topic.name()), settings);
     delta.add(new TopicEvent.TopicCreated(id, topic.name(), partitions));
     if (!settings.isEmpty()) {
@@ -172,6 +186,22 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
           delta.add(new TopicEvent.TopicDeleted(id));
           return Outcome.SUCCESS;
         });
+  }
+
+  /** Deletes topics, and keeps what is needed to undelete the tiered ones. */
+  public Proposal<List<Outcome>> deleteWithGrace(ClusterImage image, List<Uuid> ids, long nowMs) {
+    Proposal<List<Outcome>> deletion = delete(image, ids);
+    List<MetadataEvent> events = new ArrayList<>();
+    for (MetadataEvent event : deletion.events()) {
+      if (event instanceof TopicEvent.TopicDeleted deleted) {
+        TopicImage topic = image.topic(deleted.topicId());
+        if (TieredTopics.isTiered(image, topic.name())) {
+          events.add(DeletedTopic.of(image, topic, nowMs).stored());
+        }
+      }
+      events.add(event);
+    }
+    return new Proposal<>(events, deletion.reply());
   }
 
   public Proposal<List<Outcome>> grow(

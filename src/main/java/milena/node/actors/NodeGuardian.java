@@ -292,8 +292,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         TierUpkeep.create(
             new TierUpkeep.Setup(
                 objects,
-                config.tier().chores(),
+                core.run(),
+                core.settings(),
                 core.log(),
+                core.controller(),
                 id -> broker.map(side -> side.committed(id)).orElse(null),
                 core.problems())),
         "tier-upkeep");

@@ -13,7 +13,7 @@ import milena.broker.tier.upkeep.ClusterFolder;
 import milena.broker.tier.upkeep.PositionCopies;
 import milena.broker.tier.upkeep.StoredImage;
 import milena.common.TopicIdPartition;
-import milena.common.config.GroupsConfig.OffsetsConfig;
+import milena.common.config.BrokerConfig;
 import milena.common.config.LogConfig;
 import milena.log.PartitionLog;
 import milena.log.PartitionLog.OpenOptions;
@@ -27,6 +27,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.TopicEvent.TopicDeleted;
+import milena.metadata.decision.DeletedTopic;
 import milena.tier.StoredLog;
 import milena.tier.TieredPartition;
 import milena.tier.upkeep.Owner;
@@ -37,9 +38,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Takes a stored cluster over, and makes its metadata and its logs. In the store it only adds:
- * first the owner, which stops the old cluster, and last the bridges. So it can be repeated at any
- * point.
+ * Makes the metadata and the logs of a stored cluster. It only reads remote storage; the {@link
+ * StoreTakeover} comes afterwards.
  *
  * <p>Offsets, leader epochs and producer ids go on far above the known ones, since the last ones
  * are lost. Each restore that has begun with the same metadata may have used that room, too.
@@ -48,9 +48,6 @@ public final class Rebuild {
   private static final long OFFSETS_SKIPPED = 1_000_000_000L;
   private static final int EPOCHS_SKIPPED = 1_000;
   private static final long PRODUCER_IDS_SKIPPED = 1_000_000_000_000L;
-
-  /** Of a topic that the metadata don't know, if there are so many brokers. */
-  private static final int YOUNGER_REPLICAS = 3;
 
   private final StoredCluster stored;
   private final ClusterFolder cluster;
@@ -66,7 +63,7 @@ public final class Rebuild {
    * @param image says how many replicas a partition wants, but not where
    * @param report lines for the operator
    */
-  public record Result(ClusterImage image, List<String> report) {}
+  public record Result(ClusterImage image, List<String> report, StoreTakeover takeover) {}
 
   /**
    * @param into an empty directory, which gets the logs
@@ -77,15 +74,17 @@ public final class Rebuild {
     this.segments = new BucketSegments(cluster.objects(), cluster::clusterId);
     this.into = into;
     this.nowMs = nowMs;
-    int listed = Owner.among(stored.names()).orElse(Owner.FIRST).number();
+    int listed = stored.owner().number();
     this.owner = new Owner(Math.max(listed, stored.copy().owner()) + 1, nowMs);
     this.restoresSinceImage = owner.number() - stored.copy().owner();
     this.report = new RestoreReport(nowMs);
   }
 
-  public Result run(OffsetsConfig offsets) throws IOException {
+  /**
+   * @param keepsExpired whether topics with expired records get unlimited retention
+   */
+  public Result run(BrokerConfig node, boolean keepsExpired) throws IOException {
     stored.damaged().forEach(report::damaged);
-    cluster.note(owner.name());
     List<StoredTopic> topics =
         new StoredTopics(
                 cluster,
@@ -96,20 +95,38 @@ public final class Rebuild {
                     .map(UnusedMark::topicId)
                     .collect(Collectors.toSet()))
             .read(report);
-    StoredPositions positions = new StoredPositions(cluster, offsets, report);
+    StoredPositions positions = new StoredPositions(cluster, node.groups().offsets(), report);
     positions.read(PositionCopies.all(stored.image()), into.path().resolve("copy"));
-    ClusterImage image = image(topics);
+    KeptRetention retention =
+        new KeptRetention(stored.retention(), node, stored.image(), keepsExpired, nowMs);
+    ClusterImage image =
+        withDeleted(image(topics, retention), retention, node.tier().chores().deletedTopicsMs());
     Map<TopicIdPartition, Long> furthest = positions.furthest(image);
     topics.stream()
         .filter(topic -> !Topic.isInternal(topic.name()))
         .forEach(topic -> plan(topic, furthest));
     RestoredGroups groups = new RestoredGroups(positions, image, partitions, nowMs);
     writeGroups(groups, image);
-    writePartitions(topics);
-    return new Result(image, report.lines(topics, groups.count(), stored.copy().timeMs()));
+    StoreTakeover takeover = new StoreTakeover(cluster, owner, writePartitions(topics));
+    List<String> lines = report.lines(topics, groups.count(), stored.copy().timeMs());
+    lines.addAll(retention.lines());
+    return new Result(image, lines, takeover);
   }
 
-  private ClusterImage image(List<StoredTopic> topics) {
+  private ClusterImage withDeleted(ClusterImage image, KeptRetention retention, long graceMs)
+      throws IOException {
+    List<MetadataEvent> events = new ArrayList<>();
+    DeletedTopic.all(image).forEach(topic -> events.add(topic.removed()));
+    for (DeletedTopic topic :
+        new StoredDeletions(cluster, segments, stored.image(), retention)
+            .read(image.topics().keySet(), nowMs)) {
+      events.add(topic.stored());
+      report.deleted(topic, DeletedTopic.find(image, topic.id()).isPresent(), graceMs);
+    }
+    return image.applyAll(events);
+  }
+
+  private ClusterImage image(List<StoredTopic> topics, KeptRetention retention) {
     ClusterImage old = stored.image();
     List<MetadataEvent> events = new ArrayList<>();
     old.topics().keySet().forEach(id -> events.add(new TopicDeleted(id)));
@@ -118,7 +135,7 @@ public final class Rebuild {
       for (int index = 0; index < topic.logs().size(); index++) {
         int replicas =
             topic.partitions().isEmpty()
-                ? YOUNGER_REPLICAS
+                ? StoredTopics.UNKNOWN_REPLICAS
                 : last(topic, index).replicasWanted().size();
         all.add(
             new PartitionImage(
@@ -133,7 +150,10 @@ public final class Rebuild {
       events.add(new TopicCreated(topic.id(), topic.name(), all));
       events.add(
           new ConfigsReplaced(
-              new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), topic.settings()));
+              new ConfigResource(ConfigResource.Type.TOPIC, topic.name()),
+              Topic.isInternal(topic.name())
+                  ? topic.settings()
+                  : retention.settings(topic.name(), topic.settings(), topic.segments())));
     }
     events.add(
         new ProducerIdsAllocated(old.nextProducerId() + restoresSinceImage * PRODUCER_IDS_SKIPPED));
@@ -176,13 +196,15 @@ public final class Rebuild {
     }
   }
 
-  private void writePartitions(List<StoredTopic> topics) throws IOException {
-    List<TieredPartition> tiered = new ArrayList<>();
+  /** Returns the tiered partitions. */
+  private Map<TieredPartition, RestoredPartition> writePartitions(List<StoredTopic> topics)
+      throws IOException {
+    Map<TieredPartition, RestoredPartition> tiered = new HashMap<>();
     for (StoredTopic topic : topics) {
       for (int index = 0; index < topic.logs().size(); index++) {
         TieredPartition name = topic.partition(index);
         if (topic.isTiered()) {
-          tiered.add(name);
+          tiered.put(name, restored(name));
         } else if (restored(name) != null) {
           try (PartitionLog log = open(new TopicPartition(topic.name(), index), topic.id())) {
             log.truncateFullyAndStartAt(restored(name).nextOffset());
@@ -190,13 +212,13 @@ public final class Rebuild {
         }
       }
     }
-    SideBySide.map(tiered, this::writeTiered);
+    SideBySide.map(List.copyOf(tiered.keySet()), this::writeTiered);
+    return tiered;
   }
 
   private Void writeTiered(TieredPartition name) throws IOException {
     RestoredPartition partition = restored(name);
     StoredLog before = partition.stored();
-    segments.bridge(name, before.end(), partition.nextOffset(), partition.epochs(), nowMs);
     try (PartitionLog log = open(new TopicPartition(name.topic(), name.index()), name.topicId())) {
       log.restartBehind(
           new TieredHistory(

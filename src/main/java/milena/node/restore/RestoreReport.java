@@ -1,16 +1,23 @@
 package milena.node.restore;
 
+import static java.util.stream.Collectors.joining;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import milena.common.Amounts;
+import milena.metadata.decision.DeletedTopic;
 import milena.tier.StoredLog;
+import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /** Tells an operator what came back and what is lost. */
 final class RestoreReport {
+  private static final int NAMES_MAX = 50;
+
   private final long nowMs;
+  private final List<String> deleted = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private long positionsMs = -1;
 
@@ -32,9 +39,56 @@ final class RestoreReport {
 
   void leftOut(StoredTopic topic) {
     warn(
-        "The topic %s with the id %s is left out, since a later one has its name. Its objects"
-            + " will be deleted like those of a deleted topic.",
+        "The topic %s with the id %s is left out, since a later one has its name. It counts as"
+            + " deleted.",
         topic.name(), topic.id());
+  }
+
+  /**
+   * @param hasSettings whether the metadata has its settings
+   */
+  void deleted(DeletedTopic topic, boolean hasSettings, long graceMs) {
+    deleted.add(
+        ("%s: deleted, so not restored. For %s from now, 'milena topics undelete %s --id %s' brings"
+                + " it back%s.")
+            .formatted(
+                topic.name(),
+                Amounts.time(graceMs),
+                topic.name(),
+                topic.id(),
+                hasSettings ? "" : ", but without its settings, such as its encryption key"));
+  }
+
+  void read(TieredPartition name, StoredPartition partition) {
+    if (!partition.conflicting().isEmpty()) {
+      warn(
+          "These segments of %s are left out, because a later leader wrote other records at their"
+              + " offsets: %s. To restore them instead, don't start the node: run the restore with"
+              + " --undo, move the objects with higher leader epochs (the last number of a name)"
+              + " away, and restore again.",
+          name, described(partition.conflicting()));
+    }
+    if (!partition.damaged().isEmpty()) {
+      warn(
+          "These segments of %s are left out, because they are damaged: %s.",
+          name, described(partition.damaged()));
+    }
+    if (partition.hasLostStart()) {
+      warn(
+          "The log start offset of %s is lost. The partition starts with its oldest remote segment,"
+              + " at offset %d.",
+          name, partition.log().logStart());
+    }
+  }
+
+  private static String described(List<StoredSegment> segments) {
+    return "offsets %d to %d (%s) in %s%s"
+        .formatted(
+            segments.stream().mapToLong(StoredSegment::baseOffset).min().orElseThrow(),
+            segments.stream().mapToLong(StoredSegment::nextOffset).max().orElseThrow() - 1,
+            Amounts.bytes(segments.stream().mapToLong(StoredSegment::logBytes).sum()),
+            segments.stream().limit(NAMES_MAX).map(StoredSegment::id).collect(joining(", ")),
+            segments.size() > NAMES_MAX ? " and " + (segments.size() - NAMES_MAX) + " more" : "");
   }
 
   private void warn(String format, Object... values) {
@@ -49,6 +103,7 @@ final class RestoreReport {
         addWarnings(topic);
       }
     }
+    lines.addAll(deleted);
     lines.add(
         "Topics, settings, access rules and quotas were copied %s ago.".formatted(age(imageMs)));
     lines.add(
@@ -103,9 +158,9 @@ final class RestoreReport {
     for (int index = 0; index < topic.logs().size(); index++) {
       for (StoredLog.Gap gap : topic.logs().get(index).gaps()) {
         warn(
-            "The store lacks the offsets %d to %d of %s. Consumers wait there, and nothing new is"
-                + " copied, until the objects are back or the records before %d are deleted.",
-            gap.from(), gap.to() - 1, topic.partition(index), gap.to());
+            "The store lacks the offsets %d to %d of %s. Consumers wait there"
+                + " until the objects are back or you run 'milena topics skip-gap'.",
+            gap.from(), gap.to() - 1, topic.partition(index));
       }
     }
   }

@@ -3,15 +3,24 @@ package milena.node.restore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.upkeep.ClusterFolder;
 import milena.common.Amounts;
 import milena.common.StartFailure;
+import milena.common.config.RetentionDefaults;
 import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.format.ImageCodec;
+import milena.tier.ObjectName;
+import milena.tier.TieredPartition;
+import milena.tier.upkeep.NodeRecord;
+import milena.tier.upkeep.Owner;
 import milena.tier.upkeep.WholeCopy;
 
 /**
@@ -28,6 +37,7 @@ public record StoredCluster(
     ClusterImage image,
     List<String> damaged) {
   private static final int IMAGE_BYTES_MAX = 1 << 30;
+  private static final int NODE_BYTES_MAX = 1 << 20;
 
   private record Candidate(ClusterFolder folder, List<String> names) {}
 
@@ -57,6 +67,47 @@ public record StoredCluster(
                       .collect(Collectors.joining(", "))));
     }
     return read(meant.get(0).folder(), meant.get(0).names());
+  }
+
+  /** The cluster that may write to the store now. */
+  public Owner owner() {
+    return Owner.among(names).orElse(Owner.FIRST);
+  }
+
+  /** What the nodes of that {@link Owner#number} have recorded, by node id. */
+  Map<Integer, NodeRecord> nodes(int owner) throws IOException {
+    Map<Integer, NodeRecord> nodes = new TreeMap<>();
+    for (String name : names) {
+      OptionalInt id = NodeRecord.nodeId(name, owner);
+      if (id.isPresent()) {
+        byte[] bytes = folder.objects().get(folder.metadata() + name, 0, NODE_BYTES_MAX);
+        nodes.put(id.getAsInt(), NodeRecord.decode(bytes));
+      }
+    }
+    return nodes;
+  }
+
+  /** The longest retention of the brokers with replicas; unknown if one has recorded none. */
+  RetentionDefaults retention() throws IOException {
+    Map<Integer, NodeRecord> nodes = nodes(copy.owner());
+    Set<Integer> brokers =
+        image.topics().values().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .flatMap(partition -> partition.replicas().stream())
+            .collect(Collectors.toSet());
+    return brokers.stream()
+        .map(id -> nodes.containsKey(id) ? nodes.get(id).defaults() : RetentionDefaults.UNKNOWN)
+        .reduce(RetentionDefaults::longest)
+        .orElse(RetentionDefaults.UNKNOWN);
+  }
+
+  /** All partitions that have a directory in the store now. */
+  public static List<TieredPartition> partitions(ClusterFolder cluster) throws IOException {
+    List<TieredPartition> topics =
+        cluster.names().stream().flatMap(name -> ObjectName.parseTopic(name).stream()).toList();
+    return SideBySide.map(topics, cluster::partitionsBeside).stream()
+        .flatMap(List::stream)
+        .toList();
   }
 
   /** Other folders, such as lost+found, may not be readable. */

@@ -31,6 +31,19 @@ record StoredTopic(
     return new TieredPartition(name, id, index);
   }
 
+  /** The segments of each partition, oldest first. */
+  List<List<KeptRetention.Segment>> segments() {
+    return logs.stream()
+        .map(
+            log ->
+                log.links().stream()
+                    .map(link -> link.segment())
+                    .distinct()
+                    .map(each -> new KeptRetention.Segment(each.logBytes(), each.newestMs()))
+                    .toList())
+        .toList();
+  }
+
   /** The largest timestamp of its records; -1 if it has none. */
   long newestMs() {
     return logs.stream().mapToLong(StoredLog::newestMs).max().orElse(-1);

@@ -37,8 +37,11 @@ record StoredTopics(
     long imageMs,
     Set<Uuid> unused) {
 
-  /** The settings of a younger topic are lost, so these let no record expire. */
-  private static final Map<String, String> KEEPING_ALL =
+  /** Of a topic that the metadata doesn't know, if there are so many brokers. */
+  static final int UNKNOWN_REPLICAS = 3;
+
+  /** The settings of such a topic are lost, so these let no record expire. */
+  static final Map<String, String> KEEPING_ALL =
       Map.of(
           TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "true",
           TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
@@ -52,7 +55,7 @@ record StoredTopics(
             .flatMap(name -> ObjectName.parseTopic(name).stream())
             .filter(this::mayCount)
             .toList();
-    Map<Uuid, SortedMap<Integer, StoredLog>> logs = logs(folders);
+    Map<Uuid, SortedMap<Integer, StoredLog>> logs = logs(folders, report);
     SortedMap<String, StoredTopic> topics = new TreeMap<>();
     for (TopicImage known : image.topics().values()) {
       topics.put(known.name(), topic(known.name(), known.id(), logs));
@@ -91,20 +94,18 @@ record StoredTopics(
     return Math.max(topic.newestMs(), image.topic(topic.id()) == null ? -1 : imageMs);
   }
 
-  private Map<Uuid, SortedMap<Integer, StoredLog>> logs(List<TieredPartition> folders)
-      throws IOException {
+  private Map<Uuid, SortedMap<Integer, StoredLog>> logs(
+      List<TieredPartition> folders, RestoreReport report) throws IOException {
     List<TieredPartition> partitions =
         SideBySide.map(folders, cluster::partitionsBeside).stream().flatMap(List::stream).toList();
-    List<StoredLog> read =
-        SideBySide.map(
-            partitions,
-            each ->
-                StoredLog.of(segments.list(each), last -> segments.trailer(each, last).epochs()));
+    List<StoredPartition> read =
+        SideBySide.map(partitions, each -> StoredPartition.read(segments, each));
     Map<Uuid, SortedMap<Integer, StoredLog>> logs = new HashMap<>();
     for (int i = 0; i < read.size(); i++) {
-      if (!read.get(i).equals(StoredLog.NONE)) {
+      report.read(partitions.get(i), read.get(i));
+      if (!read.get(i).log().equals(StoredLog.NONE)) {
         logs.computeIfAbsent(partitions.get(i).topicId(), id -> new TreeMap<>())
-            .put(partitions.get(i).index(), read.get(i));
+            .put(partitions.get(i).index(), read.get(i).log());
       }
     }
     return logs;

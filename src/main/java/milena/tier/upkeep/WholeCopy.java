@@ -60,9 +60,18 @@ public record WholeCopy(int owner, int epoch, long end, long timeMs, int sizeInB
         .toList();
   }
 
-  /** The copies among these names that are no longer needed. */
+  /**
+   * The copies among these names that are no longer needed. The last one from before the latest
+   * restore stays, so that the restore can be undone.
+   */
   public static List<WholeCopy> surplus(List<String> names) {
-    return among(names).stream().skip(KEPT).toList();
+    List<WholeCopy> all = among(names);
+    Optional<WholeCopy> beforeRestore =
+        all.stream().filter(copy -> copy.owner() < all.get(0).owner()).findFirst();
+    return all.stream()
+        .skip(KEPT)
+        .filter(copy -> !beforeRestore.equals(Optional.of(copy)))
+        .toList();
   }
 
   /** Above 0 if this copy holds more than that state, 0 if it holds just that. */

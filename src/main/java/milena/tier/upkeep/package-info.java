@@ -5,6 +5,7 @@
  * <pre>
  *   CLUSTER/metadata/owner-NUMBER-SINCE_MS
  *   CLUSTER/metadata/unused-SINCE_MS-TOPIC_ID
+ *   CLUSTER/metadata/node-OWNER_NUMBER-NODE_ID
  *   CLUSTER/metadata/copy-...
  *   CLUSTER/INTERNAL_TOPIC.TOPIC_ID/PARTITION/copy-...
  * </pre>

@@ -188,6 +188,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new ClusterCommands.LogDirsAnnounced(FAILED),
         new ClusterCommands.SealStore("seal-1", ref(ClusterCommands.StoreSealed.class)),
         new ClusterCommands.StoreSealed(Outcome.SUCCESS, "seal-1"),
+        new ClusterCommands.EndGracePeriods(7, ref(ClusterCommands.GracePeriodsEnded.class)),
+        new ClusterCommands.GracePeriodsEnded(FAILED),
         new Controller.AllocateProducerIds(1, 5, ref(Controller.ProducerIdBlock.class)),
         new Controller.ChangeTransactionVersion(
             (short) 1, ref(Controller.TransactionVersionChanged.class)),

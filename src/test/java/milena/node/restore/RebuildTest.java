@@ -1,27 +1,35 @@
 package milena.node.restore;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import milena.broker.tier.store.FolderObjects;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.ObjectStore.Content;
 import milena.broker.tier.upkeep.ClusterFolder;
 import milena.broker.tier.upkeep.StoredImage;
 import milena.common.StartFailure;
-import milena.common.config.GroupsConfig.OffsetsConfig;
+import milena.common.config.BrokerConfig;
+import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
+import milena.common.config.QuorumConfig.Address;
+import milena.common.config.RetentionDefaults;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupEvent.OffsetStored;
 import milena.group.record.GroupRecords;
@@ -35,6 +43,7 @@ import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.TopicCreated;
+import milena.metadata.decision.DeletedTopic;
 import milena.metadata.format.ImageCodec;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
@@ -43,8 +52,11 @@ import milena.record.RecordBatches;
 import milena.record.RecordCursor;
 import milena.tier.ObjectName;
 import milena.tier.SegmentTrailer;
+import milena.tier.StartNote;
 import milena.tier.TieredPartition;
 import milena.tier.TrailerFormat;
+import milena.tier.upkeep.NodeRecord;
+import milena.tier.upkeep.Owner;
 import milena.tier.upkeep.UnusedMark;
 import milena.tier.upkeep.WholeCopy;
 import org.apache.kafka.common.TopicPartition;
@@ -77,6 +89,9 @@ public class RebuildTest extends JUnitSuite {
   private ClusterImage image = ClusterImage.EMPTY.apply(new ClusterNamed("shop"));
   private Path logs;
   private String report;
+  private final Map<String, String> newFile = new HashMap<>();
+  private boolean keepsExpired;
+  private StoreTakeover.Commit commit = () -> {};
 
   @Before
   public void haveACluster() throws IOException {
@@ -194,6 +209,123 @@ public class RebuildTest extends JUnitSuite {
   }
 
   @Test
+  public void topicsKeepTheLongestRetentionOfTheOldBrokers() throws IOException {
+    recordNode(1, "", List.of(), "700000");
+    recordNode(2, "", List.of(), "900000");
+    assertNull(restore().config(topic("orders")).get("retention.ms"));
+    newFile.putAll(Map.of("log.retention.ms", "20", "log.cleanup.policy", "compact"));
+    ClusterImage restored = restore();
+    for (String name : List.of("orders", "cache")) {
+      assertEquals("900000", restored.config(topic(name)).get("retention.ms"));
+      assertEquals("delete", restored.config(topic(name)).get("cleanup.policy"));
+    }
+    assertReports("now have cleanup.policy=delete and retention.ms=900000: cache, orders.");
+  }
+
+  @Test
+  public void anUnrecordedRetentionCountsAsUnlimited() throws IOException {
+    recordNode(1, "", List.of(), "5");
+    newFile.put("log.retention.bytes", "0");
+    ClusterImage restored = restore();
+    assertEquals("-1", restored.config(topic("orders")).get("retention.ms"));
+    assertEquals("-1", restored.config(topic("orders")).get("retention.bytes"));
+    assertEquals(Map.of(), restored.config(topic("cache")));
+    assertReports("retention settings were not recorded");
+  }
+
+  @Test
+  public void recordsPastTheirRetentionAreReportedAndCanBeKept() throws IOException {
+    image =
+        image.apply(
+            new ConfigsReplaced(
+                new ConfigResource(ConfigResource.Type.BROKER, ""),
+                Map.of("log.retention.ms", "1000")));
+    put(cluster.metadata(), image.lastSequence(), ImageCodec.encode(image));
+    segment(ORDERS, 200, 300, NOW_MS);
+    assertNull(restore().config(topic("orders")).get("retention.ms"));
+    assertReports("1 B of the 2 B of topic orders are past its retention");
+    keepsExpired = true;
+    assertEquals("-1", restore().config(topic("orders")).get("retention.ms"));
+  }
+
+  @Test
+  public void segmentsThatALaterLeaderContradictsAreNamed() throws IOException {
+    segment(ORDERS, 0, 1, NOW_MS, 7);
+    restore();
+    assertReports("These segments of orders-0 are left out");
+    assertReports("offsets 0 to 199 (1 B) in 00000000000000000000-00000000000000000200-");
+  }
+
+  @Test
+  public void theLogStartOfALeaderWithAnEmptyDiskIsNoGap() throws IOException {
+    TieredPartition second = new TieredPartition("orders", ORDERS.topicId(), 1);
+    segment(second, 3920, 8000, IMAGE_MS);
+    store.put(cluster.of(second) + ObjectName.note(new StartNote(0, 7)), Content.of(new byte[0]));
+    restore();
+    assertEquals(List.of(3920L, BILLION + 8000), extent(second));
+    assertFalse(report, report.contains("lacks the offsets"));
+    assertReports("starts with its oldest remote segment, at offset 3920");
+  }
+
+  @Test
+  public void deletedTopicsAreReportedAndGetANewGracePeriod() throws IOException {
+    Map<String, String> settings = Map.of("retention.ms", "5", "retention.bytes", "7");
+    DeletedTopic known = new DeletedTopic(new Uuid(4, 4), "known", 1, 3, 2, 9, settings);
+    image = image.apply(known.stored());
+    put(cluster.metadata(), image.lastSequence(), ImageCodec.encode(image));
+    TieredPartition unknown = new TieredPartition("unknown", new Uuid(5, 5), 1);
+    segment(unknown, 0, 10, NOW_MS);
+    cluster.note(new UnusedMark(unknown.topicId(), 1).name());
+    ClusterImage restored = restore();
+    assertEquals(
+        Optional.of(new DeletedTopic(known.id(), "known", NOW_MS, 3, 2, 9, settings)),
+        DeletedTopic.find(restored, known.id()));
+    assertEquals(
+        Optional.of(
+            new DeletedTopic(
+                unknown.topicId(), "unknown", NOW_MS, 2, 3, 5, StoredTopics.KEEPING_ALL)),
+        DeletedTopic.find(restored, unknown.topicId()));
+    assertReports("'milena topics undelete known --id " + known.id() + "' brings it back.");
+    assertReports("unknown: deleted, so not restored");
+  }
+
+  @Test
+  public void aRestoreThatFailsLeavesTheStorageAsItWas() throws IOException {
+    List<Path> before = objects();
+    commit =
+        () -> {
+          throw new IOException("disk full");
+        };
+    Assert.assertThrows(IOException.class, this::restore);
+    assertEquals(before, objects());
+  }
+
+  @Test
+  public void undoingARestoreDeletesOnlyWhatItsClusterAdded() throws IOException {
+    restore();
+    segment(ORDERS, BILLION + 200, BILLION + 210, NOW_MS, 1006);
+    List<Path> before = objects();
+    Owner second = StoredImage.owner(restore(NOW_MS + 1));
+    segment(ORDERS, 2 * BILLION + 210, 2 * BILLION + 220, NOW_MS, 3007);
+    cluster.note(new WholeCopy(2, 0, 1, NOW_MS, 0).name());
+    OwnersObjects added = OwnersObjects.find(cluster, second, StoredCluster.partitions(cluster));
+    assertEquals(1, added.recordBytes());
+    added.delete();
+    assertEquals(before, objects());
+  }
+
+  @Test
+  public void onlyANodeThatUsesThisStorageIsASignOfLife() throws IOException {
+    try (ServerSocket node = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      Address address = new Address(node.getInetAddress().getHostAddress(), node.getLocalPort());
+      recordNode(1, store.toString(), List.of(address), "1");
+      assertEquals(Optional.of("a node answers at " + address), signOfLife());
+      recordNode(1, "/the/original", List.of(address), "1");
+      assertEquals(Optional.empty(), signOfLife());
+    }
+  }
+
+  @Test
   public void aStoreWithSeveralClustersOrNoneIsRefused() throws IOException {
     put("other/metadata/", 1, new byte[40]);
     assertTrue(
@@ -213,13 +345,50 @@ public class RebuildTest extends JUnitSuite {
   }
 
   private ClusterImage restore() throws IOException {
+    return restore(NOW_MS);
+  }
+
+  private ClusterImage restore(long nowMs) throws IOException {
     logs = folder.newFolder().toPath();
     try (LogDirectory into = LogDirectory.open(logs)) {
       Rebuild.Result result =
-          new Rebuild(StoredCluster.find(store, Optional.empty(), NOW_MS), into, NOW_MS)
-              .run(new OffsetsConfig(1, 1, 1));
+          new Rebuild(StoredCluster.find(store, Optional.empty(), nowMs), into, nowMs)
+              .run(node(), keepsExpired);
+      result.takeover().run(commit);
       report = String.join("\n", result.report());
       return result.image();
+    }
+  }
+
+  private BrokerConfig node() {
+    Map<String, String> settings = new HashMap<>(newFile);
+    settings.putAll(
+        Map.of(
+            "process.roles", "broker,controller",
+            "node.id", "1",
+            "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+            "controller.listener.names", "CONTROLLER",
+            "controller.quorum.voters", "1@127.0.0.1:0",
+            "milena.tier.store", store.toString()));
+    return BrokerConfig.parse(settings).config();
+  }
+
+  private void recordNode(int id, String storeName, List<Address> addresses, String retentionMs)
+      throws IOException {
+    RetentionDefaults defaults =
+        RetentionDefaults.of(ConfigLayers.of(Map.of("log.retention.ms", retentionMs)));
+    store.put(
+        cluster.metadata() + NodeRecord.name(0, id),
+        Content.of(new NodeRecord(storeName, addresses, defaults).encode()));
+  }
+
+  private Optional<String> signOfLife() throws IOException {
+    return SignsOfLife.find(StoredCluster.find(store, Optional.empty(), NOW_MS), node());
+  }
+
+  private List<Path> objects() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of(store.toString()))) {
+      return files.filter(Files::isRegularFile).sorted().toList();
     }
   }
 
@@ -282,14 +451,20 @@ public class RebuildTest extends JUnitSuite {
   /** One byte stands for its batches, which a restore doesn't read. */
   private void segment(TieredPartition partition, long base, long next, long newestMs)
       throws IOException {
-    LeaderEpochs epochs = LeaderEpochs.EMPTY.with(5, 0);
+    segment(partition, base, next, newestMs, 5);
+  }
+
+  private String segment(TieredPartition partition, long base, long next, long newestMs, int epoch)
+      throws IOException {
+    LeaderEpochs epochs = LeaderEpochs.EMPTY.with(epoch, 0);
     byte[] trailer =
         TrailerFormat.encode(new SegmentTrailer(epochs, List.of(), Long.MAX_VALUE, List.of()));
     String name =
-        ObjectName.segment(base, next, newestMs, 1, epochs.checksum(base, next), false, 5).id();
+        ObjectName.segment(base, next, newestMs, 1, epochs.checksum(base, next), false, epoch).id();
     store.put(
         cluster.of(partition) + name,
         Content.of(ByteBuffer.allocate(1 + trailer.length).put(1, trailer).array()));
+    return name;
   }
 
   private static ConfigResource topic(String name) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import milena.broker.tier.store.ObjectStore;
@@ -12,10 +13,13 @@ import milena.broker.tier.store.StoreException;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.DeletedTopic;
+import milena.tier.ObjectName;
 import milena.tier.TieredPartition;
 import milena.tier.upkeep.Sweep;
 import milena.tier.upkeep.UnusedMark;
 import milena.tier.upkeep.WholeCopy;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
@@ -27,12 +31,14 @@ import org.slf4j.LoggerFactory;
  *
  * @param newest the image, if this node is sure that no other has a newer one
  * @param deletedTopicsMs how long a marked folder stays
+ * @param onUnknown gets the topics in the store that the metadata knows nothing of, in each round
  */
 record MetadataCopies(
     ObjectStore objects,
     Supplier<Optional<ClusterImage>> newest,
     LongSupplier wallMs,
-    long deletedTopicsMs) {
+    long deletedTopicsMs,
+    Consumer<List<TieredPartition>> onUnknown) {
   /** A round deletes no more objects, so that a large topic doesn't delay the copies. */
   private static final int DELETIONS_MAX = 2_000;
 
@@ -69,13 +75,26 @@ record MetadataCopies(
             topic -> isNeeded(image, topic),
             nowMs,
             deletedTopicsMs);
+    List<TieredPartition> unknown =
+        folders.stream()
+            .flatMap(name -> ObjectName.parseTopic(name).stream())
+            .filter(topic -> isUnknown(image, topic.topicId()))
+            .filter(
+                topic ->
+                    sweep.toMark().stream()
+                        .anyMatch(mark -> mark.topicId().equals(topic.topicId())))
+            .toList();
+    sweep.toMark().removeIf(mark -> isUnknown(image, mark.topicId()));
+    onUnknown.accept(unknown);
+    List<TieredPartition> toEmpty =
+        sweep.toEmpty().stream().filter(topic -> isUnused(image, topic)).toList();
     try {
       copy(cluster, sizes, sweep, lead < 0 ? image : null);
     } catch (StoreException e) {
-      empty(cluster, sweep.toEmpty()); // a full store takes nothing before it has room again
+      empty(cluster, toEmpty); // a full store takes nothing before it has room again
       throw e;
     }
-    return empty(cluster, sweep.toEmpty());
+    return empty(cluster, toEmpty);
   }
 
   /**
@@ -121,7 +140,19 @@ record MetadataCopies(
 
   /** Tiering may have been switched on again, here or by another controller. */
   private boolean isStillUnused(TieredPartition topic) {
-    return newest.get().filter(image -> !isNeeded(image, topic)).isPresent();
+    return newest.get().filter(image -> isUnused(image, topic)).isPresent();
+  }
+
+  /** Absence from the image is no proof of a deletion: the metadata may be an older copy. */
+  private static boolean isUnknown(ClusterImage image, Uuid topicId) {
+    return image.topic(topicId) == null
+        && !image.removals().hasTopic(topicId)
+        && DeletedTopic.find(image, topicId).isEmpty();
+  }
+
+  /** A topic that can still be undeleted is marked, but keeps its objects. */
+  private static boolean isUnused(ClusterImage image, TieredPartition folder) {
+    return !isNeeded(image, folder) && DeletedTopic.find(image, folder.topicId()).isEmpty();
   }
 
   private static boolean isNeeded(ClusterImage image, TieredPartition folder) {

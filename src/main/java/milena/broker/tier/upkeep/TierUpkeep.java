@@ -11,12 +11,15 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import milena.broker.controller.ClusterCommands.EndGracePeriods;
+import milena.broker.controller.Controller;
 import milena.broker.raft.MetadataLog;
 import milena.broker.tier.store.ObjectStore;
 import milena.common.FileErrors;
@@ -25,12 +28,16 @@ import milena.common.Problems;
 import milena.common.TopicIdPartition;
 import milena.common.config.TierConfig;
 import milena.log.LogView;
+import milena.metadata.EffectiveSettings;
+import milena.metadata.MemberNode;
+import milena.metadata.decision.DeletedTopic;
 import milena.tier.TieredPartition;
 
 /**
  * Keeps the store fit to restore the cluster from. On the controller's node it copies the metadata
- * and sweeps; on each broker it copies the groups' positions that the broker leads. One task runs
- * at a time, on a thread of its own, and the metadata go first.
+ * and sweeps; on each broker it copies the groups' positions that the broker leads. Each node
+ * uploads its own record. One task runs at a time, on a thread of its own, and the metadata go
+ * first.
  */
 public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   /** Changes of the metadata gather for so long, and an unfinished sweep waits for so long. */
@@ -38,6 +45,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
   private static final String PROBLEM = "tier upkeep";
+  private static final String UNKNOWN_TOPICS = "unknown remote topics";
 
   /**
    * What the actor works with.
@@ -46,8 +54,10 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
    */
   public record Setup(
       ObjectStore objects,
-      TierConfig.Chores chores,
+      MemberNode run,
+      EffectiveSettings settings,
       MetadataLog log,
+      ActorRef<Controller.Command> controller,
       Function<TopicIdPartition, Committed> led,
       Problems problems) {}
 
@@ -59,17 +69,23 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   private enum Event implements Command {
     INTERVAL_OVER,
     METADATA_CHANGED,
+    NODE_CHANGED,
     CHANGES_GATHERED,
     RETRY
   }
 
-  /** The metadata, or a partition of an internal topic. */
-  private record Task(Optional<TieredPartition> partition) {
-    static final Task METADATA = new Task(Optional.empty());
+  /** The metadata, this node's record, or a partition of an internal topic. */
+  private record Task(String name, Optional<TieredPartition> partition) {
+    static final Task METADATA = new Task("the metadata", Optional.empty());
+    static final Task NODE = new Task("its addresses and retention settings", Optional.empty());
+
+    static Task of(TieredPartition partition) {
+      return new Task(partition.toString(), Optional.of(partition));
+    }
 
     @Override
     public String toString() {
-      return partition.map(TieredPartition::toString).orElse("the metadata");
+      return name;
     }
   }
 
@@ -82,6 +98,8 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   private final Leadership leadership;
   private final MetadataCopies metadata;
   private final PositionCopies positions;
+  private final NodeRecords nodeRecords;
+  private final TierConfig.Chores chores;
   private final ExecutorService thread = Executors.newSingleThreadExecutor(TierUpkeep::newThread);
   private final Set<Task> due = new LinkedHashSet<>();
   private final Set<Task> failed = new LinkedHashSet<>();
@@ -96,6 +114,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     super(context);
     this.setup = setup;
     this.timers = timers;
+    this.chores = setup.settings().broker().tier().chores();
     ActorRef<Command> self = context.getSelf();
     this.leadership =
         new Leadership(
@@ -105,11 +124,16 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
             setup.objects(),
             leadership::newestImage,
             System::currentTimeMillis,
-            setup.chores().deletedTopicsMs());
+            chores.deletedTopicsMs(),
+            this::reportUnknown);
     this.positions = new PositionCopies(setup.objects(), System::currentTimeMillis);
+    this.nodeRecords =
+        new NodeRecords(
+            setup.objects(), setup.run(), setup.settings(), () -> self.tell(Event.NODE_CHANGED));
     setup.log().observe(leadership);
-    timers.startTimerWithFixedDelay(
-        Event.INTERVAL_OVER, Duration.ofMillis(setup.chores().intervalMs()));
+    setup.log().observe(nodeRecords);
+    self.tell(Event.NODE_CHANGED);
+    timers.startTimerWithFixedDelay(Event.INTERVAL_OVER, Duration.ofMillis(chores.intervalMs()));
   }
 
   private static Thread newThread(Runnable work) {
@@ -123,7 +147,8 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     return newReceiveBuilder()
         .onMessageEquals(Event.INTERVAL_OVER, this::onIntervalOver)
         .onMessageEquals(Event.METADATA_CHANGED, () -> later(Event.CHANGES_GATHERED, SOON))
-        .onMessageEquals(Event.CHANGES_GATHERED, () -> add(Set.of(Task.METADATA)))
+        .onMessageEquals(Event.CHANGES_GATHERED, this::onMetadataDue)
+        .onMessageEquals(Event.NODE_CHANGED, this::onNodeChanged)
         .onMessageEquals(Event.RETRY, () -> add(failed))
         .onMessage(TaskEnded.class, this::onTaskEnded)
         .onMessage(TaskFailed.class, this::onTaskFailed)
@@ -132,8 +157,30 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   }
 
   private Behavior<Command> onIntervalOver() {
-    PositionCopies.all(setup.log().image()).forEach(each -> due.add(new Task(Optional.of(each))));
+    PositionCopies.all(setup.log().image()).forEach(each -> due.add(Task.of(each)));
+    return onMetadataDue();
+  }
+
+  private Behavior<Command> onMetadataDue() {
+    endGracePeriods();
     return add(Set.of(Task.METADATA));
+  }
+
+  /** The controller orders this against an undelete. Only then may the sweep delete objects. */
+  private void endGracePeriods() {
+    long deletedUpToMs = System.currentTimeMillis() - chores.deletedTopicsMs();
+    if (leadership.isLeading()
+        && DeletedTopic.all(setup.log().image()).stream()
+            .anyMatch(topic -> topic.deletedMs() <= deletedUpToMs)) {
+      setup
+          .controller()
+          .tell(new EndGracePeriods(deletedUpToMs, getContext().getSystem().ignoreRef()));
+    }
+  }
+
+  /** After a failure, the retry timer decides when the next upload starts. */
+  private Behavior<Command> onNodeChanged() {
+    return failed.contains(Task.NODE) ? this : add(Set.of(Task.NODE));
   }
 
   private Behavior<Command> later(Event event, Duration delay) {
@@ -196,7 +243,15 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   private Command run(Task task) {
     try {
       if (task.equals(Task.METADATA)) {
-        return new TaskEnded(task, !leadership.isLeading() || metadata.round());
+        if (!leadership.isLeading()) {
+          reportUnknown(List.of());
+          return new TaskEnded(task, true);
+        }
+        return new TaskEnded(task, metadata.round());
+      }
+      if (task.equals(Task.NODE)) {
+        nodeRecords.upload(setup.log().image());
+        return new TaskEnded(task, true);
       }
       TieredPartition partition = task.partition().orElseThrow();
       Committed led =
@@ -208,6 +263,22 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     } catch (IOException e) {
       return new TaskFailed(task, e);
     }
+  }
+
+  /** On the thread. */
+  private void reportUnknown(List<TieredPartition> topics) {
+    if (topics.isEmpty()) {
+      setup.problems().end(UNKNOWN_TOPICS, null);
+      return;
+    }
+    String text =
+        ("Remote storage %s has objects of %d topics that the cluster neither has nor has deleted,"
+                + " such as %s.%s. They are kept. To read them, run 'milena restore' on a copy of"
+                + " the storage; if they are not needed, delete their directories there.")
+            .formatted(
+                setup.objects(), topics.size(), topics.get(0).topic(), topics.get(0).topicId());
+    int node = setup.problems().nodeId();
+    setup.problems().update(UNKNOWN_TOPICS, new Problem(Problem.Kind.TIERED_STORE, node, text));
   }
 
   /** An interrupt would close the files of the log that is being copied. */

@@ -12,6 +12,7 @@ import java.util.Set;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Configs;
+import milena.cli.client.Confirmation;
 import milena.cli.client.Rows;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
@@ -24,6 +25,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "topics",
     description = "Lists, creates, describes, alters and deletes topics.",
-    synopsisSubcommandLabel = "(list | create | describe | alter | delete)",
+    synopsisSubcommandLabel = "(list | create | describe | alter | delete | undelete)",
     footer = {
       "",
       "Examples:",
@@ -44,7 +46,8 @@ import picocli.CommandLine.Parameters;
       TopicsCommand.Create.class,
       TopicsCommand.Describe.class,
       TopicsCommand.Alter.class,
-      TopicsCommand.Delete.class
+      TopicsCommand.Delete.class,
+      UndeleteCommand.class
     })
 public final class TopicsCommand extends ClusterCommandGroup {
 
@@ -167,12 +170,16 @@ public final class TopicsCommand extends ClusterCommandGroup {
         description = "Reset a setting to its default. Repeatable.")
     private List<String> unset = List.of();
 
+    @Mixin private Confirmation confirmation;
+
     @Override
     protected void run() {
       if (partitions == null && set.isEmpty() && unset.isEmpty()) {
         throw new UsageError("Nothing to alter: give --partitions, --config or --delete-config.");
       }
       Admin admin = admin();
+      new RecordLoss(admin, confirmation)
+          .confirm(new CleanupChange(Configs.topic(name), set, unset));
       if (partitions != null) {
         await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());
       }
@@ -188,8 +195,11 @@ public final class TopicsCommand extends ClusterCommandGroup {
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Their names.")
     private List<String> names;
 
+    @Mixin private Confirmation confirmation;
+
     @Override
     protected void run() {
+      new RecordLoss(admin(), confirmation).confirmDeletion(names);
       reportEach("Deleted", "deleted", admin().deleteTopics(names).topicNameValues(), Set.of());
     }
   }

@@ -1,5 +1,6 @@
 package milena.cli.client.backup;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static milena.cli.client.Results.await;
 
 import java.io.IOException;
@@ -10,12 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.Confirmation;
 import milena.cli.client.Progress;
 import milena.cli.client.UsageError;
 import milena.cli.client.keys.KeyOptions;
+import milena.common.ClientText;
 import milena.common.FileErrors;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
@@ -23,7 +28,8 @@ import milena.log.disk.LogFiles;
 import milena.log.disk.PrivateDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.format.ImageCodec;
-import milena.node.Restore;
+import milena.node.restore.BackupDirectory;
+import milena.record.EncryptionKey;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -42,7 +48,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Copies a running cluster into a directory: topics, records with their offsets, groups with",
       "their positions, settings, access rules and quotas, all as of one moment. Repeated with the",
-      "same directory, it copies what is new."
+      "same directory, it copies what is new, and replaces the previous backup only when the new one",
+      "is complete. It asks before it drops a topic that the cluster has lost."
     },
     footer = {"", "Example:", "  milena backup /backup/monday -b milena-1:9092"})
 public final class BackupCommand extends ClientCommand {
@@ -62,53 +69,33 @@ public final class BackupCommand extends ClientCommand {
   @Option(
       names = "--key",
       paramLabel = "NAME",
-      description = "Encrypts the records of all topics in the copy with this key of --key-file.")
+      description = {
+        "Encrypts the copy with this key of --key-file. An encrypted topic keeps its own key if",
+        "the file has it."
+      })
   private Optional<String> keyName = Optional.empty();
 
   @Mixin private KeyOptions keys;
+  @Mixin private Confirmation confirmation;
 
   @Override
   protected void run() {
     if (keyName.isEmpty() && keys.isGiven()) {
       throw new UsageError("Say with --key which key of the file encrypts the copy.");
     }
-    BackupKey key = new BackupKey(keyName.map(keys::key));
+    Optional<EncryptionKey> key = keyName.map(keys::key);
     long nowMs = System.currentTimeMillis();
-    Progress progress = new Progress(err());
     Admin admin = admin();
     try {
       // Positions first: what they point at is then in the copy.
       Map<String, Map<TopicPartition, OffsetAndMetadata>> positions = positions(admin);
-      BackupMetadata metadata = BackupMetadata.read(admin, controller, keyName.isPresent(), nowMs);
-      requireOwn(metadata.image());
-      if (keyName.isEmpty() && BackupKey.isEncrypted(directory)) {
-        throw new CommandFailure(
-            directory + " has an encrypted copy: give --key, or a new directory for a plain one.");
-      }
-      if (keyName.isEmpty() && !metadata.encrypted().isEmpty()) {
-        warnOfClear(metadata.encrypted());
-      }
+      BackupMetadata metadata = BackupMetadata.read(admin, controller, keyName, this::warn, nowMs);
+      requireBackupOrEmpty();
       PrivateDirectory.create(directory);
-      try (LogDirectory backup = LogDirectory.open(directory)) {
-        RecordsCopy records = new RecordsCopy(backup, metadata, key, progress, nowMs);
-        byte[] image = ImageCodec.encode(metadata.image());
-        DurableFiles.replace(directory.resolve(Restore.IMAGE), image, true);
-        try (var consumer = consumer()) {
-          records.run(consumer, cluster.timeoutSeconds());
-        }
-        try (GroupsCopy groups = new GroupsCopy(backup, metadata, nowMs)) {
-          for (var group : positions.entrySet()) {
-            groups.add(group.getKey(), group.getValue());
-          }
-        }
-        backup.markCleanShutdown(-1);
+      try (BackupDirectory backup = BackupDirectory.open(directory)) {
+        requireSameClusterAndEncryption(backup, metadata.image());
+        replace(backup, metadata, positions, backupKey(key, metadata.keyNames()), nowMs);
       }
-      progress.end();
-      tell(
-          "Copied %,d new records; %d topics and %d groups are in %s."
-              .formatted(
-                  progress.count(), metadata.image().topics().size(), positions.size(), directory),
-          Map.of("records", progress.count()));
     } catch (LogDirectory.InUseException e) {
       throw new CommandFailure("Another command is using " + directory + ".");
     } catch (IOException e) {
@@ -116,12 +103,110 @@ public final class BackupCommand extends ClientCommand {
     }
   }
 
-  private void warnOfClear(List<String> topics) {
-    err()
-        .printf(
-            "milena: warning: These topics are encrypted, but their copy is in clear: %s. Encrypt"
-                + " it with --key NAME --key-file FILE.%n",
-            String.join(", ", topics));
+  private void replace(
+      BackupDirectory backup,
+      BackupMetadata metadata,
+      Map<String, Map<TopicPartition, OffsetAndMetadata>> positions,
+      BackupKey key,
+      long nowMs)
+      throws IOException {
+    PreviousBackup previous = PreviousBackup.compare(backup, metadata, nowMs);
+    confirm(previous.lost());
+    // Only a first backup resumes: a later one shares files with the previous backup.
+    boolean isFirst = backup.image().isEmpty();
+    if (!isFirst) {
+      backup.discardNext();
+    }
+    Progress progress = new Progress(err());
+    try (LogDirectory next = backup.openNext();
+        var consumer = consumer()) {
+      RecordsCopy records = new RecordsCopy(next, metadata, key, previous.kept(), progress, nowMs);
+      records.continueFrom(backup.logs());
+      records.run(consumer, cluster.timeoutSeconds());
+      progress.end();
+      confirm(records.lost());
+      try (GroupsCopy groups = new GroupsCopy(next, metadata, nowMs)) {
+        for (var group : positions.entrySet()) {
+          groups.add(group.getKey(), group.getValue());
+        }
+      }
+      DurableFiles.replace(
+          next.path().resolve(BackupDirectory.KEY_ID), key.idLine().getBytes(US_ASCII), true);
+      DurableFiles.replace(
+          next.path().resolve(BackupDirectory.IMAGE), ImageCodec.encode(metadata.image()), true);
+    } catch (IOException | RuntimeException e) {
+      if (!isFirst) {
+        backup.discardNext();
+      }
+      throw e;
+    }
+    backup.replaceWithNext();
+    String trimmed =
+        previous.trimmed().isEmpty()
+            ? ""
+            : " Old records that the cluster has deleted were removed from: %s."
+                .formatted(String.join(", ", previous.trimmed()));
+    tell(
+        "Copied %,d new records; %d topics and %d groups are in %s.%s"
+            .formatted(
+                progress.count(),
+                metadata.image().topics().size(),
+                positions.size(),
+                directory,
+                trimmed),
+        Map.of("records", progress.count()));
+  }
+
+  /**
+   * @param lost why, by topic
+   */
+  private void confirm(SortedMap<String, String> lost) {
+    if (!lost.isEmpty()) {
+      confirmation.require(
+          ("The backup in %s has records that the cluster no longer has: %s. This backup would"
+                  + " delete them. To keep them, back up into a new directory.")
+              .formatted(
+                  directory,
+                  lost.entrySet().stream()
+                      .map(each -> each.getKey() + " (" + each.getValue() + ")")
+                      .collect(Collectors.joining(", "))),
+          "yes");
+    }
+  }
+
+  /**
+   * @param keyNames by topic
+   */
+  private BackupKey backupKey(Optional<EncryptionKey> key, SortedMap<String, String> keyNames) {
+    if (key.isEmpty()) {
+      if (!keyNames.isEmpty()) {
+        warn(
+            ("These topics are encrypted, but their copy is in clear: %s. Encrypt it with --key NAME"
+                    + " --key-file FILE.")
+                .formatted(String.join(", ", keyNames.keySet())));
+      }
+      return new BackupKey(key, Map.of());
+    }
+    Map<String, List<String>> topicsByKey =
+        keyNames.keySet().stream().collect(Collectors.groupingBy(keyNames::get));
+    Map<String, EncryptionKey> byTopic = new HashMap<>();
+    topicsByKey.forEach(
+        (name, topics) -> {
+          try {
+            EncryptionKey own = keys.key(name);
+            topics.forEach(topic -> byTopic.put(topic, own));
+          } catch (CommandFailure e) {
+            warn(
+                "%s So the key %s encrypts the copy of these topics, and erasing %s won't reach it: %s."
+                    .formatted(
+                        e.getMessage(), keyName.orElseThrow(), name, String.join(", ", topics)));
+          }
+        });
+    return new BackupKey(key, byTopic);
+  }
+
+  private void warn(String sentence) {
+    err().println("milena: warning: " + ClientText.escaped(sentence));
     err().flush();
   }
 
@@ -144,16 +229,25 @@ public final class BackupCommand extends ClientCommand {
     return groups.isEmpty() ? Map.of() : await(admin.listConsumerGroupOffsets(groups).all());
   }
 
-  /** Refuses a directory with something else in it. */
-  private void requireOwn(ClusterImage image) throws IOException {
-    if (Files.exists(directory.resolve(Restore.IMAGE))) {
-      ClusterImage other = Restore.image(directory);
-      if (!other.clusterId().equals(image.clusterId())) {
-        throw new CommandFailure(
-            directory + " has a backup of another cluster, " + other.clusterId().orElse("?") + ".");
-      }
-    } else if (Files.isDirectory(directory) && !LogFiles.namesIn(directory).isEmpty()) {
+  /** A first backup that was interrupted at once leaves only its lock file. */
+  private void requireBackupOrEmpty() throws IOException {
+    if (Files.isDirectory(directory)
+        && !BackupDirectory.isAt(directory)
+        && !LogFiles.namesIn(directory).stream().allMatch(".lock"::equals)) {
       throw new CommandFailure(directory + " has something else in it: name a new directory.");
+    }
+  }
+
+  private void requireSameClusterAndEncryption(BackupDirectory backup, ClusterImage image)
+      throws IOException {
+    Optional<String> clusterId = backup.image().orElse(image).clusterId();
+    if (!clusterId.equals(image.clusterId())) {
+      throw new CommandFailure(
+          directory + " has a backup of another cluster, " + clusterId.orElse("?") + ".");
+    }
+    if (keyName.isEmpty() && backup.keyId().isPresent()) {
+      throw new CommandFailure(
+          directory + " has an encrypted copy: give --key, or a new directory for a plain one.");
     }
   }
 }

@@ -12,10 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import milena.cli.client.Configs;
 import milena.cli.client.Topics;
 import milena.cli.client.backup.PartitionCopy.Extent;
 import milena.common.config.LogConfig;
+import milena.common.config.RetentionDefaults;
 import milena.common.config.TierConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterEvent.ClusterNamed;
@@ -29,6 +33,7 @@ import milena.metadata.SecurityEvent.QuotaReplaced;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.decision.FeatureLevels;
 import milena.node.StoredUsers;
+import milena.node.restore.BackupDirectory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -52,13 +57,13 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
  *
  * @param extents what there is of each partition at this moment
  * @param compacted the topics of which old records may be deleted at any place
- * @param encrypted the topics whose settings name a key, sorted
+ * @param keyNames by topic, the key that its settings name
  */
 record BackupMetadata(
     ClusterImage image,
     Map<TopicPartition, Extent> extents,
     Set<String> compacted,
-    List<String> encrypted) {
+    SortedMap<String, String> keyNames) {
   /**
    * The state of transactions and of share groups stays behind. So does the list of tiered
    * segments: a restored cluster would take them for its own copies.
@@ -71,9 +76,15 @@ record BackupMetadata(
 
   /**
    * @param controller the settings of a controller whose files have the users; null for no users
-   * @param hasKey whether the backup is encrypted
+   * @param keyName the key of an encrypted backup
+   * @param warnings gets a sentence for what is left out
    */
-  static BackupMetadata read(Admin admin, Path controller, boolean hasKey, long nowMs) {
+  static BackupMetadata read(
+      Admin admin,
+      Path controller,
+      Optional<String> keyName,
+      Consumer<String> warnings,
+      long nowMs) {
     Set<String> names = Topics.all(admin);
     names.removeAll(LEFT_OUT);
     Collection<TopicDescription> topics =
@@ -89,8 +100,13 @@ record BackupMetadata(
     topics.forEach(topic -> events.add(created(topic, extents)));
     Map<ConfigResource, Config> settings = settings(admin, names);
     settings.forEach((resource, all) -> own(resource, all).ifPresent(events::add));
-    List<String> encrypted = encrypted(settings);
-    if (hasKey || !encrypted.isEmpty()) {
+    GroupSettings.read(admin, warnings)
+        .forEach((group, all) -> own(group, all).ifPresent(events::add));
+    Map<String, String> notes = new HashMap<>(retentionDefaults(settings).values());
+    keyName.ifPresent(name -> notes.put(BackupDirectory.KEY_NAME, name));
+    events.add(new ConfigsReplaced(BackupDirectory.NOTES, notes));
+    SortedMap<String, String> keyNames = keyNames(settings);
+    if (keyName.isPresent() || !keyNames.isEmpty()) {
       events.add(AnnouncedKeys.FIRST_USE);
     }
     events.addAll(rules(admin));
@@ -100,7 +116,7 @@ record BackupMetadata(
     await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
         .forEach((entity, limits) -> events.add(new QuotaReplaced(entity, limits)));
     return new BackupMetadata(
-        ClusterImage.EMPTY.applyAll(events), extents, compacted(settings), encrypted);
+        ClusterImage.EMPTY.applyAll(events), extents, compacted(settings), keyNames);
   }
 
   private static Map<TopicPartition, Extent> extents(
@@ -192,17 +208,30 @@ record BackupMetadata(
     return compacted;
   }
 
-  private static List<String> encrypted(Map<ConfigResource, Config> settings) {
-    return settings.keySet().stream()
-        .filter(resource -> resource.type() == ConfigResource.Type.TOPIC)
-        .filter(
-            topic -> {
-              ConfigEntry key = settings.get(topic).get(LogConfig.ENCRYPTION_KEY);
-              return key != null && !key.value().isEmpty();
-            })
-        .map(ConfigResource::name)
-        .sorted()
-        .toList();
+  /** What topics inherit from the brokers. */
+  private static RetentionDefaults retentionDefaults(Map<ConfigResource, Config> settings) {
+    Map<String, String> inherited = new HashMap<>();
+    settings.forEach(
+        (resource, all) ->
+            all.entries().stream()
+                .filter(entry -> resource.type() == ConfigResource.Type.TOPIC)
+                .filter(entry -> !Configs.isSet(resource, entry))
+                .forEach(entry -> inherited.put(entry.name(), entry.value())));
+    return new RetentionDefaults(inherited);
+  }
+
+  private static SortedMap<String, String> keyNames(Map<ConfigResource, Config> settings) {
+    SortedMap<String, String> names = new TreeMap<>();
+    settings.forEach(
+        (resource, all) -> {
+          ConfigEntry key = all.get(LogConfig.ENCRYPTION_KEY);
+          if (resource.type() == ConfigResource.Type.TOPIC
+              && key != null
+              && !key.value().isEmpty()) {
+            names.put(resource.name(), key.value());
+          }
+        });
+    return names;
   }
 
   private static List<AclCreated> rules(Admin admin) {

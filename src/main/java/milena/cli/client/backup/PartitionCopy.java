@@ -8,10 +8,10 @@ import milena.common.config.LogConfig;
 import milena.log.PartitionLog;
 import milena.log.PartitionLog.OpenOptions;
 import milena.log.producer.AppendOutcome;
+import milena.metadata.TopicImage;
 import milena.record.BatchBuilder;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Utils;
@@ -24,7 +24,7 @@ final class PartitionCopy implements Closeable {
   private static final int BATCH_BYTES = 1 << 19;
 
   private final PartitionLog log;
-  private final Uuid topicId;
+  private final TopicImage topic;
   private final BackupKey key;
   private final Extent extent;
   private final long nowMs;
@@ -41,9 +41,10 @@ final class PartitionCopy implements Closeable {
    */
   record Extent(long start, long end, int epoch) {}
 
-  private PartitionCopy(PartitionLog log, Uuid topicId, BackupKey key, Extent extent, long nowMs) {
+  private PartitionCopy(
+      PartitionLog log, TopicImage topic, BackupKey key, Extent extent, long nowMs) {
     this.log = log;
-    this.topicId = topicId;
+    this.topic = topic;
     this.key = key;
     this.extent = extent;
     this.nowMs = nowMs;
@@ -57,7 +58,7 @@ final class PartitionCopy implements Closeable {
   static PartitionCopy open(
       Path directory,
       TopicPartition name,
-      Uuid topicId,
+      TopicImage topic,
       BackupKey key,
       boolean isSound,
       Extent extent,
@@ -66,14 +67,14 @@ final class PartitionCopy implements Closeable {
     OpenOptions options =
         new OpenOptions(0, 0, 0, isSound, OpenOptions.NEW.producerIdExpirationMs());
     PartitionLog log =
-        PartitionLog.open(directory, name, topicId, LogConfig.DEFAULT, options, nowMs);
+        PartitionLog.open(directory, name, topic.id(), LogConfig.DEFAULT, options, nowMs);
     if (log.logEndOffset() < extent.start() || log.logEndOffset() > extent.end()) {
       log.truncateFullyAndStartAt(extent.start());
     }
     log.raiseLogStart(extent.start());
     // At the time 0 no record is old: only segments before the start go.
     log.cleanup().delete(log.cleanup().planRetention(0, log.logEndOffset()), nowMs).erase();
-    return new PartitionCopy(log, topicId, key, extent, nowMs);
+    return new PartitionCopy(log, topic, key, extent, nowMs);
   }
 
   /** Where the copy goes on. */
@@ -131,7 +132,7 @@ final class PartitionCopy implements Closeable {
   /** Writes the records so far. */
   void write() throws IOException {
     if (batch != null) {
-      append(key.stored(batch.build(), topicId));
+      append(key.stored(batch.build(), topic));
       batch = null;
     }
   }

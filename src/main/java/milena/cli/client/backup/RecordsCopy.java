@@ -6,14 +6,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Progress;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
-import milena.metadata.TopicImage;
+import milena.node.restore.BackupSegment;
+import milena.node.restore.BackupSegment.LastBatch;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -34,40 +38,64 @@ final class RecordsCopy {
   private final Progress progress;
   private final long nowMs;
 
-  /** The partitions that are there from an earlier backup. */
-  private final Set<TopicPartition> earlier = new HashSet<>();
+  /** The last batches of the previous backup, which the cluster's records are compared with. */
+  private final Map<TopicPartition, LastBatch> previous;
+
+  /** The partitions that an interrupted backup has left, whose ends may be torn. */
+  private final Set<TopicPartition> torn = new HashSet<>();
 
   private final Map<TopicPartition, Long> starts = new HashMap<>();
 
-  /** Whether that backup was complete. */
-  private final boolean wasComplete;
+  /** The partitions in which the cluster has another record than the previous backup. */
+  private final Set<TopicPartition> diverged = new HashSet<>();
 
-  /** Removes what the new backup doesn't have, or copies anew. */
+  /**
+   * @param backup the directory of the next backup
+   */
   RecordsCopy(
-      LogDirectory backup, BackupMetadata metadata, BackupKey key, Progress progress, long nowMs)
-      throws IOException {
+      LogDirectory backup,
+      BackupMetadata metadata,
+      BackupKey key,
+      Map<TopicPartition, LastBatch> previous,
+      Progress progress,
+      long nowMs) {
     this.backup = backup;
     this.metadata = metadata;
     this.key = key;
+    this.previous = previous;
     this.progress = progress;
     this.nowMs = nowMs;
-    this.wasComplete = backup.takeCleanShutdownMark().isPresent();
-    boolean hasSameKey = key.isOf(backup.path());
-    for (PartitionDirectory partition : backup.partitions()) {
-      TopicImage topic = metadata.image().topic(partition.name().topic());
-      // Deletions of compacted topics are forgotten after a while, so they are copied whole.
-      if (hasSameKey
-          && topic != null
-          && topic.id().equals(partition.topicId())
-          && !metadata.compacted().contains(topic.name())) {
-        earlier.add(partition.name());
+  }
+
+  /** Keeps what an interrupted first backup has copied, or takes over the previous backup's. */
+  void continueFrom(LogDirectory before) throws IOException {
+    for (PartitionDirectory left : backup.partitions()) {
+      Optional<LastBatch> last = BackupSegment.lastBatch(left.path());
+      if (last.isPresent() && canContinue(left, last.get())) {
+        torn.add(left.name());
       } else {
-        backup.erase(backup.markDeleted(partition.name()));
+        backup.erase(backup.markDeleted(left.name()));
       }
     }
-    if (!hasSameKey) {
-      key.noteIn(backup.path());
+    boolean isComplete = before.wasStoppedCleanly();
+    for (PartitionDirectory old : before.partitions()) {
+      if (previous.containsKey(old.name()) && canContinue(old, previous.get(old.name()))) {
+        SharedSegments.share(old.path(), backup.partitionPath(old.name()), isComplete);
+        if (!isComplete) {
+          torn.add(old.name());
+        }
+      }
     }
+  }
+
+  /** Deletions of compacted topics are forgotten after a while, so those are copied whole. */
+  private boolean canContinue(PartitionDirectory partition, LastBatch last) {
+    String topic = partition.name().topic();
+    return metadata.extents().containsKey(partition.name())
+        && metadata.image().topic(topic).id().equals(partition.topicId())
+        && !metadata.compacted().contains(topic)
+        && !Topic.isInternal(topic)
+        && last.keyId().equals(key.idOf(topic));
   }
 
   /**
@@ -80,10 +108,34 @@ final class RecordsCopy {
         metadata.extents().keySet().stream()
             .filter(name -> !name.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
             .toList();
+    copy(consumer, patienceS, all);
+    List<TopicPartition> anew = List.copyOf(diverged);
+    for (TopicPartition name : anew) {
+      backup.erase(backup.markDeleted(name));
+    }
+    copy(consumer, patienceS, anew);
+    backup.writeCheckpoint(Checkpoint.LOG_START, starts);
+  }
+
+  /** By topic, the losses that only the copied records show; see {@link PreviousBackup#lost}. */
+  SortedMap<String, String> lost() throws IOException {
+    SortedMap<String, String> lost = new TreeMap<>();
+    diverged.forEach(name -> lost.put(name.topic(), "has other records at the same offsets"));
+    for (Map.Entry<TopicPartition, LastBatch> each : previous.entrySet()) {
+      TopicPartition name = each.getKey();
+      if (each.getValue().nextOffset() > starts.get(name)
+          && BackupSegment.lastBatch(backup.partitionPath(name)).isEmpty()) {
+        lost.put(name.topic(), "has no readable records in a partition that had some");
+      }
+    }
+    return lost;
+  }
+
+  private void copy(Consumer<byte[], byte[]> consumer, int patienceS, List<TopicPartition> all)
+      throws IOException {
     for (int from = 0; from < all.size(); from += PARTITIONS_AT_ONCE) {
       run(consumer, patienceS, all.subList(from, Math.min(all.size(), from + PARTITIONS_AT_ONCE)));
     }
-    backup.writeCheckpoint(Checkpoint.LOG_START, starts);
   }
 
   private void run(Consumer<byte[], byte[]> consumer, int patienceS, List<TopicPartition> names)
@@ -93,8 +145,9 @@ final class RecordsCopy {
       consumer.assign(names);
       for (TopicPartition name : names) {
         copies.put(name, open(name));
-        consumer.seek(name, copies.get(name).position());
+        consumer.seek(name, firstToRead(name, copies.get(name)));
       }
+      consumer.resume(names);
       read(consumer, patienceS, copies);
       for (Map.Entry<TopicPartition, PartitionCopy> each : copies.entrySet()) {
         each.getValue().finish();
@@ -107,13 +160,38 @@ final class RecordsCopy {
     }
   }
 
+  /** Before new records are appended, the last old batch is read again for the comparison. */
+  private long firstToRead(TopicPartition name, PartitionCopy copy) {
+    LastBatch last = previous.get(name);
+    boolean grows = copy.position() < metadata.extents().get(name).end();
+    return last != null && grows && last.baseOffset() >= copy.start()
+        ? Math.min(last.baseOffset(), copy.position())
+        : copy.position();
+  }
+
+  private void take(
+      ConsumerRecord<byte[], byte[]> record, Map<TopicPartition, PartitionCopy> copies)
+      throws IOException {
+    TopicPartition name = new TopicPartition(record.topic(), record.partition());
+    LastBatch last = previous.get(name);
+    if (last != null
+        && record.offset() == last.baseOffset()
+        && record.timestamp() != last.firstMs()) {
+      diverged.add(name);
+    }
+    PartitionCopy copy = copies.get(name);
+    if (record.offset() >= copy.position() && copy.add(record)) {
+      progress.step();
+    }
+  }
+
   private PartitionCopy open(TopicPartition name) throws IOException {
     return PartitionCopy.open(
         backup.partitionPath(name),
         name,
-        metadata.image().topic(name.topic()).id(),
+        metadata.image().topic(name.topic()),
         key,
-        wasComplete || !earlier.contains(name),
+        !torn.contains(name),
         metadata.extents().get(name),
         nowMs);
   }
@@ -125,9 +203,7 @@ final class RecordsCopy {
     long lastNs = System.nanoTime();
     while (!left.isEmpty()) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-        if (copies.get(new TopicPartition(record.topic(), record.partition())).add(record)) {
-          progress.step();
-        }
+        take(record, copies);
         lastNs = System.nanoTime();
       }
       if (System.nanoTime() - lastNs > TimeUnit.SECONDS.toNanos(patienceS)) {

@@ -38,6 +38,7 @@ import milena.metadata.SecurityEvent;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.TopicEvent.TopicDeleted;
+import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.format.ImageCodec;
 import milena.record.BatchBuilder;
@@ -76,6 +77,7 @@ public class UpkeepTest extends JUnitSuite {
   private ClusterFolder cluster;
   private ClusterImage image = ClusterImage.EMPTY;
   private long nowMs = 1_000;
+  private List<TieredPartition> unknown;
 
   @Before
   public void haveATieredTopic() throws IOException {
@@ -153,6 +155,40 @@ public class UpkeepTest extends JUnitSuite {
     round();
     assertEquals(List.of("metadata/"), cluster.names());
     assertEquals(List.of(), marks());
+  }
+
+  @Test
+  public void theSweepWaitsWhileATopicCanBeUndeleted() throws IOException {
+    DeletedTopic deleted = new DeletedTopic(ORDERS.topicId(), "orders", nowMs, 1, 1, 0, Map.of());
+    apply(deleted.stored(), new TopicDeleted(ORDERS.topicId()));
+    round();
+    nowMs += 2 * DAY_MS;
+    round();
+    assertEquals(2, store.list(cluster.of(ORDERS)).size());
+    apply(deleted.removed());
+    round();
+    assertEquals(List.of(), store.list(cluster.of(ORDERS)));
+  }
+
+  @Test
+  public void aTopicThatWasNeverSeenDeletedKeepsItsObjects() throws IOException {
+    TieredPartition forgotten = new TieredPartition("forgotten", new Uuid(9, 9), 0);
+    store.put(cluster.of(forgotten) + SEGMENT, NOTHING);
+    round();
+    nowMs += DAY_MS;
+    round();
+    assertEquals(List.of(SEGMENT), store.list(cluster.of(forgotten)));
+    assertEquals(List.of(forgotten), unknown);
+  }
+
+  @Test
+  public void theLastMetadataCopyFromBeforeARestoreStays() throws IOException {
+    round();
+    for (int i = 0; i < 4; i++) {
+      apply(StoredImage.ownedBy(new Owner(1, 5)));
+      round();
+    }
+    assertEquals(List.of(8L, 7L, 6L, 4L), ends(cluster.metadata()));
   }
 
   @Test
@@ -385,7 +421,7 @@ public class UpkeepTest extends JUnitSuite {
   }
 
   private boolean round(Supplier<Optional<ClusterImage>> newest) throws IOException {
-    return new MetadataCopies(store, newest, () -> nowMs, DAY_MS).round();
+    return new MetadataCopies(store, newest, () -> nowMs, DAY_MS, found -> unknown = found).round();
   }
 
   private List<Long> ends(String of) throws IOException {

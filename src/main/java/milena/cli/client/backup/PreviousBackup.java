@@ -1,0 +1,81 @@
+package milena.cli.client.backup;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import milena.cli.client.Configs;
+import milena.cli.client.backup.PartitionCopy.Extent;
+import milena.common.config.ConfigLayers;
+import milena.common.config.LogConfig;
+import milena.log.disk.LogDirectory.Checkpoint;
+import milena.log.disk.LogDirectory.PartitionDirectory;
+import milena.metadata.ClusterImage;
+import milena.metadata.TopicImage;
+import milena.node.restore.BackupDirectory;
+import milena.node.restore.BackupSegment;
+import milena.node.restore.BackupSegment.LastBatch;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * Compares the backup in a directory with the cluster, to find the records that only the backup
+ * has.
+ *
+ * @param kept the last batch of each partition that the cluster still seems to have
+ * @param lost by topic, why replacing the backup would destroy the only copy of its records
+ * @param trimmed the topics whose oldest records the cluster has deleted since
+ */
+record PreviousBackup(
+    Map<TopicPartition, LastBatch> kept,
+    SortedMap<String, String> lost,
+    SortedSet<String> trimmed) {
+
+  static PreviousBackup compare(BackupDirectory backup, BackupMetadata cluster, long nowMs)
+      throws IOException {
+    PreviousBackup found = new PreviousBackup(new HashMap<>(), new TreeMap<>(), new TreeSet<>());
+    ClusterImage before = backup.image().orElse(ClusterImage.EMPTY);
+    Map<TopicPartition, Long> starts = backup.logs().readCheckpoint(Checkpoint.LOG_START);
+    for (PartitionDirectory partition : backup.logs().partitions()) {
+      TopicPartition name = partition.name();
+      long start = starts.getOrDefault(name, 0L);
+      Optional<LastBatch> last =
+          BackupSegment.lastBatch(partition.path()).filter(batch -> batch.nextOffset() > start);
+      if (last.isEmpty() || Topic.isInternal(name.topic())) {
+        continue;
+      }
+      TopicImage topic = cluster.image().topic(name.topic());
+      Extent extent = cluster.extents().get(name);
+      if (topic == null || !topic.id().equals(partition.topicId())) {
+        found.lost.put(name.topic(), topic == null ? "deleted" : "deleted and created again");
+      } else if (extent == null || extent.end() < last.get().nextOffset()) {
+        found.lost.put(name.topic(), "ends at a lower offset than in the backup");
+      } else if (extent.start() >= last.get().nextOffset()
+          && !hasExpired(name.topic(), last.get(), before, cluster.image(), nowMs)) {
+        found.lost.put(name.topic(), "emptied before its retention was over");
+      } else {
+        found.kept.put(name, last.get());
+        if (extent.start() > start) {
+          found.trimmed.add(name.topic());
+        }
+      }
+    }
+    return found;
+  }
+
+  /** By the retention at the time of the backup, since a wrong new one is a way to lose records. */
+  private static boolean hasExpired(
+      String topic, LastBatch batch, ClusterImage before, ClusterImage now, long nowMs) {
+    Map<String, String> settings = new HashMap<>(now.config(BackupDirectory.NOTES));
+    settings.putAll(before.config(BackupDirectory.NOTES));
+    settings.putAll(before.config(Configs.topic(topic)));
+    LogConfig.Retention limits = LogConfig.of(settings, ConfigLayers.of(Map.of())).retention();
+    boolean isOld = limits.ms() >= 0 && nowMs - batch.newestMs() > limits.ms();
+    // Kafka Streams deletes the records of these topics as soon as it has processed them.
+    return topic.endsWith("-repartition") || limits.enabled() && (isOld || limits.bytes() >= 0);
+  }
+}

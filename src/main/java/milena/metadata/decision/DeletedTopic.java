@@ -1,0 +1,116 @@
+package milena.metadata.decision;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import milena.metadata.ClusterEvent.ConfigsReplaced;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataEvent;
+import milena.metadata.TopicImage;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * A deleted tiered topic in its grace period. While the metadata has this entry, the topic can be
+ * undeleted and its objects stay in remote storage. It is stored as the settings of a resource that
+ * no API reaches, so earlier releases can read it.
+ *
+ * @param deletedMs when the grace period started
+ * @param epoch no partition had a higher leader epoch or partition epoch
+ */
+public record DeletedTopic(
+    Uuid id,
+    String name,
+    long deletedMs,
+    int partitions,
+    int replicationFactor,
+    int epoch,
+    Map<String, String> settings) {
+
+  /**
+   * Makes a CreateTopics request undelete the topic. Its value is the topic id, or empty if only
+   * one deleted topic has the name. It is never stored.
+   */
+  public static final String UNDELETE = "milena.undelete";
+
+  private static final String RESOURCE = "deleted/";
+  private static final String SETTING = "config.";
+
+  public DeletedTopic {
+    settings = Map.copyOf(settings);
+  }
+
+  /** The entry for a topic of this image. */
+  public static DeletedTopic of(ClusterImage image, TopicImage topic, long nowMs) {
+    return new DeletedTopic(
+        topic.id(),
+        topic.name(),
+        nowMs,
+        topic.partitions().size(),
+        topic.partition(0).replicasWanted().size(),
+        topic.partitions().stream()
+            .mapToInt(each -> Math.max(each.leaderEpoch(), each.partitionEpoch()))
+            .max()
+            .orElseThrow(),
+        image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name())));
+  }
+
+  public static Optional<DeletedTopic> find(ClusterImage image, Uuid id) {
+    return Optional.of(image.config(resource(id)))
+        .filter(fields -> !fields.isEmpty())
+        .map(DeletedTopic::parse);
+  }
+
+  /** All entries, the oldest first. */
+  public static List<DeletedTopic> all(ClusterImage image) {
+    return image.configs().keySet().stream()
+        .filter(each -> each.type() == ConfigResource.Type.UNKNOWN)
+        .filter(each -> each.name().startsWith(RESOURCE))
+        .map(each -> parse(image.config(each)))
+        .sorted(Comparator.comparingLong(DeletedTopic::deletedMs))
+        .toList();
+  }
+
+  private static DeletedTopic parse(Map<String, String> fields) {
+    Map<String, String> settings = new HashMap<>();
+    fields.forEach(
+        (field, value) -> {
+          if (field.startsWith(SETTING)) {
+            settings.put(field.substring(SETTING.length()), value);
+          }
+        });
+    return new DeletedTopic(
+        Uuid.fromString(fields.get("id")),
+        fields.get("name"),
+        Long.parseLong(fields.get("deleted.ms")),
+        Integer.parseInt(fields.get("partitions")),
+        Integer.parseInt(fields.get("replication.factor")),
+        Integer.parseInt(fields.get("epoch")),
+        settings);
+  }
+
+  /** The event that stores this entry. */
+  public MetadataEvent stored() {
+    Map<String, String> fields = new HashMap<>();
+    fields.put("id", id.toString());
+    fields.put("name", name);
+    fields.put("deleted.ms", Long.toString(deletedMs));
+    fields.put("partitions", Integer.toString(partitions));
+    fields.put("replication.factor", Integer.toString(replicationFactor));
+    fields.put("epoch", Integer.toString(epoch));
+    settings.forEach((setting, value) -> fields.put(SETTING + setting, value));
+    return new ConfigsReplaced(resource(id), fields);
+  }
+
+  /** The event that removes this entry. */
+  public MetadataEvent removed() {
+    return new ConfigsReplaced(resource(id), Map.of());
+  }
+
+  /** The last slash keeps an id that ends in "-1" from looking like a node's resource. */
+  private static ConfigResource resource(Uuid id) {
+    return new ConfigResource(ConfigResource.Type.UNKNOWN, RESOURCE + id + "/");
+  }
+}
