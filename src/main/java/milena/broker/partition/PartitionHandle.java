@@ -33,6 +33,11 @@ public interface PartitionHandle {
     return view().offline();
   }
 
+  /** Whether the topic's settings ask for compaction. */
+  default boolean isCompacted() {
+    return false;
+  }
+
   /** Whether a follower has told this leader that it has deleted the record at this offset. */
   default boolean isDeletedAt(int follower, long offset) {
     return false;

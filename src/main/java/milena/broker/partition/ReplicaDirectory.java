@@ -158,7 +158,7 @@ public final class ReplicaDirectory {
     replicas.decrementAndGet();
   }
 
-  Path partitionPath(TopicPartition name) {
+  public Path partitionPath(TopicPartition name) {
     return files.partitionPath(name);
   }
 
@@ -219,7 +219,7 @@ public final class ReplicaDirectory {
   }
 
   /** The directories with records that were set aside and that nobody has removed. Blocks. */
-  List<Path> strays() {
+  public List<Path> strays() {
     strays.removeIf(Files::notExists);
     return List.copyOf(strays);
   }
@@ -279,7 +279,7 @@ public final class ReplicaDirectory {
   }
 
   /** Whether compaction has left gaps in the log, whatever the topic's settings say now. */
-  boolean wasCompacted(TopicPartition name) {
+  public boolean wasCompacted(TopicPartition name) {
     return checkpoint(Checkpoint.CLEANED_UP_TO, name) > 0;
   }
 

@@ -149,6 +149,11 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   @Override
+  public boolean isCompacted() {
+    return compacted;
+  }
+
+  @Override
   public boolean isDeletedAt(int follower, long offset) {
     return offset < laterStarts.getOrDefault(follower, -1L);
   }

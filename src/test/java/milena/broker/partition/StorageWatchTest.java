@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import milena.broker.integrity.StorageWatch;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.config.TestSettings;

@@ -1,4 +1,4 @@
-package milena.broker.partition;
+package milena.broker.integrity;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import milena.broker.partition.PartitionHandle;
+import milena.broker.partition.PartitionRegistry;
+import milena.broker.partition.PartitionView;
 import milena.log.LogCheck;
 import milena.log.LogCheck.Flaw;
 import milena.log.LogView;
@@ -45,14 +48,14 @@ final class LogScans {
   private static final Logger LOG = LoggerFactory.getLogger(LogScans.class);
 
   private static final class Scan {
-    final ReplicaHandle replica;
+    final PartitionHandle replica;
     final boolean isFirst;
     final long endOffset;
     long offset = -1;
     Flaw firstGap;
     boolean sawInnerGap;
 
-    Scan(ReplicaHandle replica, boolean isFirst) {
+    Scan(PartitionHandle replica, boolean isFirst) {
       this.replica = replica;
       this.isFirst = isFirst;
       this.endOffset = replica.view().log().logEndOffset();
@@ -62,14 +65,14 @@ final class LogScans {
   private final PartitionRegistry registry;
   private final Deque<Scan> firstScans = new ArrayDeque<>();
   private final Deque<Scan> laterScans = new ArrayDeque<>();
-  private final Map<ReplicaHandle, Flaw> flaws = new HashMap<>();
-  private final Map<ReplicaHandle, List<StrayBatches>> strays = new HashMap<>();
+  private final Map<PartitionHandle, Flaw> flaws = new HashMap<>();
+  private final Map<PartitionHandle, List<StrayBatches>> strays = new HashMap<>();
 
   /** Flaws of this round. A truncation may have caused them, so the next round confirms them. */
-  private final Map<ReplicaHandle, Flaw> suspected = new HashMap<>();
+  private final Map<PartitionHandle, Flaw> suspected = new HashMap<>();
 
   /** The round in which each replica's next scan starts. */
-  private final Map<ReplicaHandle, Long> nextScans = new WeakHashMap<>();
+  private final Map<PartitionHandle, Long> nextScans = new WeakHashMap<>();
 
   private long round;
 
@@ -78,12 +81,12 @@ final class LogScans {
   }
 
   /** The first unreadable offsets of each damaged replica. */
-  Map<ReplicaHandle, Flaw> flaws() {
+  Map<PartitionHandle, Flaw> flaws() {
     return flaws;
   }
 
   /** What recovery has set aside and the replica hasn't fetched again. */
-  Map<ReplicaHandle, List<StrayBatches>> strays() {
+  Map<PartitionHandle, List<StrayBatches>> strays() {
     return strays;
   }
 
@@ -93,8 +96,8 @@ final class LogScans {
     suspected.clear();
     flaws.entrySet().removeIf(each -> !persists(each.getKey(), each.getValue()));
     List.copyOf(strays.keySet()).forEach(this::lookForStrays);
-    for (PartitionHandle handle : registry.all()) {
-      if (handle instanceof ReplicaHandle replica && nextScans.getOrDefault(replica, 0L) <= round) {
+    for (PartitionHandle replica : registry.all()) {
+      if (nextScans.getOrDefault(replica, 0L) <= round) {
         Scan scan = new Scan(replica, nextScans.put(replica, SCANNING) == null);
         (scan.isFirst ? firstScans : laterScans).add(scan);
       }
@@ -125,7 +128,7 @@ final class LogScans {
 
   /** Returns the bytes that it has read. */
   private int step(Scan scan) {
-    ReplicaHandle replica = scan.replica;
+    PartitionHandle replica = scan.replica;
     if (scan.offset < 0) {
       lookForStrays(replica);
       // Recovery's finding needs no scan up to it.
@@ -148,23 +151,23 @@ final class LogScans {
   }
 
   private void finish(Scan scan) {
-    ReplicaHandle replica = scan.replica;
+    PartitionHandle replica = scan.replica;
     nextScans.put(replica, round + ROUNDS_BETWEEN_SCANS);
     if (scan.firstGap != null
         && !scan.sawInnerGap
-        && !replica.compacted
-        && !replica.directory().wasCompacted(replica.name())) {
+        && !replica.isCompacted()
+        && !replica.directory().wasCompacted(replica.view().name())) {
       suspect(replica, scan.firstGap);
     }
   }
 
-  private void suspect(ReplicaHandle replica, Flaw flaw) {
+  private void suspect(PartitionHandle replica, Flaw flaw) {
     if (!flaws.containsKey(replica) && flaws.size() + suspected.size() < FINDINGS_MAX) {
       suspected.putIfAbsent(replica, flaw);
     }
   }
 
-  private boolean persists(ReplicaHandle replica, Flaw flaw) {
+  private boolean persists(PartitionHandle replica, Flaw flaw) {
     long from = Math.max(flaw.from(), replica.view().log().localStartOffset());
     boolean persists =
         from < flaw.to()
@@ -179,7 +182,7 @@ final class LogScans {
   }
 
   /** Empty if the replica doesn't have this offset, or its log is closed. */
-  private Optional<LogCheck> check(ReplicaHandle replica, long from, int maxBytes) {
+  private Optional<LogCheck> check(PartitionHandle replica, long from, int maxBytes) {
     LogView log = replica.view().log();
     if (!isOpen(replica) || from < log.localStartOffset() || from >= log.logEndOffset()) {
       return Optional.empty();
@@ -191,11 +194,11 @@ final class LogScans {
     }
   }
 
-  private boolean isOpen(ReplicaHandle replica) {
+  private boolean isOpen(PartitionHandle replica) {
     return registry.find(replica.id()) == replica && !replica.isOffline();
   }
 
-  private void lookForStrays(ReplicaHandle replica) {
+  private void lookForStrays(PartitionHandle replica) {
     strays.remove(replica);
     if (!isOpen(replica)) {
       return;
@@ -203,7 +206,7 @@ final class LogScans {
     List<StrayBatches> kept = new ArrayList<>();
     try {
       for (StrayBatches stray :
-          StrayBatches.in(replica.directory().partitionPath(replica.name()))) {
+          StrayBatches.in(replica.directory().partitionPath(replica.view().name()))) {
         if (isFetchedAgain(replica.view(), stray)) {
           Files.delete(stray.file());
           LOG.info("Deleted {}: the replica has these records again.", stray.file());

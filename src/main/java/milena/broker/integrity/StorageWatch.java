@@ -1,9 +1,12 @@
-package milena.broker.partition;
+package milena.broker.integrity;
 
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import milena.broker.partition.PartitionHandle;
+import milena.broker.partition.PartitionRegistry;
+import milena.broker.partition.ReplicaDirectory;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
 import milena.common.Problems;
@@ -50,7 +53,7 @@ public final class StorageWatch {
     reported = now;
   }
 
-  private Problem of(ReplicaHandle replica, Flaw flaw) {
+  private Problem of(PartitionHandle replica, Flaw flaw) {
     boolean leads = replica.view().leading();
     String text =
         "Offsets %d to %d of %s are %s on broker %d%s. If another replica is intact, stop broker %d,"
@@ -67,11 +70,11 @@ public final class StorageWatch {
             brokerId,
             leads ? ", the leader, so consumers can't read them" : ", a follower",
             brokerId,
-            replica.directory().partitionPath(replica.name()),
+            replica.directory().partitionPath(replica.view().name()),
             flaw.to()));
   }
 
-  private Problem of(ReplicaHandle replica, List<StrayBatches> files) {
+  private Problem of(PartitionHandle replica, List<StrayBatches> files) {
     String text =
         "Recovery on broker %d cut offsets %d to %d off %s, because records before them were damaged"
             + " or missing. They are kept in %s/*.log-stray until the replica has fetched them again."
