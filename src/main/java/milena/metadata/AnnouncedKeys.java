@@ -1,5 +1,7 @@
 package milena.metadata;
 
+import java.util.HashMap;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,11 +39,28 @@ public final class AnnouncedKeys {
   }
 
   /**
-   * The ids of a broker's keys by name, without erased keys, and its {@link #DEFAULT}, as it last
-   * announced them.
+   * A broker's last announcement: the ids of its keys by name, its {@link #DEFAULT}, its {@link
+   * #erased} keys and its part of {@link StoredKeys}.
    */
   public static Map<String, String> of(ClusterImage image, int brokerId) {
     return image.config(resource(brokerId));
+  }
+
+  /** The key ids by name in an announcement, without its other entries. */
+  public static Map<String, String> keysIn(Map<String, String> announced) {
+    Map<String, String> ids = new HashMap<>(announced);
+    ids.keySet().removeIf(entry -> entry.startsWith("("));
+    return ids;
+  }
+
+  /** The entry of an announcement which says that the broker has erased the key with this id. */
+  public static String erased(String id) {
+    return "(erased) " + id;
+  }
+
+  /** The ids of the keys that the registered brokers have under this name. */
+  public static Set<String> idsNamed(ClusterImage image, String name) {
+    return brokersById(image, name).keySet();
   }
 
   /** Where a broker's announcement is stored. */
@@ -49,8 +68,7 @@ public final class AnnouncedKeys {
     return new ConfigResource(ConfigResource.Type.UNKNOWN, "keys-" + brokerId);
   }
 
-  /** Says so if the name stands for different keys on the registered brokers. */
-  public static Optional<String> conflict(ClusterImage image, String name) {
+  private static Map<String, List<Integer>> brokersById(ClusterImage image, String name) {
     Map<String, List<Integer>> brokersById = new TreeMap<>();
     for (int broker : new TreeSet<>(image.brokers().keySet())) {
       String id = of(image, broker).get(name);
@@ -58,6 +76,12 @@ public final class AnnouncedKeys {
         brokersById.computeIfAbsent(id, any -> new ArrayList<>()).add(broker);
       }
     }
+    return brokersById;
+  }
+
+  /** Says so if the name stands for different keys on the registered brokers. */
+  public static Optional<String> conflict(ClusterImage image, String name) {
+    Map<String, List<Integer>> brokersById = brokersById(image, name);
     return brokersById.size() < 2
         ? Optional.empty()
         : Optional.of(
@@ -67,6 +91,6 @@ public final class AnnouncedKeys {
                     Collectors.joining(
                         ", ",
                         "The name " + name + " stands for different keys: ",
-                        ". Give all brokers the same key file.")));
+                        ". Keep both keys, since records may need either: rename one of them, and put both lines into every broker's key file.")));
   }
 }

@@ -1,5 +1,6 @@
 package milena.metadata;
 
+import milena.common.config.LogConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -24,8 +25,11 @@ public record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
     if (!exists.ok()) {
       return new ConfigVerdict(exists, Map.of());
     }
-    Map<String, String> settings =
-        change.replace() ? new HashMap<>() : new HashMap<>(image.config(resource));
+    Map<String, String> settings = new HashMap<>(image.config(resource));
+    if (change.replace()) {
+      // Tools for Kafka don't know this setting, and would switch encryption off by omitting it.
+      settings.keySet().removeIf(name -> !name.equals(LogConfig.ENCRYPTION_KEY));
+    }
     for (ConfigChange.Op op : change.ops()) {
       Outcome applied = apply(rules, settings, resource.type(), op);
       if (!applied.ok()) {

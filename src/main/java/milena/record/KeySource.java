@@ -13,4 +13,9 @@ public interface KeySource {
 
   /** A read or a compaction was refused: the key of a stored batch is missing. */
   default void onMissing(String topic, KeyId id) {}
+
+  /** Whether this key was erased too recently for compaction to drop its batches. */
+  default boolean isNewlyErased(KeyId id) {
+    return false;
+  }
 }

@@ -107,7 +107,7 @@ public final class Compaction {
    * files are deleted. So they are if it is cancelled meanwhile, which is no error.
    *
    * @throws DamagedLogException when a source is damaged, which then stays unchanged
-   * @throws MissingKeyException when the node lacks a key; a later compaction may have it
+   * @throws MissingKeyException when a key is missing or newly erased; a later compaction retries
    */
   public void run(CompactionLimits limits) throws IOException {
     pace = limits.pace();
@@ -182,7 +182,7 @@ public final class Compaction {
             continue;
           }
           if (!transactions.isAborted(batch)
-              && !readKeys(records.start(cipher.decrypt(headers.readWhole())), lastOffsets)) {
+              && !readKeys(records.start(cipher.decryptToRewrite(headers.readWhole())), lastOffsets)) {
             cleanedUpTo = batch.baseOffset();
             return;
           }
@@ -284,7 +284,7 @@ public final class Compaction {
 
   /** What stays of a batch, as it is to be stored; null for nothing. */
   private ByteBuffer compact(RecordBatch stored, BatchCompactor compactor) throws IOException {
-    RecordBatch plain = cipher.decrypt(stored);
+    RecordBatch plain = cipher.decryptToRewrite(stored);
     ByteBuffer kept = compactor.compact(plain);
     if (kept == null || config.encryptionKey().isEmpty()) {
       return kept;

@@ -75,6 +75,22 @@ public record LogCipher(String topic, Uuid topicId, KeySource keys, Consumer<byt
     return now.withId(id).isEmpty() && !now.isErased(id);
   }
 
+  /**
+   * As {@link #decrypt(RecordBatch)}, for a batch that the result replaces on disk. An erasure can
+   * be a mistake, so a newly erased key counts as missing.
+   */
+  public RecordBatch decryptToRewrite(RecordBatch stored)
+      throws MissingKeyException, DamagedLogException {
+    RecordBatch plain = decrypt(stored);
+    if (stored.isEncrypted() && !plain.hasData()) {
+      KeyId id = EncryptedBatch.keyId(stored);
+      if (keys.isNewlyErased(id)) {
+        throw missing(id.toString());
+      }
+    }
+    return plain;
+  }
+
   /** The batch itself if it is plain; else as {@link #decrypt(RecordBatch, ByteBuffer)} has it. */
   public RecordBatch decrypt(RecordBatch stored) throws MissingKeyException, DamagedLogException {
     if (!stored.isEncrypted()) {

@@ -1,5 +1,6 @@
 package milena.metadata.decision;
 
+import milena.metadata.KeyNames;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -18,7 +19,7 @@ public final class KeyDecisions {
   /**
    * Stores a broker's keys.
    *
-   * @param ids by name
+   * @param ids by name, and the other entries of {@link AnnouncedKeys#of}
    * @param begins whether the broker needs a key that no change of a setting has brought into use,
    *     such as the default in its own file. Only that can be refused
    */
@@ -28,11 +29,14 @@ public final class KeyDecisions {
       return Proposal.reply(Outcome.of(Errors.BROKER_ID_NOT_REGISTERED));
     }
     MetadataDelta delta = new MetadataDelta(image);
+    // An earlier release has bound no names, and only its announcements show which keys it used.
+    KeyBindings.update(delta);
     delta.replaceConfig(AnnouncedKeys.resource(brokerId), ids);
     Outcome outcome = begins ? supported(image) : Outcome.SUCCESS;
     if (begins && outcome.ok()) {
       begin(delta);
     }
+    KeyBindings.update(delta);
     return delta.propose(outcome);
   }
 
@@ -61,8 +65,10 @@ public final class KeyDecisions {
 
   /** Call it before a resource gets settings that have passed {@link #check}. */
   static void prepare(MetadataDelta delta, ConfigResource resource, Map<String, String> settings) {
-    if (newKey(delta.image(), resource, settings).isPresent()) {
+    Optional<String> name = newKey(delta.image(), resource, settings);
+    if (name.isPresent()) {
       begin(delta);
+      KeyBindings.bind(delta, name.get());
     }
   }
 
@@ -87,10 +93,22 @@ public final class KeyDecisions {
             .collect(Collectors.joining(", "));
     if (!lacking.isEmpty()) {
       return invalid(
-          "The key %s is missing or erased on these brokers: %s. Give all brokers the same key file."
+          "The key %s is missing or erased on these brokers: %s. Add its line to their key files."
               .formatted(name, lacking));
     }
-    return AnnouncedKeys.conflict(image, name).map(KeyDecisions::invalid).orElse(Outcome.SUCCESS);
+    return AnnouncedKeys.conflict(image, name)
+        .or(() -> otherThanBound(image, name))
+        .map(KeyDecisions::invalid)
+        .orElse(Outcome.SUCCESS);
+  }
+
+  private static Optional<String> otherThanBound(ClusterImage image, String name) {
+    return Optional.ofNullable(KeyNames.bound(image).get(name))
+        .filter(id -> !AnnouncedKeys.idsNamed(image, name).contains(id))
+        .map(
+            id ->
+                "The name %s belongs to the key %s, but the brokers have another key under it. Keep both keys in the key file, under different names."
+                    .formatted(name, id));
   }
 
   private static void begin(MetadataDelta delta) {
