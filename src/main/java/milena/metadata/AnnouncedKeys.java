@@ -1,11 +1,11 @@
 package milena.metadata;
 
-import java.util.HashMap;
-import java.util.Set;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -40,7 +40,7 @@ public final class AnnouncedKeys {
 
   /**
    * A broker's last announcement: the ids of its keys by name, its {@link #DEFAULT}, its {@link
-   * #erased} keys and its part of {@link StoredKeys}.
+   * #erased} keys and its part of {@code StoredKeys}.
    */
   public static Map<String, String> of(ClusterImage image, int brokerId) {
     return image.config(resource(brokerId));

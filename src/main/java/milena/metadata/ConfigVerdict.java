@@ -1,6 +1,5 @@
 package milena.metadata;
 
-import milena.common.config.LogConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import milena.common.Outcome;
 import milena.common.config.ConfigRules;
+import milena.common.config.LogConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 

@@ -185,7 +185,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     core = parts.core();
     broker = parts.broker();
     if (network.isPresent()) {
-      broker.orElseThrow().keys().awaitAnnouncement();
+      broker.orElseThrow().startKeys();
       LocalBroker own = network.get().open(broker.orElseThrow(), filter::around);
       system.tell(new NodeGuardian.ServeStreams(own, streams));
       streams.thenAccept(link -> network.get().showLag(broker.orElseThrow(), link));

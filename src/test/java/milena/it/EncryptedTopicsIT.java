@@ -45,6 +45,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
@@ -146,13 +147,13 @@ public class EncryptedTopicsIT extends JUnitSuite {
   public void aNodeWithoutTheKeyReplicatesAndServesOnceItHasIt() throws Exception {
     String topic = create("parcels", "lost");
     send(topic, "first");
-    replaceLine(1, line("lost"), "# lost");
+    restartWithout(1, "lost");
     awaitFetch(1, topic, Errors.KAFKA_STORAGE_ERROR);
 
     send(topic, "x".repeat(1_048_400));
     Await.until("the files are equal", () -> Files.mismatch(log(1, topic), log(2, topic)) == -1);
 
-    replaceLine(2, line("lost"), "# lost");
+    restartWithout(2, "lost");
     awaitFetch(2, topic, Errors.KAFKA_STORAGE_ERROR);
     long bytes = Files.size(log(2, topic));
     assertEquals(Errors.KAFKA_STORAGE_ERROR, produce(2, topic));
@@ -161,6 +162,7 @@ public class EncryptedTopicsIT extends JUnitSuite {
     replaceLine(2, "# lost", line("lost"));
     awaitFetch(2, topic, Errors.NONE);
     assertEquals(Errors.NONE, produce(2, topic));
+    replaceLine(1, "# lost", line("lost"));
     assertEquals(3, cluster.contents().awaitRecords(topic, 3).size());
   }
 
@@ -345,6 +347,27 @@ public class EncryptedTopicsIT extends JUnitSuite {
 
   private static String line(String name) {
     return name + " = " + Base64.getEncoder().encodeToString(secret(name));
+  }
+
+  /** A running node would keep the key. Afterwards node 2 leads again. */
+  private static void restartWithout(int node, String key) throws Exception {
+    replaceLine(node, line(key), "# " + key);
+    cluster.stopNode(node);
+    cluster.startNode(node);
+    Await.until(
+        "node 2 leads, and both nodes are in sync",
+        () -> {
+          admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+          var partition =
+              admin
+                  .describeTopics(List.of("parcels"))
+                  .allTopicNames()
+                  .get()
+                  .get("parcels")
+                  .partitions()
+                  .get(0);
+          return partition.isr().size() == 2 && partition.leader().id() == 2;
+        });
   }
 
   private static void replaceLine(int node, String line, String with) throws IOException {

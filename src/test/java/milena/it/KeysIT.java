@@ -115,12 +115,12 @@ public class KeysIT extends JUnitSuite {
           () ->
               !warnings.containing("it has no keys").isEmpty()
                   && !warnings.containing("in clear, but").isEmpty()
-                  && !warnings.containing("Broker 2 is missing the key shop-1").isEmpty());
+                  && !warnings.containing("Broker 2 keeps it in memory").isEmpty());
       assertEquals(0, missingKeys(cluster.node(1)));
-      assertEquals(1, missingKeys(cluster.node(2)));
+      assertEquals(0, missingKeys(cluster.node(2)));
       assertTrue(get(cluster.node(2), "/health/ready").startsWith("200"));
       String health = milena("cluster", "health", "-b", servers).output();
-      assertTrue(health, health.contains("missing the key shop-1"));
+      assertTrue(health, health.contains("is no longer in " + second));
       assertTrue(health, health.contains("in clear, but broker 1 with the key other"));
       Files.writeString(second, both);
       write(servers, "cards");
@@ -262,7 +262,7 @@ public class KeysIT extends JUnitSuite {
   }
 
   /** The status and the body. */
-  private static String get(MilenaNode node, String path) throws Exception {
+  static String get(MilenaNode node, String path) throws Exception {
     URI address =
         URI.create("http://127.0.0.1:" + node.httpAddress().orElseThrow().getPort() + path);
     HttpResponse<String> answer =

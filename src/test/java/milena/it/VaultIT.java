@@ -9,6 +9,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 import static org.junit.Assume.assumeTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,7 +20,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import milena.node.MilenaNode;
+import milena.node.Warnings;
+import milena.node.keys.TestKeys;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
@@ -109,7 +113,48 @@ public class VaultIT extends JUnitSuite {
     assertTrue(refusal, refusal.contains("status 400"));
   }
 
-  private void post(String path, String body) throws Exception {
+  @Test
+  public void plainKeysMoveToVaultAndTheTokenIsRenewedUntilItCannotBe() throws Exception {
+    post("sys/mounts/transit", "{\"type\": \"transit\"}");
+    post("transit/keys/milena", "{}");
+    post("transit/keys/bank", "{}");
+    Path keys = Files.writeString(root.resolve("keys"), "shop-1 = " + TestKeys.base64(1));
+    Path token = Files.writeString(root.resolve("token"), TOKEN);
+    Map<String, String> settings =
+        Map.of(
+            KEY_FILE, keys.toString(),
+            UNWRAP, "vault:http://" + address + "/transit/milena",
+            TOKEN_FILE, token.toString());
+    Path config =
+        Files.write(
+            root.resolve("server.properties"),
+            settings.entrySet().stream().map(Object::toString).toList());
+    KeysIT.milena("keys", "rewrap", "--config", config).printed("shop-1");
+    KeysIT.milena("keys", "new", "bank-17", "--wrapping-key", "bank", "--config", config)
+        .succeeded();
+    String lines = Files.readString(keys);
+    assertTrue(
+        lines, lines.matches("shop-1 = wrapped vault:.*\nbank-17 = wrapped bank vault:.*\n"));
+
+    MilenaNode.Builder builder = MilenaNode.builder().config(ENCRYPTION_KEY, "bank-17");
+    settings.forEach(builder::config);
+    ObjectMapper json = new ObjectMapper();
+    String created = post("auth/token/create", "{\"ttl\": \"9s\", \"explicit_max_ttl\": \"14s\"}");
+    String own = json.readTree(created).path("auth").path("client_token").asText();
+    Files.writeString(token, own);
+    try (Warnings warnings = new Warnings("milena");
+        MilenaNode node = builder.start()) {
+      KeysIT.write(node.bootstrapServers(), "cards");
+      String lookUp = "{\"token\": \"" + own + "\"}";
+      Await.until(
+          "it is renewed", () -> post("auth/token/lookup", lookUp).contains("last_renewal"));
+      Await.until("it warns", () -> !warnings.containing("Vault token expires").isEmpty());
+      Await.until("it has expired", () -> !warnings.containing("status 403").isEmpty());
+      assertEquals(1, KeysIT.read(node.bootstrapServers(), "cards").size());
+    }
+  }
+
+  private String post(String path, String body) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + address + "/v1/" + path))
             .header("X-Vault-Token", TOKEN)
@@ -118,5 +163,6 @@ public class VaultIT extends JUnitSuite {
     HttpResponse<String> answer =
         HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     assertEquals(answer.body(), 2, answer.statusCode() / 100);
+    return answer.body();
   }
 }

@@ -265,6 +265,19 @@ public class EncryptedLogTest extends JUnitSuite {
     Assert.assertThrows(MissingKeyException.class, () -> topic.put("f=1"));
   }
 
+  @Test
+  public void aKeyThatWasErasedByMistakeBringsItsRecordsBack() throws IOException {
+    topic.put("a=1", "b=1");
+    topic.useKey("shop-2");
+    putInNewSegment("c=1");
+    topic.keys = SHOP_1_ERASED;
+    topic.isNewlyErased = true;
+    Assert.assertThrows(MissingKeyException.class, topic::compact);
+
+    topic.keys = KeyedLog.BOTH;
+    assertEquals(List.of("a=1", "b=1", "c=1"), topic.readAll());
+  }
+
   private void putInNewSegment(String record) throws IOException {
     topic.set("internal.segment.bytes", 1);
     topic.put(record);

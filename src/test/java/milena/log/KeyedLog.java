@@ -21,6 +21,8 @@ import milena.log.compaction.Compaction;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.EncryptionKey;
+import milena.record.KeyId;
+import milena.record.KeySource;
 import milena.record.Keys;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
@@ -40,6 +42,7 @@ public final class KeyedLog implements AutoCloseable {
   private final Map<String, Object> settings = new HashMap<>();
   public PartitionLog log;
   public Keys keys = BOTH;
+  public boolean isNewlyErased;
   public Consumer<byte[]> nonces = new SecureRandom()::nextBytes;
 
   /** Opens or recovers a log whose topic names the key {@code shop-1}. */
@@ -67,7 +70,19 @@ public final class KeyedLog implements AutoCloseable {
             TestSettings.topic(settings),
             new PartitionLog.OpenOptions(0, 0, 0, false, 86_400_000),
             NOW);
-    log.useKeys(() -> keys, nonce -> nonces.accept(nonce));
+    KeySource source =
+        new KeySource() {
+          @Override
+          public Keys keys() {
+            return keys;
+          }
+
+          @Override
+          public boolean isNewlyErased(KeyId id) {
+            return isNewlyErased;
+          }
+        };
+    log.useKeys(source, nonce -> nonces.accept(nonce));
   }
 
   /** Closes as a crash does, and recovers. */

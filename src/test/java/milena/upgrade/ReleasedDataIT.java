@@ -10,13 +10,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import milena.cli.client.BrokerQuestions;
 import milena.it.Await;
+import milena.kafka.api.admin.cluster.KeysQuestion;
+import milena.metadata.keys.KeyStatus;
 import milena.node.MilenaNode;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
@@ -139,8 +145,30 @@ public class ReleasedDataIT extends JUnitSuite {
         goesOn(servers, Files.readAllLines(directory.resolve(StoredFeatures.FACTS)));
       }
       if (Files.exists(directory.resolve(StoredTiers.REMOTE))) {
+        findsTheRetiredKeyInRemoteStorage(servers);
         uploadsAndEncryptsMore(servers, facts);
       }
+    }
+  }
+
+  private static void findsTheRetiredKeyInRemoteStorage(String servers) {
+    Properties settings = new Properties();
+    settings.put("bootstrap.servers", servers);
+    try (BrokerQuestions brokers = new BrokerQuestions(settings)) {
+      var request = new DescribeLogDirsRequest.Builder(KeysQuestion.request());
+      Await.until(
+          "the cluster knows which keys it needs",
+          () -> {
+            var response = brokers.ask(brokers.first(), request, brokers.timeoutMs()).data();
+            KeyStatus status =
+                KeysQuestion.in((DescribeLogDirsResponseData) response).orElseThrow();
+            return status.gaps().isEmpty()
+                && status.keys().stream()
+                    .anyMatch(
+                        key ->
+                            key.names().contains("first")
+                                && key.topics().contains("secret-history"));
+          });
     }
   }
 

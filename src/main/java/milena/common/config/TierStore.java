@@ -2,11 +2,32 @@ package milena.common.config;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Where a node's tiered segments lie. {@code toString} names it for operators, without secrets. */
 public sealed interface TierStore {
+
+  /**
+   * The store that these settings name, for a tool that needs no other setting of a node.
+   *
+   * @throws SettingsException if the store's settings are invalid
+   */
+  static Optional<TierStore> of(Map<String, String> settings) {
+    Map<String, String> named = new HashMap<>(settings);
+    if (!named.getOrDefault(TierConfig.STORE, "").isBlank()) {
+      named.put(TierConfig.ENABLE, "true");
+    }
+    List<String> problems = new ArrayList<>();
+    Optional<TierStore> store = new TierStoreParser(ConfigLayers.of(named), problems).parse();
+    if (!problems.isEmpty()) {
+      throw new SettingsException(problems);
+    }
+    return store;
+  }
 
   /**
    * A folder that all nodes share.

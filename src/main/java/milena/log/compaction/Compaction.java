@@ -182,7 +182,8 @@ public final class Compaction {
             continue;
           }
           if (!transactions.isAborted(batch)
-              && !readKeys(records.start(cipher.decryptToRewrite(headers.readWhole())), lastOffsets)) {
+              && !readKeys(
+                  records.start(cipher.decryptToRewrite(headers.readWhole())), lastOffsets)) {
             cleanedUpTo = batch.baseOffset();
             return;
           }

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
-import milena.metadata.KeyNames;
-import milena.metadata.StoredKeys;
+import milena.metadata.keys.KeyNames;
+import milena.metadata.keys.StoredKeys;
 
 /** Decides which key id a key name stands for. */
 final class KeyBindings {

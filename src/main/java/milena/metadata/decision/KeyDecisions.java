@@ -1,6 +1,5 @@
 package milena.metadata.decision;
 
-import milena.metadata.KeyNames;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -8,6 +7,7 @@ import milena.common.Outcome;
 import milena.common.config.LogConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
+import milena.metadata.keys.KeyNames;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;

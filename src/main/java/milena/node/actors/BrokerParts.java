@@ -8,7 +8,9 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottle;
+import milena.node.keys.KeyScan;
 import milena.node.keys.NodeKeys;
+import milena.node.tier.NodeStore;
 
 /**
  * The parts of a running broker.
@@ -24,4 +26,21 @@ public record BrokerParts(
     NodeKeys keys,
     RegistrationState registration,
     ActorRef<BrokerLifecycle.Command> lifecycle,
-    ActorRef<ReplicaReconciler.Command> reconciler) {}
+    ActorRef<ReplicaReconciler.Command> reconciler) {
+
+  /** Waits briefly until the controller knows the broker's keys, and starts to scan for key ids. */
+  public void startKeys() {
+    keys.awaitAnnouncement();
+    keys.scanWith(
+        new KeyScan(
+            core.config().nodeId(),
+            registry,
+            core.store().map(NodeStore::segments),
+            core.settings(),
+            directories.stream()
+                .filter(ReplicaDirectory::isOnline)
+                .findFirst()
+                .orElse(directories.get(0))
+                .path()));
+  }
+}

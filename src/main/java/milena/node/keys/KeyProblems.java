@@ -13,9 +13,11 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.LogConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
+import milena.metadata.keys.KeyNames;
+import milena.metadata.keys.StoredKeys;
+import milena.record.EncryptionKey;
 import milena.record.KeyId;
 import milena.record.Keys;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Compares the keys that a broker has with those that it needs. Single-threaded. */
@@ -30,6 +32,8 @@ final class KeyProblems {
   private KeyFileReader.Version version;
   private Optional<String> refusal = Optional.empty();
   private boolean wasReady;
+  private boolean awaitsScan;
+  private StoredKeys stored;
 
   /** The image's settings from which {@link #needed} was made. */
   private Object scanned;
@@ -60,6 +64,11 @@ final class KeyProblems {
     }
   }
 
+  /** Whether a starting broker should wait until it knows which keys its records need. */
+  void awaitScan(boolean awaits) {
+    awaitsScan = awaits;
+  }
+
   /** True without a file, too. */
   boolean hasReadFile() {
     return file.isEmpty() || version != null;
@@ -72,11 +81,11 @@ final class KeyProblems {
 
   /** Finds the present problems. */
   NodeKeys.Status review(ClusterImage image, BrokerConfig settings, long nowMs) {
-    Keys keys = ring.keys();
     boolean isInUse = AnnouncedKeys.isInUse(image);
     if (scanned != image.configs()) {
       scan(image, settings);
     }
+    Keys keys = new UsableKeys(ring, image, stored).keys();
     missed
         .entrySet()
         .removeIf(
@@ -84,11 +93,16 @@ final class KeyProblems {
                 isInUse && (keys.withId(each.getKey()).isPresent() || keys.isErased(each.getKey()))
                     || nowMs - each.getValue().atMs() > MISSED_MS);
     found.clear();
-    Map<String, String> missing = missing(image, settings);
+    Map<String, String> lacking = lacking(image, keys);
+    Map<String, String> missing = new TreeMap<>(ring.unopened());
+    missing.keySet().removeAll(ring.keys().present().keySet());
+    missing.putAll(lacking);
     missing.forEach(this::addMissing);
-    addOthers(image);
+    addKept(image);
+    addOthers(image, keys);
     addOtherDefault(image, settings);
     Optional<String> obstacle = wasReady ? Optional.empty() : obstacle(isInUse, !missing.isEmpty());
+    obstacle = obstacle.or(() -> firstMissing(lacking));
     // An image without this broker may not have the topics yet.
     wasReady |= obstacle.isEmpty() && image.brokers().containsKey(brokerId);
     return new NodeKeys.Status(keys, missing.size(), obstacle);
@@ -96,47 +110,126 @@ final class KeyProblems {
 
   private void scan(ClusterImage image, BrokerConfig settings) {
     scanned = image.configs();
+    stored = StoredKeys.of(image);
     needed.clear();
-    settings.logConfig(Map.of()).encryptionKey().ifPresent(name -> needed.put(name, "the default"));
     if (AnnouncedKeys.isInUse(image)) {
-      image
-          .configs()
-          .forEach(
-              (resource, own) -> {
-                String name = own.getOrDefault(LogConfig.ENCRYPTION_KEY, "").strip();
-                if (resource.type() == ConfigResource.Type.TOPIC && !name.isEmpty()) {
-                  needed.merge(name, "topic " + resource.name(), KeyProblems::first);
-                }
-              });
+      needed.putAll(KeyNames.inSettings(image));
     }
+    settings
+        .logConfig(Map.of())
+        .encryptionKey()
+        .ifPresent(name -> needed.putIfAbsent(name, KeyNames.DEFAULT_USER));
   }
 
-  private static String first(String one, String other) {
-    return one.compareTo(other) <= 0 ? one : other;
-  }
-
-  /** The missing keys by name, or by id where a batch is all that names them; with the reasons. */
-  private Map<String, String> missing(ClusterImage image, BrokerConfig settings) {
-    Keys keys = ring.keys();
-    String absent =
-        file.map(path -> "it is not in " + path).orElse(KeySettings.KEY_FILE + " is not set");
-    Map<String, String> missing = new TreeMap<>();
-    needed.keySet().forEach(name -> missing.put(name, absent));
-    missing.putAll(ring.unopened());
-    missing.keySet().removeAll(keys.present().keySet());
-    missing.keySet().removeAll(keys.erased().keySet());
+  /**
+   * The keys that settings or records need and the broker lacks, with the reasons: by name, or by
+   * id where only records call for them.
+   */
+  private Map<String, String> lacking(ClusterImage image, Keys keys) {
+    Map<String, String> bound = KeyNames.bound(image);
+    Map<String, String> lacking = new TreeMap<>();
+    for (String name : needed.keySet()) {
+      if (keys.named(name).isEmpty() && !isErased(image, keys, name)) {
+        lacking.put(name, whyLacking(image, name));
+      }
+    }
+    Map<String, String> topicsById = new TreeMap<>();
     missed.forEach(
         (id, miss) -> {
-          Map<String, String> own =
-              image.config(new ConfigResource(ConfigResource.Type.TOPIC, miss.topic()));
-          // If the topic's own key is missing, this is most likely the same one.
-          if (settings.logConfig(own).encryptionKey().filter(missing::containsKey).isEmpty()
-              && keys.withId(id).isEmpty()
-              && image.topic(miss.topic()) != null) {
-            missing.put("with the id " + id + " (topic " + miss.topic() + ")", absent);
+          if (image.topic(miss.topic()) != null) {
+            topicsById.put(id.toString(), miss.topic());
           }
         });
-    return missing;
+    stored.topicsById().keySet().forEach(id -> topicsById.put(id, stored.topics(id)));
+    // A missing name that is not bound yet is most likely the key that the records call for.
+    if (!bound.keySet().containsAll(lacking.keySet())) {
+      return lacking;
+    }
+    lacking.keySet().forEach(name -> topicsById.remove(bound.get(name)));
+    topicsById.forEach(
+        (id, topics) -> {
+          if (keys.withId(KeyId.parse(id)).isEmpty() && !keys.isErased(KeyId.parse(id))) {
+            lacking.putAll(lackingId(image, id, topics));
+          }
+        });
+    return lacking;
+  }
+
+  /** One entry for a key that records need: a line that is not unwrapped yet, or else the id. */
+  private Map<String, String> lackingId(ClusterImage image, String id, String topics) {
+    Map<String, String> bound = KeyNames.bound(image);
+    for (Map.Entry<String, String> line : ring.unopened().entrySet()) {
+      String name = line.getKey();
+      if (ring.keys().named(name).isEmpty() && bound.getOrDefault(name, id).equals(id)) {
+        return Map.of(name, line.getValue());
+      }
+    }
+    Optional<String> name =
+        bound.keySet().stream().filter(each -> bound.get(each).equals(id)).findAny();
+    return Map.of(
+        "%swith the id %s (records of %s)"
+            .formatted(name.map(each -> each + " ").orElse(""), id, topics),
+        "%s. If it is lost for good, run 'milena keys erase --id %s'"
+            .formatted(name.map(each -> whyLacking(image, each)).orElse(absent()), id));
+  }
+
+  /** Whether the name's own line is erased, or its key was erased by id and nothing replaces it. */
+  private boolean isErased(ClusterImage image, Keys keys, String name) {
+    String bound = KeyNames.bound(image).get(name);
+    return keys.named(name).isEmpty()
+        && ring.keys().named(name).isEmpty()
+        && !ring.unopened().containsKey(name)
+        && (keys.erased().containsKey(name) || bound != null && keys.isErased(KeyId.parse(bound)));
+  }
+
+  private String whyLacking(ClusterImage image, String name) {
+    Optional<KeyId> own = ring.keys().named(name).map(EncryptionKey::id);
+    if (own.isEmpty()) {
+      return ring.unopened().getOrDefault(name, absent());
+    }
+    String bound = KeyNames.bound(image).get(name);
+    if (bound != null && ring.keys().isErased(KeyId.parse(bound))) {
+      return "its new key counts once all brokers have it and have erased the old key " + bound;
+    }
+    return "the name stands for %s, but this broker's key file has the key %s under it. Keep both keys, and don't overwrite either file: rename this broker's line, and give all brokers a file with both lines"
+        .formatted(bound == null ? "another key on other brokers" : "the key " + bound, own.get());
+  }
+
+  private String absent() {
+    return file.map(path -> "it is not in " + path).orElse(KeySettings.KEY_FILE + " is not set");
+  }
+
+  /** Reports the keys that only this broker's memory may still have. */
+  private void addKept(ClusterImage image) {
+    for (Keyring.Removed kept : ring.removed()) {
+      String id = kept.key().id().toString();
+      String name = kept.name();
+      boolean isNamed =
+          needed.containsKey(name) && KeyNames.bound(image).getOrDefault(name, id).equals(id);
+      if (isNamed || stored.contains(id)) {
+        add(
+            "the key " + id,
+            Kind.DATA_AT_RISK,
+            "The key %s (id %s) is no longer in %s, but is still needed (%s). Broker %d keeps it in memory until it stops. Put the line back, or give up the records with 'milena keys erase --id %2$s'.",
+            name,
+            id,
+            file.orElseThrow(),
+            stored.contains(id) ? "records of " + stored.topics(id) : needed.get(name),
+            brokerId);
+      }
+    }
+    ring.disobeyed()
+        .forEach(
+            (name, id) ->
+                add(
+                    "the erased key " + name,
+                    Kind.KEY_WARNING,
+                    "Broker %d ignores the line '%s = erased %s' in %s: that is the id of the working key %s. Correct the line.",
+                    brokerId,
+                    name,
+                    id,
+                    file.orElseThrow(),
+                    ring.keys().describe(id)));
   }
 
   private void addMissing(String key, String reason) {
@@ -150,7 +243,7 @@ final class KeyProblems {
         reason);
   }
 
-  private void addOthers(ClusterImage image) {
+  private void addOthers(ClusterImage image, Keys keys) {
     if (needsKeys() && !AnnouncedKeys.isInUse(image) && refusal.isPresent()) {
       add(
           "encryption",
@@ -164,7 +257,7 @@ final class KeyProblems {
       add(
           "the key file",
           Kind.KEY_WARNING,
-          "Broker %d keeps the keys that it has, but mend its key file %s: %s.",
+          "Broker %d keeps the keys that it has, but fix its key file %s: %s.",
           brokerId,
           file.orElseThrow(),
           version.flaw().get());
@@ -181,11 +274,11 @@ final class KeyProblems {
                     reason));
     needed.forEach(
         (name, user) -> {
-          if (ring.keys().erased().containsKey(name)) {
+          if (isErased(image, keys, name)) {
             add(
                 "the key " + name,
                 Kind.KEY_WARNING,
-                "The key %s (%s) is erased on broker %d, so producers wait. Set another key, or delete the topic.",
+                "The key %s (%s) is erased on broker %d, so producers wait. Set another key, or delete the topic. Records under other keys stay readable: 'milena keys status' lists them.",
                 name,
                 user,
                 brokerId);
@@ -236,7 +329,12 @@ final class KeyProblems {
     if (missesKeys && version != null && version.flaw().isPresent()) {
       return version.flaw().map(flaw -> "its key file lacks keys: " + flaw);
     }
-    return ring.unopened().entrySet().stream()
+    return firstMissing(ring.unopened())
+        .or(() -> Optional.of("it is scanning its segments for key ids").filter(any -> awaitsScan));
+  }
+
+  private static Optional<String> firstMissing(Map<String, String> reasons) {
+    return reasons.entrySet().stream()
         .map(each -> "it is missing the key " + each.getKey() + ": " + each.getValue())
         .findFirst();
   }

@@ -73,6 +73,31 @@ public final class KeySettings {
     return file;
   }
 
+  public boolean hasKms() {
+    return kms.isPresent();
+  }
+
+  public boolean hasVault() {
+    return kms.orElse(null) instanceof VaultKms;
+  }
+
+  /**
+   * Keeps the token alive. Only with {@link #hasVault}.
+   *
+   * @param sample shows whether a token works that lacks Vault's default policy
+   */
+  CompletableFuture<VaultToken> renewToken(Optional<KeyLine> sample) {
+    return calls.run(
+        () -> {
+          try {
+            return ((VaultKms) kms.orElseThrow()).renewToken();
+          } catch (KeyFailure e) {
+            unwrap(sample.orElseThrow(() -> e));
+            return VaultToken.LASTING;
+          }
+        });
+  }
+
   /** The key of a line that is not erased. */
   public CompletableFuture<EncryptionKey> open(KeyLine line) {
     return calls.run(() -> new EncryptionKey(secret(line)));
@@ -111,31 +136,48 @@ public final class KeySettings {
    * @param command wraps a key, as that of {@code exec:} unwraps it
    */
   public CompletableFuture<KeyLine> wrap(String name, byte[] secret, Optional<String> command) {
-    return calls.run(() -> wrapped(name, secret, command));
+    return wrap(name, secret, command, Optional.empty());
   }
 
-  /** A wrapped line, wrapped anew: by the command, or else by Vault. */
+  /** The same with a wrapping key in Vault other than that of {@link #UNWRAP}. */
+  public CompletableFuture<KeyLine> wrap(
+      String name, byte[] secret, Optional<String> command, Optional<String> wrappingKey) {
+    return calls.run(() -> wrapped(name, secret, command, wrappingKey));
+  }
+
+  /** A plain or wrapped line, wrapped by the command or else by Vault. */
   public CompletableFuture<KeyLine> rewrap(KeyLine line, Optional<String> command) {
+    return rewrap(line, command, Optional.empty());
+  }
+
+  /** The same with another wrapping key in Vault. */
+  public CompletableFuture<KeyLine> rewrap(
+      KeyLine line, Optional<String> command, Optional<String> wrappingKey) {
     return calls.run(
         () -> {
-          if (command.isPresent()) {
-            return wrapped(line.name(), unwrap(line), command);
+          if (command.isEmpty() && !hasVault()) {
+            throw new KeyFailure(UNWRAP + " names no Vault, and there is no command that wraps");
           }
-          if (kms.orElse(null) instanceof VaultKms vault) {
-            return wrappedLine(line.name(), vault.rewrap(line.text()));
+          if (command.isEmpty() && wrappingKey.isEmpty() && line.kind() == KeyLine.Kind.WRAPPED) {
+            return wrappedLine(line.name(), ((VaultKms) kms.orElseThrow()).rewrap(line.text()));
           }
-          throw new KeyFailure(UNWRAP + " names no Vault, and there is no command that wraps");
+          return wrapped(line.name(), secret(line), command, wrappingKey);
         });
   }
 
   /** Tries the result, since a key that can't be unwrapped is lost. */
-  private KeyLine wrapped(String name, byte[] secret, Optional<String> command) throws Exception {
+  private KeyLine wrapped(
+      String name, byte[] secret, Optional<String> command, Optional<String> wrappingKey)
+      throws Exception {
+    if (wrappingKey.isPresent() && (command.isPresent() || !hasVault())) {
+      throw new KeyFailure("only Vault has named wrapping keys; a command gets the key's name");
+    }
     String base64 = Base64.getEncoder().encodeToString(secret);
     KeyLine line;
     if (command.isPresent()) {
       line = wrappedLine(name, new CommandKms(command.get()).run(name, base64));
     } else if (kms.orElse(null) instanceof VaultKms vault) {
-      line = wrappedLine(name, vault.wrap(base64));
+      line = wrappedLine(name, vault.wrap(base64, wrappingKey));
     } else {
       line = new KeyLine(name, KeyLine.Kind.PLAIN, base64);
     }

@@ -2,12 +2,15 @@ package milena.node.keys;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.controller.ClusterCommands.AnnounceKeys;
 import milena.broker.controller.ClusterCommands.KeysAnnounced;
 import milena.common.Outcome;
+import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.config.LogConfig;
 import milena.kafka.api.ControllerClient;
@@ -24,6 +28,8 @@ import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
+import milena.metadata.keys.KeyNames;
+import milena.metadata.keys.StoredKeys;
 import milena.metrics.Family;
 import milena.metrics.Metrics;
 import milena.record.EncryptionKey;
@@ -31,8 +37,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Keeps a broker's keys up to date. Every second it reads the key file, asks for the keys that are
- * due, tells the controller which keys the broker has, and reports what is missing. Files and the
- * KMS are left to other threads.
+ * due, scans new records for their key ids, tells the controller which keys the broker has and
+ * needs, and reports what is missing. Files and the KMS are left to other threads.
  */
 public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -40,6 +46,11 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
 
   /** A start waits no longer for its KMS. */
   private static final long KMS_WAIT_MS = 2000;
+
+  /** A start with many segments to scan becomes ready after this many passes. */
+  private static final int AWAITED_PASSES = 10;
+
+  private static final long TOKEN_RETRY_MS = 5000;
 
   private static final Family MISSING =
       Family.own(
@@ -51,7 +62,7 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
 
   private enum Signal implements Command {
     TICK,
-    REGISTERED
+    CHANGED
   }
 
   private record Read(Optional<KeyFileReader.Version> changed) implements Command {}
@@ -60,10 +71,14 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
 
   private record Failed(KeyLine line, String reason) implements Command {}
 
+  private record Scanned(KeyScan.Result result) implements Command {}
+
+  private record TokenChecked(Optional<String> warning, long nextCheckMs) implements Command {}
+
   private record Answered(Outcome outcome) implements Command {}
 
   /**
-   * @param blocking reads the file
+   * @param blocking reads the file and runs the scan
    */
   public record Setup(
       KeySettings keys,
@@ -81,9 +96,18 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   private final Keyring ring = new Keyring();
   private final KeyProblems problems;
   private final KeyReports reports;
+  private final PlainTopics plainTopics = new PlainTopics();
   private final long startMs = nowMs();
   private boolean isReading;
   private boolean isAsking;
+  private boolean isScanning;
+  private int passes;
+
+  /** Null before the first pass. */
+  private KeyScan.Result scanned;
+
+  private long tokenDueMs = Long.MIN_VALUE;
+  private Optional<String> tokenWarning = Optional.empty();
 
   /** The ids that were sent since the last tick. A refusal isn't repeated sooner. */
   private Map<String, String> sent;
@@ -107,18 +131,17 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
     this.problems = new KeyProblems(setup.keys().file(), ring, published.missed(), brokerId);
     this.reports = new KeyReports(setup.problems());
     setup.metrics().gauge(MISSING, published::missing);
-    if (reader.isPresent()) {
-      ActorRef<Command> self = context.getSelf();
-      setup
-          .images()
-          .subscribe(
-              (old, now) -> {
-                if (!isRegistered(old) && isRegistered(now)) {
-                  self.tell(Signal.REGISTERED);
-                }
-              });
-      read();
-    }
+    ActorRef<Command> self = context.getSelf();
+    setup
+        .images()
+        .subscribe(
+            (old, now) -> {
+              if (old.brokers().get(brokerId) != now.brokers().get(brokerId)
+                  || !KeyNames.bound(old).equals(KeyNames.bound(now))) {
+                self.tell(Signal.CHANGED);
+              }
+            });
+    read();
   }
 
   static long nowMs() {
@@ -129,7 +152,10 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessageEquals(Signal.TICK, this::onTick)
-        .onMessageEquals(Signal.REGISTERED, this::review)
+        .onMessageEquals(Signal.CHANGED, this::review)
+        .onMessage(Scanned.class, this::onScanned)
+        .onMessage(TokenChecked.class, this::onTokenChecked)
+        .onSignal(PostStop.class, stop -> onStop())
         .onMessage(Read.class, this::onRead)
         .onMessage(Opened.class, this::onOpened)
         .onMessage(Failed.class, this::onFailed)
@@ -140,10 +166,82 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   private Behavior<Command> onTick() {
     read();
     open();
+    checkToken();
     sent = null;
     review();
-    reports.report(problems.found(), nowMs());
+    ClusterImage image = setup.images().current();
+    Map<String, Problem> found = new LinkedHashMap<>(problems.found());
+    tokenWarning.ifPresent(warning -> found.put("the Vault token", tokenProblem(warning)));
+    if (AnnouncedKeys.isInUse(image) && isRegistered(image)) {
+      scan(image);
+      boolean hasDefault =
+          setup.settings().broker(image).logConfig(Map.of()).encryptionKey().isPresent();
+      plainTopics
+          .review(
+              image,
+              hasDefault,
+              scanned == null ? List.of() : scanned.topicsById().values(),
+              nowMs())
+          .ifPresent(problem -> found.put("topics without a key", problem));
+    }
+    reports.report(found, nowMs());
     return this;
+  }
+
+  private void scan(ClusterImage image) {
+    Optional<KeyScan> scan = published.scan();
+    if (!isScanning && scan.isPresent()) {
+      isScanning = true;
+      getContext()
+          .pipeToSelf(
+              CompletableFuture.supplyAsync(() -> scan.get().pass(image), setup.blocking()),
+              (result, failure) ->
+                  new Scanned(
+                      failure == null
+                          ? result
+                          : new KeyScan.Result(
+                              Map.of(), Optional.of("its scan failed: " + failure.getMessage()))));
+    }
+  }
+
+  private Behavior<Command> onScanned(Scanned done) {
+    isScanning = false;
+    scanned = done.result();
+    passes = Math.min(passes + 1, AWAITED_PASSES);
+    return review();
+  }
+
+  private Behavior<Command> onStop() {
+    published.scan().ifPresent(KeyScan::stop);
+    return this;
+  }
+
+  /** A running broker has its keys, so only this shows that its next start would fail. */
+  private void checkToken() {
+    if (setup.keys().hasVault() && nowMs() >= tokenDueMs) {
+      tokenDueMs = Long.MAX_VALUE;
+      getContext()
+          .pipeToSelf(
+              setup.keys().renewToken(ring.anyWrapped()),
+              (token, failure) ->
+                  failure == null
+                      ? new TokenChecked(token.warning(), token.nextCheckMs())
+                      : new TokenChecked(Optional.of(failure.getMessage()), TOKEN_RETRY_MS));
+    }
+  }
+
+  private Behavior<Command> onTokenChecked(TokenChecked checked) {
+    tokenWarning = checked.warning();
+    tokenDueMs = nowMs() + checked.nextCheckMs();
+    return this;
+  }
+
+  private Problem tokenProblem(String warning) {
+    return new Problem(
+        Problem.Kind.KEY_WARNING,
+        brokerId,
+        "Broker %d needs Vault to unwrap its keys after a restart, but %s. Check Vault, or put a new token into %s."
+            .formatted(brokerId, warning, KeySettings.TOKEN_FILE));
   }
 
   private void read() {
@@ -195,6 +293,10 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
 
   private Behavior<Command> review() {
     ClusterImage image = setup.images().current();
+    problems.awaitScan(
+        AnnouncedKeys.isInUse(image)
+            && passes < AWAITED_PASSES
+            && !StoredKeys.isComplete(AnnouncedKeys.of(image, brokerId)));
     published.publish(problems.review(image, setup.settings().broker(image), nowMs()));
     if (isRegistered(image) && problems.hasReadFile()) {
       announce(image);
@@ -217,8 +319,14 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
     if (ownDefault != null) {
       ids.put(AnnouncedKeys.DEFAULT, ownDefault.strip());
     }
+    ring.keys().erased().values().forEach(id -> ids.put(AnnouncedKeys.erased(id.toString()), ""));
+    Map<String, String> announced = AnnouncedKeys.of(image, brokerId);
+    ids.putAll(
+        scanned == null
+            ? StoredKeys.entriesIn(announced)
+            : StoredKeys.entries(announced, scanned.topicsById(), scanned.gap()));
     boolean begins = problems.needsKeys() && !AnnouncedKeys.isInUse(image);
-    boolean isNews = begins || !ids.equals(AnnouncedKeys.of(image, brokerId));
+    boolean isNews = begins || !ids.equals(announced);
     if (isNews && !isAsking && !ids.equals(sent)) {
       isAsking = true;
       sent = ids;

@@ -1,11 +1,15 @@
 package milena.node.keys;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import milena.record.EncryptionKey;
 import milena.record.KeyId;
 import milena.record.Keys;
@@ -15,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The keys that a node has got from the versions of its key file, and the lines that it has yet to
  * open. A line is opened once, so a running node doesn't need its KMS. Until a changed line is
- * open, its name keeps the key that it had. Single-threaded; time and chance are arguments.
+ * open, its name keeps the key that it had. A key that leaves the file is kept until it is erased,
+ * since this may be its last copy. Single-threaded; time and chance are arguments.
  */
 final class Keyring {
   private static final long FIRST_PAUSE_MS = 1000;
@@ -30,7 +35,11 @@ final class Keyring {
   private final Map<String, EncryptionKey> present = new HashMap<>();
   private final Map<String, KeyId> erased = new HashMap<>();
   private final Map<String, Attempts> unopened = new TreeMap<>();
+  private final Map<KeyId, Removed> removed = new HashMap<>();
   private Keys keys = Keys.NONE;
+
+  /** A key that the file had under this name, and no longer has. */
+  record Removed(String name, EncryptionKey key) {}
 
   /** The attempts to open one line. */
   private static final class Attempts {
@@ -40,7 +49,7 @@ final class Keyring {
     private String failure;
   }
 
-  /** Takes a file's lines. Only a file with keys and without a fault takes keys away. */
+  /** Takes a file's lines. Only a valid file with keys removes keys. */
   void take(KeyFile file) {
     if (file.fault().isEmpty() && !file.keys().isEmpty()) {
       for (Map<String, ?> byName : List.of(lines, present, erased, unopened)) {
@@ -61,7 +70,18 @@ final class Keyring {
         }
       }
     }
-    keys = new Keys(present, erased);
+    publish();
+  }
+
+  /** An {@code erased} line doesn't count against a key that the file has under another name. */
+  private void publish() {
+    keys.present().forEach((name, key) -> removed.put(key.id(), new Removed(name, key)));
+    Set<KeyId> working =
+        present.values().stream().map(EncryptionKey::id).collect(Collectors.toSet());
+    Map<String, KeyId> obeyed = new HashMap<>(erased);
+    obeyed.values().removeAll(working);
+    keys = new Keys(present, obeyed);
+    removed.keySet().removeIf(id -> working.contains(id) || keys.isErased(id));
   }
 
   /**
@@ -87,7 +107,7 @@ final class Keyring {
     if (isUnopened(line)) {
       unopened.remove(line.name());
       put(line.name(), key);
-      keys = new Keys(present, erased);
+      publish();
     }
   }
 
@@ -108,16 +128,33 @@ final class Keyring {
     EncryptionKey before = present.put(name, key);
     if (before != null && !before.equals(key)) {
       LOG.warn(
-          "The key {} was {} and is now {}. Records that were written with the first can't be read"
-              + " unless the key file has it, under any name.",
+          "The key {} was {} and is now {}. Keep both keys in the key file, under different names:"
+              + " records may need either.",
           name,
           before.id(),
           key.id());
     }
   }
 
+  /** The keys that the file lists. */
   Keys keys() {
     return keys;
+  }
+
+  Collection<Removed> removed() {
+    return removed.values();
+  }
+
+  /** The {@code erased} lines that name a working key, by their own names. */
+  Map<String, KeyId> disobeyed() {
+    Map<String, KeyId> ids = new TreeMap<>(erased);
+    ids.keySet().removeAll(keys.erased().keySet());
+    return ids;
+  }
+
+  /** One of the lines that a broker needs its KMS for. */
+  Optional<KeyLine> anyWrapped() {
+    return lines.values().stream().filter(line -> line.kind() == KeyLine.Kind.WRAPPED).findAny();
   }
 
   /** The names whose lines are not open, each with the reason. */

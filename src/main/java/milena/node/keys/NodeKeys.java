@@ -20,9 +20,16 @@ public final class NodeKeys implements KeySource {
   /** Further ids that readers miss are not reported until some are found. */
   private static final int MISSED_MAX = 100;
 
+  /** The time to notice a wrong erasure, and to put a copy of the key back. */
+  private static final long ERASED_GRACE_MS = TimeUnit.DAYS.toMillis(1);
+
+  /** Since when this run has seen each key as erased, by {@link KeyWatch#nowMs}. */
+  private final Map<KeyId, Long> erasedMs = new ConcurrentHashMap<>();
+
   private final Map<KeyId, Miss> missed = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> announced = new CompletableFuture<>();
   private volatile ImageSource images;
+  private volatile Optional<KeyScan> scan = Optional.empty();
   private volatile Status status = new Status(Keys.NONE, 0, Optional.empty());
 
   /**
@@ -47,6 +54,12 @@ public final class NodeKeys implements KeySource {
     }
   }
 
+  @Override
+  public boolean isNewlyErased(KeyId id) {
+    Long sinceMs = erasedMs.get(id);
+    return sinceMs == null || KeyWatch.nowMs() - sinceMs < ERASED_GRACE_MS;
+  }
+
   /** The actor that keeps these keys up to date. Call it once, before a replica opens. */
   public Behavior<KeyWatch.Command> watch(KeyWatch.Setup setup) {
     images = setup.images();
@@ -65,17 +78,30 @@ public final class NodeKeys implements KeySource {
     announced.completeOnTimeout(null, START_WAIT_MS, TimeUnit.MILLISECONDS).join();
   }
 
-  /** Why the broker has been without keys that it needs since its start; empty once it had all. */
+  /** Lets the watch find the keys that stored records need. Call it once replicas may open. */
+  public void scanWith(KeyScan ofBroker) {
+    scan = Optional.of(ofBroker);
+  }
+
+  Optional<KeyScan> scan() {
+    return scan;
+  }
+
+  /** Why the broker is not ready: it lacks a needed key, or has not had all since its start. */
   public Optional<String> obstacle() {
     return status.obstacle();
   }
 
-  /** The number of keys that the file or a topic names, or a reader needs, and that are missing. */
+  /**
+   * The number of keys that the file, a topic or a stored record calls for, and that are missing.
+   */
   public int missing() {
     return status.missing();
   }
 
   void publish(Status now) {
+    erasedMs.keySet().removeIf(id -> !now.keys().isErased(id));
+    now.keys().erased().values().forEach(id -> erasedMs.putIfAbsent(id, KeyWatch.nowMs()));
     status = now;
   }
 

@@ -1,6 +1,7 @@
 package milena.node.keys;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,15 +17,20 @@ import javax.net.ssl.SSLException;
 import milena.common.FileErrors;
 
 /**
- * A key in the transit engine of Vault or OpenBao.
+ * The transit engine of Vault or OpenBao. A wrapped key is Vault's ciphertext, which may follow the
+ * name of its own wrapping key and a space.
  *
  * @param server scheme, host and port
  * @param mount the engine's path
+ * @param key the wrapping key of ciphertexts that name none
  * @param tokenFile empty for the variable {@code VAULT_TOKEN}
  */
 record VaultKms(String server, String mount, String key, Optional<Path> tokenFile) implements Kms {
   private static final Pattern ADDRESS =
       Pattern.compile("(https?://[\\w.:\\[\\]-]+)/([\\w./-]+)/([\\w.-]+)");
+
+  private static final String KEY_NAME = "\\w[\\w.-]*";
+  private static final Pattern OWN_KEY = Pattern.compile("(" + KEY_NAME + ")\\s+(\\S+)");
 
   static VaultKms of(String address, Optional<Path> tokenFile) {
     Matcher parts = ADDRESS.matcher(address);
@@ -36,24 +42,57 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
 
   @Override
   public byte[] unwrap(String name, String wrapped) {
-    return KeyLine.secret(post("decrypt", "ciphertext", wrapped, "plaintext"), "Vault");
+    return KeyLine.secret(transit("decrypt", wrapped, "plaintext"), "Vault");
   }
 
-  String wrap(String base64) {
-    return post("encrypt", "plaintext", base64, "ciphertext");
+  /**
+   * @param wrappingKey empty for {@link #key}
+   */
+  String wrap(String base64, Optional<String> wrappingKey) {
+    if (!wrappingKey.orElse("none").matches(KEY_NAME)) {
+      throw new KeyFailure("a wrapping key's name has letters, digits, '.', '_' and '-'");
+    }
+    String path = String.join("/", mount, "encrypt", wrappingKey.orElse(key));
+    return wrappingKey.map(name -> name + " ").orElse("")
+        + call(path, Map.of("plaintext", base64)).path("data").path("ciphertext").asText("");
   }
 
-  /** Wraps a key with the newest version of the wrapping key. The key doesn't leave Vault. */
+  /** Wraps a key with the newest version of its wrapping key. The key doesn't leave Vault. */
   String rewrap(String wrapped) {
-    return post("rewrap", "ciphertext", wrapped, "ciphertext");
+    Matcher own = OWN_KEY.matcher(wrapped);
+    return (own.matches() ? own.group(1) + " " : "") + transit("rewrap", wrapped, "ciphertext");
   }
 
-  private String post(String operation, String field, String value, String answerField) {
-    String address = String.join("/", server, "v1", mount, operation, key);
+  private String transit(String operation, String wrapped, String answerField) {
+    Matcher own = OWN_KEY.matcher(wrapped);
+    boolean hasOwn = own.matches();
+    String path = String.join("/", mount, operation, hasOwn ? own.group(1) : key);
+    JsonNode answer = call(path, Map.of("ciphertext", hasOwn ? own.group(2) : wrapped));
+    return answer.path("data").path(answerField).asText("");
+  }
+
+  /** Looks the token up, and renews it once a third of its TTL has passed. */
+  VaultToken renewToken() {
+    JsonNode found = call("auth/token/lookup-self", Map.of()).path("data");
+    long grantedMs = 1000 * found.path("creation_ttl").asLong();
+    // In its last second, a token has the TTL of one that never expires.
+    long leftMs = grantedMs == 0 ? 0 : Math.max(1, 1000 * found.path("ttl").asLong());
+    VaultToken token = new VaultToken(leftMs, grantedMs);
+    if (!token.needsRenewal() || !found.path("renewable").asBoolean()) {
+      return token;
+    }
+    JsonNode renewed = call("auth/token/renew-self", Map.of("increment", grantedMs / 1000 + "s"));
+    return new VaultToken(
+        Math.max(1, 1000 * renewed.path("auth").path("lease_duration").asLong()), grantedMs);
+  }
+
+  /** A GET without fields, or else a POST. */
+  private JsonNode call(String path, Map<String, String> fields) {
+    String address = server + "/v1/" + path;
     ObjectMapper json = new ObjectMapper();
     try {
-      byte[] answer = post(address, json.writeValueAsBytes(Map.of(field, value)));
-      return json.readTree(answer).path("data").path(answerField).asText("");
+      return json.readTree(
+          send(address, fields.isEmpty() ? new byte[0] : json.writeValueAsBytes(fields)));
     } catch (JacksonException e) {
       throw new KeyFailure("the answer of " + address + " is not JSON");
     } catch (SSLException e) {
@@ -64,17 +103,19 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
     }
   }
 
-  private byte[] post(String address, byte[] body) throws IOException {
+  private byte[] send(String address, byte[] body) throws IOException {
     HttpURLConnection call = (HttpURLConnection) URI.create(address).toURL().openConnection();
     try {
       call.setConnectTimeout(TIMEOUT_MS);
       call.setReadTimeout(TIMEOUT_MS);
       call.setInstanceFollowRedirects(false); // the token goes to no other server
       call.setRequestProperty("X-Vault-Token", token());
-      call.setRequestProperty("Content-Type", "application/json");
-      call.setDoOutput(true);
-      try (OutputStream out = call.getOutputStream()) {
-        out.write(body);
+      if (body.length > 0) {
+        call.setRequestProperty("Content-Type", "application/json");
+        call.setDoOutput(true);
+        try (OutputStream out = call.getOutputStream()) {
+          out.write(body);
+        }
       }
       int status = call.getResponseCode();
       if (status != HttpURLConnection.HTTP_OK) {
@@ -90,6 +131,7 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
 
   private static String meaning(int status) {
     return switch (status) {
+      case 307 -> " (this is a standby: name the active server or a load balancer)";
       case 400 -> " (the wrapping key is another one, or its version is disabled)";
       case 403 -> " (the token has expired or may not do this)";
       case 503 -> " (Vault is sealed)";

@@ -13,6 +13,7 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ConfigRules;
 import milena.common.config.SettingsRules;
 import milena.metadata.AnnouncedKeys;
+import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigChange.Kind;
@@ -22,6 +23,7 @@ import milena.metadata.MemberNode;
 import milena.metadata.NewTopic;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
+import milena.metadata.keys.KeyNames;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.protocol.Errors;
@@ -110,6 +112,40 @@ public class KeyDecisionsTest extends JUnitSuite {
     assertEquals(Errors.INVALID_CONFIG, alter(broker, false, ENCRYPTION_KEY, "shop").toError());
     assertTrue(create("new").ok());
     assertTrue(AnnouncedKeys.isInUse(image));
+  }
+
+  @Test
+  public void aNameGetsAnotherKeyOnlyWhenAllBrokersAccountForTheOldKey() {
+    String other = "00000000000000bb";
+    assertTrue(alter(TOPIC, false, ENCRYPTION_KEY, "shop").ok());
+    for (int broker = 1; broker <= 3; broker++) {
+      announce(broker, Map.of("shop", other), false);
+    }
+    assertEquals(Errors.INVALID_CONFIG, create("new").toError());
+    announce(1, Map.of("shop", other, "old", SHOP.get("shop")), false);
+    announce(2, Map.of("shop", other, "old", SHOP.get("shop")), false);
+    assertEquals(SHOP, KeyNames.bound(image));
+    announce(3, Map.of("shop", other, AnnouncedKeys.erased(SHOP.get("shop")), ""), false);
+    assertEquals(Map.of("shop", other), KeyNames.bound(image));
+  }
+
+  @Test
+  public void aNameThatAnEarlierReleaseUsedIsBoundToTheKeyThatItAnnounced() {
+    assertTrue(alter(TOPIC, false, ENCRYPTION_KEY, "shop").ok());
+    image = image.apply(new ClusterEvent.ConfigsReplaced(KeyNames.BINDINGS, Map.of()));
+    announce(1, Map.of("shop", "00000000000000bb"), false);
+    assertEquals(SHOP, KeyNames.bound(image));
+  }
+
+  @Test
+  public void alterConfigsKeepsTheKeyUnlessItNamesTheSetting() {
+    for (ConfigResource resource : List.of(TOPIC, CLUSTER)) {
+      assertTrue(alter(resource, false, ENCRYPTION_KEY, "shop").ok());
+      assertTrue(alter(resource, true, "compression.type", "lz4").ok());
+      assertEquals("shop", image.config(resource).get(ENCRYPTION_KEY));
+      assertTrue(alter(resource, true, ENCRYPTION_KEY, "").ok());
+      assertEquals(Map.of(ENCRYPTION_KEY, ""), image.config(resource));
+    }
   }
 
   private void assertRefusedEverywhere(Errors error, String words) {

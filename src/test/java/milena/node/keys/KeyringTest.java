@@ -65,6 +65,16 @@ public class KeyringTest extends JUnitSuite {
   }
 
   @Test
+  public void anErasedLineDoesNotCountAgainstAnotherNamesKey() {
+    take(A + B);
+    assertEquals(Set.of("b"), take("a = erased " + key(2).id() + "\n" + B));
+    assertFalse(ring.keys().isErased(key(2).id()));
+    assertEquals(List.of(new Keyring.Removed("a", key(1))), List.copyOf(ring.removed()));
+    take("a = erased " + key(1).id() + "\n" + B);
+    assertTrue(ring.removed().isEmpty());
+  }
+
+  @Test
   public void aNameThatGetsAnotherKeyIsWarnedOf() {
     take(A);
     try (Warnings warnings = new Warnings(Keyring.class.getName())) {

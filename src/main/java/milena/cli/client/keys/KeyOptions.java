@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -12,6 +14,10 @@ import milena.cli.client.CommandFailure;
 import milena.cli.client.UsageError;
 import milena.common.FileErrors;
 import milena.common.StartFailure;
+import milena.common.config.ConfigLayers;
+import milena.common.config.SettingsException;
+import milena.common.config.TierConfig;
+import milena.common.config.TierStore;
 import milena.node.keys.KeyFile;
 import milena.node.keys.KeyLine;
 import milena.node.keys.KeySettings;
@@ -57,8 +63,7 @@ public final class KeyOptions {
   KeySettings settings() {
     if (settings == null) {
       try {
-        Settings node = nodeSettings();
-        settings = new KeySettings(node.config(), node.kafkas());
+        settings = settingsOf(nodeSettings(Map.of()));
       } catch (StartFailure e) {
         throw new CommandFailure(e.getMessage());
       }
@@ -66,19 +71,66 @@ public final class KeyOptions {
     return settings;
   }
 
-  /** Without a file of either kind, those that {@code milena start} would read. */
-  private Settings nodeSettings() {
-    Map<String, String> given = new HashMap<>();
+  private static KeySettings settingsOf(Settings node) {
+    return new KeySettings(node.config(), node.kafkas());
+  }
+
+  private Settings nodeSettings(Map<String, String> overrides) {
+    Map<String, String> given = new HashMap<>(overrides);
     putIfGiven(given, KeySettings.KEY_FILE, keyFile);
     putIfGiven(given, KeySettings.UNWRAP, unwrap);
     putIfGiven(given, KeySettings.TOKEN_FILE, tokenFile);
-    if (config != null) {
-      return Settings.read(config, given);
-    }
+    return settingsFile()
+        .map(file -> Settings.read(file, given))
+        .orElseGet(() -> Settings.of(given));
+  }
+
+  /**
+   * Without --config, the file that {@code milena start} would read, unless its keys are others.
+   */
+  private Optional<Path> settingsFile() {
     Path standard = Path.of(System.getProperty("milena.application-conf", ""));
-    return keyFile == null && Files.isRegularFile(standard)
-        ? Settings.read(standard, given)
-        : Settings.of(given);
+    return Optional.ofNullable(config)
+        .or(() -> Optional.of(standard).filter(Files::isRegularFile).filter(this::hasSameKeyFile));
+  }
+
+  private boolean hasSameKeyFile(Path settingsFile) {
+    try {
+      return keyFile == null
+          || settingsOf(Settings.read(settingsFile, Map.of()))
+              .file()
+              .filter(own -> own.normalize().equals(keyFile.toAbsolutePath().normalize()))
+              .isPresent();
+    } catch (StartFailure e) {
+      return false;
+    }
+  }
+
+  /** The node's log directories, if its settings are known. */
+  List<Path> logDirectories() {
+    if (settingsFile().isEmpty()) {
+      return List.of();
+    }
+    ConfigLayers layers = ConfigLayers.of(nodeSettings(Map.of()).kafkas());
+    List<String> named = layers.list("log.dirs");
+    return (named.isEmpty() ? layers.list("log.dir") : named).stream().map(Path::of).toList();
+  }
+
+  /**
+   * The remote storage at this address, reached with the node's endpoint and region; without an
+   * address, that of {@code --config}.
+   */
+  public Optional<TierStore> store(Optional<String> address) {
+    if (address.isEmpty() && config == null) {
+      return Optional.empty();
+    }
+    Map<String, String> overrides =
+        address.map(own -> Map.of(TierConfig.STORE, own)).orElse(Map.of());
+    try {
+      return TierStore.of(nodeSettings(overrides).kafkas());
+    } catch (StartFailure | SettingsException e) {
+      throw new CommandFailure(e.getMessage());
+    }
   }
 
   private static void putIfGiven(Map<String, String> settings, String name, Object value) {
@@ -124,7 +176,11 @@ public final class KeyOptions {
    * @throws CommandFailure if it is not there or can't be unwrapped
    */
   public EncryptionKey key(String name) {
-    return await(name, "can't be had", settings().open(line(read(), name)));
+    return key(line(read(), name));
+  }
+
+  EncryptionKey key(KeyLine line) {
+    return await(line.name(), "can't be had", settings().open(line));
   }
 
   /**
@@ -143,12 +199,14 @@ public final class KeyOptions {
         if (line.kind() == KeyLine.Kind.ERASED) {
           erased.put(line.name(), line.erasedId());
         } else {
-          present.put(line.name(), await(line.name(), "can't be had", settings().open(line)));
+          present.put(line.name(), key(line));
         }
       } catch (CommandFailure e) {
         complaints.accept(e.getMessage());
       }
     }
+    // As on a broker, an erased line doesn't count against another name's working key.
+    present.values().forEach(key -> erased.values().removeIf(key.id()::equals));
     return new Keys(present, erased);
   }
 

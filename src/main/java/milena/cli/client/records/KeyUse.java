@@ -11,9 +11,14 @@ import milena.record.RecordBatch;
 
 /** Sums up what each key has encrypted of each topic, and what is in clear. */
 final class KeyUse {
+  /** Where records are. Those in both places count in both. */
+  static final String DISK = "disk";
+
+  static final String REMOTE = "remote";
+
   private static final String PLAIN = "plain";
 
-  private record Use(String topic, String keyId) {}
+  private record Use(String topic, String keyId, String location) {}
 
   private record Sum(long records, long bytes, long newestMs) {
     Sum plus(Sum other) {
@@ -23,13 +28,17 @@ final class KeyUse {
   }
 
   private final Map<Use, Sum> sums =
-      new TreeMap<>(Comparator.comparing(Use::topic).thenComparing(Use::keyId));
+      new TreeMap<>(
+          Comparator.comparing(Use::topic).thenComparing(Use::keyId).thenComparing(Use::location));
 
   /** Control batches and empty ones don't count: they are never encrypted. */
-  void add(String topic, RecordBatch batch) {
+  void add(String topic, String location, RecordBatch batch) {
     if (batch.hasData()) {
       sums.merge(
-          new Use(topic, batch.isEncrypted() ? EncryptedBatch.keyId(batch).toString() : PLAIN),
+          new Use(
+              topic,
+              batch.isEncrypted() ? EncryptedBatch.keyId(batch).toString() : PLAIN,
+              location),
           new Sum(batch.recordCount(), batch.sizeInBytes(), batch.maxTimestamp()),
           Sum::plus);
     }
@@ -42,7 +51,7 @@ final class KeyUse {
     Map<String, String> names = new TreeMap<>();
     keys.present().forEach((name, key) -> names.put(key.id().toString(), name));
     keys.erased().forEach((name, id) -> names.put(id.toString(), name + " (erased)"));
-    Rows rows = new Rows("topic", "key_id", "key", "records", "bytes", "newest");
+    Rows rows = new Rows("topic", "key_id", "key", "records", "bytes", "newest", "location");
     sums.forEach(
         (use, sum) ->
             rows.add(
@@ -51,7 +60,8 @@ final class KeyUse {
                 names.get(use.keyId()),
                 sum.records(),
                 sum.bytes(),
-                Instant.ofEpochMilli(sum.newestMs()).toString()));
+                Instant.ofEpochMilli(sum.newestMs()).toString(),
+                use.location()));
     return rows;
   }
 }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,19 +53,34 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  milena log show data/orders-0/00000000000000000000.log --records",
       "  milena log verify data",
-      "  milena log keys data --key-file /etc/milena/keys"
+      "  milena log keys data s3://shop/milena --config /etc/milena/server.properties"
     },
-    subcommands = {LogCommand.Show.class, LogCommand.Verify.class, LogCommand.ListKeys.class})
+    subcommands = {LogCommand.Show.class, LogCommand.Verify.class, LogKeysCommand.class})
 public final class LogCommand extends CommandGroup {
   private static final Pattern PARTITION_DIRECTORY = Pattern.compile("(.+)-(\\d{1,9})");
 
   /** The directory names the partition, unless the segment was copied elsewhere. */
-  private static TopicPartition partitionOf(Path segment) {
+  static TopicPartition partitionOf(Path segment) {
     String directory = segment.toAbsolutePath().getParent().getFileName().toString();
     Matcher named = PARTITION_DIRECTORY.matcher(directory);
     return named.matches()
         ? new TopicPartition(named.group(1), Integer.parseInt(named.group(2)))
         : new TopicPartition(directory, 0);
+  }
+
+  static List<Path> segmentsIn(Path path) throws IOException {
+    if (!Files.exists(path)) {
+      throw new CommandFailure("There is no " + path + ".");
+    }
+    if (!Files.isDirectory(path) && !path.toString().endsWith(".log")) {
+      throw new CommandFailure(path + " is not a segment file (.log).");
+    }
+    try (Stream<Path> files = Files.walk(path)) {
+      return files
+          .filter(f -> f.getFileName().toString().matches("\\d{20}\\.log"))
+          .sorted()
+          .toList();
+    }
   }
 
   /** Base of the subcommands, which read files and return the exit code. */
@@ -99,18 +113,7 @@ public final class LogCommand extends CommandGroup {
     List<Path> segments() throws IOException {
       List<Path> segments = new ArrayList<>();
       for (Path path : paths) {
-        if (!Files.exists(path)) {
-          throw new CommandFailure("There is no " + path + ".");
-        }
-        if (!Files.isDirectory(path) && !path.toString().endsWith(".log")) {
-          throw new CommandFailure(path + " is not a segment file (.log).");
-        }
-        try (Stream<Path> files = Files.walk(path)) {
-          files
-              .filter(f -> f.getFileName().toString().matches("\\d{20}\\.log"))
-              .sorted()
-              .forEach(segments::add);
-        }
+        segments.addAll(segmentsIn(path));
       }
       if (segments.isEmpty()) {
         throw new CommandFailure("No segment files (.log) in " + paths + ".");
@@ -294,41 +297,6 @@ public final class LogCommand extends CommandGroup {
       }
       out().flush();
       return damaged.isEmpty() ? 0 : 1;
-    }
-  }
-
-  @Command(
-      name = "keys",
-      description = {
-        "Sums up for each topic what each key has encrypted, and what is plain. It needs no key;",
-        "with a key file, it shows the keys' names."
-      })
-  static final class ListKeys extends OnFiles {
-    @Mixin private KeyOptions keyOptions;
-
-    @Override
-    public Integer call() throws IOException {
-      KeyUse use = new KeyUse();
-      for (Path segment : segments()) {
-        String topic = partitionOf(segment).topic();
-        try {
-          SegmentCheck.read(segment, false, batch -> use.add(topic, batch))
-              .problems()
-              .forEach(problem -> spec.commandLine().getErr().println(segment + ": " + problem));
-        } catch (NoSuchFileException e) {
-          // Compaction may have moved its records to a segment that was read already.
-          throw new CommandFailure(
-              "A running node has removed " + segment + ": repeat the command.");
-        }
-      }
-      Rows rows = use.rows(keys(keyOptions));
-      if (isJson()) {
-        out().println(Json.pretty(rows));
-        out().flush();
-      } else {
-        rows.print(out());
-      }
-      return 0;
     }
   }
 }

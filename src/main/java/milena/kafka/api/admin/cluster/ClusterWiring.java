@@ -115,8 +115,11 @@ public final class ClusterWiring {
     return List.of(
         Api.onCluster(
             ApiKeys.DESCRIBE_LOG_DIRS,
-            new ProblemsQuestion(
-                new DescribeLogDirsHandler(parts.replicas(), directories, isCordoned), problems),
+            new KeysQuestion(
+                new ProblemsQuestion(
+                    new DescribeLogDirsHandler(parts.replicas(), directories, isCordoned),
+                    problems),
+                parts.images()),
             AclOperation.DESCRIBE),
         Api.onCluster(
                 ApiKeys.ALTER_REPLICA_LOG_DIRS,

@@ -1,9 +1,11 @@
-package milena.metadata;
+package milena.metadata.keys;
 
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import milena.common.config.LogConfig;
+import milena.metadata.AnnouncedKeys;
+import milena.metadata.ClusterImage;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**

@@ -1,4 +1,4 @@
-package milena.metadata;
+package milena.metadata.keys;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,6 +10,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import milena.metadata.AnnouncedKeys;
+import milena.metadata.ClusterImage;
 
 /**
  * The key ids that the cluster's stored records need, on disks and in remote storage. Each broker
@@ -53,6 +55,13 @@ public record StoredKeys(SortedMap<String, SortedSet<String>> topicsById, List<S
     return COMPLETE.equals(announced.get(SCAN));
   }
 
+  /** The entries of an announcement that come from the broker's scan. */
+  public static Map<String, String> entriesIn(Map<String, String> announced) {
+    Map<String, String> entries = new HashMap<>(announced);
+    entries.keySet().removeIf(entry -> !entry.startsWith(STORED) && !entry.equals(SCAN));
+    return entries;
+  }
+
   /**
    * A broker's entries for its next announcement. Only a complete scan removes an id.
    *
@@ -62,8 +71,7 @@ public record StoredKeys(SortedMap<String, SortedSet<String>> topicsById, List<S
       Map<String, String> announced,
       Map<String, SortedSet<String>> topicsById,
       Optional<String> gap) {
-    Map<String, String> entries = new HashMap<>(gap.isPresent() ? announced : Map.of());
-    entries.keySet().removeIf(entry -> !entry.startsWith(STORED));
+    Map<String, String> entries = gap.isPresent() ? entriesIn(announced) : new HashMap<>();
     topicsById.forEach(
         (id, topics) ->
             entries.put(STORED + id, String.join(",", topics.stream().limit(TOPICS_MAX).toList())));

@@ -1,0 +1,150 @@
+package milena.cli.client.records;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import milena.broker.tier.store.ObjectStore;
+import milena.broker.tier.store.StoreException;
+import milena.cli.client.CommandFailure;
+import milena.cli.client.CommandGroup;
+import milena.cli.client.Json;
+import milena.cli.client.Rows;
+import milena.cli.client.keys.KeyOptions;
+import milena.common.ClientText;
+import milena.common.StartFailure;
+import milena.common.TopicIdPartition;
+import milena.common.config.TierStore;
+import milena.log.disk.LogFiles;
+import milena.node.tier.NodeStore;
+import org.apache.kafka.common.Uuid;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+    name = "keys",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Sums up for each topic what each key has encrypted, and what is plain. It needs no key;",
+      "with a key file, it shows the keys' names. With --config, it also reads the node's remote",
+      "storage if a partition is tiered. Exit code 1 if the result is incomplete."
+    })
+final class LogKeysCommand implements Callable<Integer> {
+  @Parameters(
+      paramLabel = "PATH",
+      arity = "1..*",
+      description = {
+        "Segment files (.log), directories that contain them, or remote storage: its directory",
+        "or s3://BUCKET/PREFIX."
+      })
+  private List<String> places;
+
+  @Option(names = "--json", description = "Print JSON instead of tables and text.")
+  private boolean json;
+
+  @Mixin private KeyOptions keyOptions;
+  @Spec private CommandSpec spec;
+
+  private final KeyUse use = new KeyUse();
+  private final RemoteKeyUse remote = new RemoteKeyUse(use);
+
+  @Override
+  public Integer call() throws IOException {
+    List<Path> segments = new ArrayList<>();
+    for (String place : places) {
+      if (place.startsWith("s3://")) {
+        read(keyOptions.store(Optional.of(place)).orElseThrow());
+      } else {
+        segments.addAll(LogCommand.segmentsIn(Path.of(place)));
+        remote.read(Path.of(place));
+      }
+    }
+    if (segments.isEmpty() && remote.seen().isEmpty()) {
+      throw new CommandFailure("No segment files (.log) or remote segments in " + places + ".");
+    }
+    for (Path segment : segments) {
+      read(segment);
+    }
+    List<String> gaps = gaps(segments);
+    Rows rows = use.rows(keyOptions.keys(this::complain));
+    PrintWriter out = spec.commandLine().getOut();
+    if (json || CommandGroup.isJson(spec)) {
+      out.println(Json.pretty(rows));
+    } else {
+      rows.print(out);
+    }
+    out.flush();
+    gaps.forEach(this::complain);
+    return gaps.isEmpty() ? 0 : 1;
+  }
+
+  private void read(Path segment) throws IOException {
+    String topic = LogCommand.partitionOf(segment).topic();
+    try {
+      SegmentCheck.read(segment, false, batch -> use.add(topic, KeyUse.DISK, batch))
+          .problems()
+          .forEach(problem -> spec.commandLine().getErr().println(segment + ": " + problem));
+    } catch (NoSuchFileException e) {
+      // Compaction may have moved its records to a segment that was read already.
+      throw new CommandFailure("A running node has removed " + segment + ": repeat the command.");
+    }
+  }
+
+  private void read(TierStore store) throws IOException {
+    try (ObjectStore objects = NodeStore.objectsOf(store)) {
+      remote.read(objects);
+    } catch (StoreException e) {
+      throw new CommandFailure(
+          "Remote storage %s can't be read: %s.".formatted(store, e.getMessage()));
+    } catch (StartFailure e) {
+      throw new CommandFailure(e.getMessage());
+    }
+  }
+
+  /** Reads the node's remote storage if the segments call for it, and says what remains unread. */
+  private List<String> gaps(List<Path> segments) throws IOException {
+    if (!unread(segments).isEmpty()) {
+      Optional<TierStore> store = keyOptions.store(Optional.empty());
+      if (store.isPresent() && !(store.get() instanceof TierStore.Plugins)) {
+        read(store.get());
+      }
+    }
+    List<String> gaps = new ArrayList<>(remote.failures());
+    for (Path directory : unread(segments)) {
+      gaps.add(
+          "The result is incomplete: %s is tiered, and its older records in remote storage may need other keys. Add the store's directory or s3:// URL as a PATH, or run 'milena keys status'."
+              .formatted(directory.getFileName()));
+    }
+    return gaps;
+  }
+
+  /** The directories of tiered partitions whose remote segments have not been read. */
+  private List<Path> unread(List<Path> segments) throws IOException {
+    List<Path> unread = new ArrayList<>();
+    for (Path directory :
+        segments.stream().map(each -> each.toAbsolutePath().getParent()).distinct().toList()) {
+      if (Files.exists(directory.resolve(LogFiles.TIER_MARK))) {
+        Uuid topicId = LogFiles.readTopicId(directory);
+        int index = LogCommand.partitionOf(directory.resolve(LogFiles.TIER_MARK)).partition();
+        if (topicId == null || !remote.seen().contains(new TopicIdPartition(topicId, index))) {
+          unread.add(directory);
+        }
+      }
+    }
+    return unread;
+  }
+
+  private void complain(String sentence) {
+    spec.commandLine().getErr().println("milena: " + ClientText.escaped(sentence));
+  }
+}
