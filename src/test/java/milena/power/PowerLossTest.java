@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import milena.broker.raft.VoterStory;
 import milena.broker.tier.store.FolderStory;
 import milena.cli.NodeStory;
+import milena.cli.client.backup.BackupStory;
 import milena.log.LogStory;
 import milena.log.TieredStory;
 import milena.log.disk.DurableFiles;
@@ -49,6 +50,7 @@ public class PowerLossTest extends JUnitSuite {
   private static final Story SERVED = NodeStory::served;
   private static final Story IMPORTED = NodeStory::imported;
   private static final Story STORED = FolderStory::run;
+  private static final Story BACKED_UP = BackupStory::run;
 
   /**
    * How many rounds through the stories, and how many outages in each, a force gets to show its
@@ -109,6 +111,11 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
+  public void aRepeatedBackupLeavesAWholeOne() throws Exception {
+    check(steps(BACKED_UP, 0), 200 * EFFORT);
+  }
+
+  @Test
   public void aFolderKeepsItsObjectsWhole() throws Exception {
     check(steps(STORED, 0), 60 * EFFORT);
   }
@@ -123,7 +130,7 @@ public class PowerLossTest extends JUnitSuite {
       for (Story story : List.of(FORMER_LEADER, RETENTION, COMPACTION, COPY)) {
         prove(unproven, steps(story, round), round);
       }
-      for (Story story : List.of(TIERED, IMPORTED, LEADING, FOLLOWING, SERVED, STORED)) {
+      for (Story story : List.of(TIERED, IMPORTED, LEADING, FOLLOWING, SERVED, STORED, BACKED_UP)) {
         prove(unproven, steps(story, 0), round);
       }
     }

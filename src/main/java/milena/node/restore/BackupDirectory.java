@@ -131,10 +131,8 @@ public final class BackupDirectory implements Closeable {
           DurableFiles.moveIfExists(at(MOVING).resolve(name), at(name));
         }
       }
-      DurableFiles.forceDirectory(at(MOVING));
       logs.markCleanShutdown(-1);
       logs.erase(at(MOVING));
-      DurableFiles.forceDirectory(logs.path());
     }
   }
 

@@ -54,19 +54,17 @@ record StoredDeletions(
         .toList();
   }
 
-  /** For a topic whose settings are lost; empty if it has no segments. */
+  /** For a topic whose settings are lost; empty if it has no objects. */
   private Optional<DeletedTopic> fromObjects(TieredPartition folder) throws IOException {
     int partitions = 0;
     int epoch = 0;
-    boolean hasSegments = false;
     for (TieredPartition partition : cluster.partitionsBeside(folder)) {
       Listing listing = segments.list(partition);
       partitions = Math.max(partitions, partition.index() + 1);
-      hasSegments |= !listing.segments().isEmpty();
       epoch = listing.segments().stream().map(StoredSegment::leaderEpoch).reduce(epoch, Math::max);
       epoch = listing.notes().stream().map(StartNote::leaderEpoch).reduce(epoch, Math::max);
     }
-    return hasSegments
+    return partitions > 0
         ? Optional.of(
             new DeletedTopic(
                 folder.topicId(),

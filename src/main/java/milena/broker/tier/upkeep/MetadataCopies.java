@@ -1,6 +1,7 @@
 package milena.broker.tier.upkeep;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +20,6 @@ import milena.tier.TieredPartition;
 import milena.tier.upkeep.Sweep;
 import milena.tier.upkeep.UnusedMark;
 import milena.tier.upkeep.WholeCopy;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
@@ -75,17 +75,7 @@ record MetadataCopies(
             topic -> isNeeded(image, topic),
             nowMs,
             deletedTopicsMs);
-    List<TieredPartition> unknown =
-        folders.stream()
-            .flatMap(name -> ObjectName.parseTopic(name).stream())
-            .filter(topic -> isUnknown(image, topic.topicId()))
-            .filter(
-                topic ->
-                    sweep.toMark().stream()
-                        .anyMatch(mark -> mark.topicId().equals(topic.topicId())))
-            .toList();
-    sweep.toMark().removeIf(mark -> isUnknown(image, mark.topicId()));
-    onUnknown.accept(unknown);
+    onUnknown.accept(spareUnknown(sweep, folders, image));
     List<TieredPartition> toEmpty =
         sweep.toEmpty().stream().filter(topic -> isUnused(image, topic)).toList();
     try {
@@ -143,11 +133,29 @@ record MetadataCopies(
     return newest.get().filter(image -> isUnused(image, topic)).isPresent();
   }
 
-  /** Absence from the image is no proof of a deletion: the metadata may be an older copy. */
-  private static boolean isUnknown(ClusterImage image, Uuid topicId) {
-    return image.topic(topicId) == null
-        && !image.removals().hasTopic(topicId)
-        && DeletedTopic.find(image, topicId).isEmpty();
+  /**
+   * Takes the topics out of the sweep that it would mark without proof of their deletion, and
+   * returns them. Absence from the image is no proof, because the metadata may be an older copy.
+   */
+  private static List<TieredPartition> spareUnknown(
+      Sweep sweep, List<String> folders, ClusterImage image) {
+    List<TieredPartition> unknown = new ArrayList<>();
+    for (String folder : folders) {
+      TieredPartition topic = ObjectName.parseTopic(folder).orElse(null);
+      if (topic != null
+          && isUnknown(image, topic)
+          && sweep.toMark().removeIf(mark -> mark.topicId().equals(topic.topicId()))) {
+        unknown.add(topic);
+      }
+    }
+    return unknown;
+  }
+
+  private static boolean isUnknown(ClusterImage image, TieredPartition folder) {
+    return !Topic.isInternal(folder.topic())
+        && image.topic(folder.topicId()) == null
+        && !image.removals().hasTopic(folder.topicId())
+        && DeletedTopic.find(image, folder.topicId()).isEmpty();
   }
 
   /** A topic that can still be undeleted is marked, but keeps its objects. */
