@@ -10,9 +10,10 @@ import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
 
 /**
- * The file which says that a tiered log was created for a partition that has had a leader before.
- * The log may replace a lost one, so it must not lead until its end was compared with remote
- * storage. The file holds that end: a log that has since fetched records needs no such check.
+ * The file which says that a tiered log may end before its remote data: it was created for a
+ * partition that has had a leader before, or was elected although it has lost records. It must not
+ * lead until its end was compared with remote storage. The file holds that end: a log that has
+ * since fetched records needs no such check.
  */
 public final class UncheckedEnd {
   private UncheckedEnd() {}

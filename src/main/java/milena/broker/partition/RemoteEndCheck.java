@@ -17,8 +17,8 @@ import milena.tier.TierResult;
 /**
  * Compares a new leader's log with its first listing, and restarts the log after the remote data if
  * those reach further ({@link Resumption}). The leader serves nothing meanwhile. A log that may
- * replace a lost one ({@link UncheckedEnd}) also waits for that listing; no other log ever waits
- * for remote storage. Part of the {@link LeaderTier}.
+ * have lost records ({@link UncheckedEnd}) also waits for that listing; no other log ever waits for
+ * remote storage. Part of the {@link LeaderTier}.
  */
 final class RemoteEndCheck {
   private final LeaderRole role;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import milena.log.PartitionLog;
 import milena.log.TruncatedRecords;
+import milena.log.UncheckedEnd;
 import milena.log.disk.IncompleteMark;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.metadata.LogReport;
@@ -83,6 +84,10 @@ final class ReplicaRecovery {
     if (incomplete != null && !evidence.mayLeadIncomplete()) {
       LOG.warn("{} can't lead: {}.", handle, shortfall());
       return false;
+    }
+    boolean hasLost = incomplete != null || evidence.isElectedWithLoss();
+    if (hasLost && log.get().config().tiering().enabled()) {
+      UncheckedEnd.mark(log.get()); // remote storage may have what this log lacks
     }
     if (incomplete != null) {
       lost(

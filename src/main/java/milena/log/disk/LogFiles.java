@@ -40,7 +40,7 @@ public final class LogFiles {
   /** Says that the log begins in the store, below its first segment. */
   public static final String TIER_MARK = "tier-mark";
 
-  /** Says that a tiered log was found without segments, and may end before its remote data. */
+  /** Says that a tiered log may end before its remote data. */
   public static final String TIER_UNCHECKED = "tier-unchecked";
 
   private static final int DIGITS = 20;

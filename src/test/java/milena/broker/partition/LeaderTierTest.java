@@ -42,6 +42,7 @@ import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.common.config.TierConfig;
 import milena.log.disk.LogDirectory;
+import milena.metadata.SettingsLease;
 import milena.testing.ShownMetrics;
 import milena.tier.ObjectName;
 import milena.tier.Resumption;
@@ -408,6 +409,33 @@ public class LeaderTierTest extends JUnitSuite {
     assertEquals(2 + Resumption.OFFSETS_SKIPPED, node.view(0).highWatermark());
     awaitTieredEnd(2 + Resumption.OFFSETS_SKIPPED);
     assertEquals(List.of(Problem.Kind.DATA_LOSS), kinds());
+  }
+
+  @Test
+  public void nothingExpiresWhileTheControllerIsSilent() {
+    SettingsLease lease = new SettingsLease();
+    node.host.settings().confirmBy(lease);
+    LogConfig plain = tiered("remote.storage.enable", false, "retention.bytes", 1000);
+    List<ActorRef<Command>> leaders =
+        List.of(leaderOf(0, 3, tiered("retention.bytes", 1000)), node.leader(1, plain));
+    for (int i = 0; i < 3; i++) {
+      append(leaders.get(1));
+    }
+    Supplier<List<Long>> starts =
+        () -> {
+          for (ActorRef<Command> leader : leaders) {
+            leader.tell(Tick.TIER);
+            leader.tell(Tick.RETENTION);
+          }
+          return List.of(node.view(0).log().logStartOffset(), node.view(1).log().logStartOffset());
+        };
+    starts.get();
+    awaitTieredEnd(2);
+    leaders.forEach(this::append); // follows the ticks
+    assertEquals(List.of(0L, 0L), starts.get());
+
+    lease.onHeartbeat(node.nowMs.get(), 0, 0, 3_000);
+    await(List.of(2L, 2L), starts);
   }
 
   @Test

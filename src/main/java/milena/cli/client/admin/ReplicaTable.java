@@ -7,10 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import milena.broker.reading.RemoteGaps;
 import milena.cli.client.Json;
 import milena.cli.client.Rows;
 import milena.cli.client.Topics;
 import milena.common.ClientText;
+import milena.common.OffsetRange;
 import milena.kafka.lag.TieredOffsets;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -26,9 +28,13 @@ import org.apache.kafka.common.TopicPartitionInfo;
  * </pre>
  *
  * @param tiered by partition; empty for a topic without tiering
+ * @param gaps likewise
  */
 record ReplicaTable(
-    TopicDescription topic, Map<String, String> configs, Map<Integer, TieredOffsets> tiered) {
+    TopicDescription topic,
+    Map<String, String> configs,
+    Map<Integer, TieredOffsets> tiered,
+    Map<Integer, RemoteGaps> gaps) {
 
   void print(PrintWriter out) {
     int replicas = topic.partitions().isEmpty() ? 0 : topic.partitions().get(0).replicas().size();
@@ -57,7 +63,7 @@ record ReplicaTable(
       if (!tiered.isEmpty()) {
         TieredOffsets parts = tiered.get(partition.partition());
         cells.addAll(
-            parts == null ? List.of("-", "-") : List.of(parts.onlyStored(), parts.uncopied()));
+            parts == null ? List.of("-", "-") : List.of(onlyStored(partition), parts.uncopied()));
       }
       cells.add(String.join("; ", remarks(partition)));
       rows.add(cells.toArray());
@@ -78,7 +84,16 @@ record ReplicaTable(
     return Topics.ids(partition.replicas()).contains(broker) ? "o" : " ";
   }
 
-  private static List<String> remarks(TopicPartitionInfo partition) {
+  private RemoteGaps gapsOf(TopicPartitionInfo partition) {
+    return gaps.getOrDefault(partition.partition(), RemoteGaps.NONE);
+  }
+
+  private long onlyStored(TopicPartitionInfo partition) {
+    long offsets = tiered.get(partition.partition()).onlyStored();
+    return Math.max(0, offsets - gapsOf(partition).withoutRecords());
+  }
+
+  private List<String> remarks(TopicPartitionInfo partition) {
     List<String> remarks = new ArrayList<>();
     List<Integer> behind = new ArrayList<>(Topics.ids(partition.replicas()));
     behind.removeAll(Topics.ids(partition.isr()));
@@ -89,6 +104,9 @@ record ReplicaTable(
     }
     if (!behind.isEmpty()) {
       remarks.add("out of sync: " + behind.toString().replaceAll("[\\[\\]]", ""));
+    }
+    for (OffsetRange gap : gapsOf(partition).gaps()) {
+      remarks.add("GAP: offsets " + gap + " are missing in remote storage");
     }
     return remarks;
   }
@@ -112,7 +130,10 @@ record ReplicaTable(
               .putPOJO("elr", p.elr() == null ? List.of() : Topics.ids(p.elr()));
       TieredOffsets parts = tiered.get(p.partition());
       if (parts != null) {
-        row.put("only_in_store", parts.onlyStored()).put("not_copied", parts.uncopied());
+        row.put("only_in_store", onlyStored(p)).put("not_copied", parts.uncopied());
+        for (OffsetRange gap : gapsOf(p).gaps()) {
+          row.withArray("gaps").addObject().put("first", gap.from()).put("last", gap.to() - 1);
+        }
       }
     }
     return all;

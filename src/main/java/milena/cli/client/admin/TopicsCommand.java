@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "topics",
     description = "Lists, creates, describes, alters and deletes topics.",
-    synopsisSubcommandLabel = "(list | create | describe | alter | delete | undelete)",
+    synopsisSubcommandLabel = "(list | create | describe | alter | skip-gap | delete | undelete)",
     footer = {
       "",
       "Examples:",
@@ -46,6 +46,7 @@ import picocli.CommandLine.Parameters;
       TopicsCommand.Create.class,
       TopicsCommand.Describe.class,
       TopicsCommand.Alter.class,
+      SkipGapCommand.class,
       TopicsCommand.Delete.class,
       UndeleteCommand.class
     })
@@ -137,7 +138,11 @@ public final class TopicsCommand extends ClusterCommandGroup {
         Map<String, String> own = configs.get(Configs.topic(topic.name()));
         boolean isTiered = LogConfig.Tiering.isOn(own);
         pictures.add(
-            new ReplicaTable(topic, own, isTiered ? TieredParts.of(admin, topic) : Map.of()));
+            new ReplicaTable(
+                topic,
+                own,
+                isTiered ? TieredParts.of(admin, topic) : Map.of(),
+                isTiered ? TieredParts.gaps(cluster.properties(), topic) : Map.of()));
       }
       if (json) {
         showJson(pictures.stream().map(ReplicaTable::asJson).toList());

@@ -3,7 +3,7 @@ package milena.kafka.api.changes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import milena.kafka.api.data.RemoteGaps;
+import milena.broker.reading.RemoteGaps;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;

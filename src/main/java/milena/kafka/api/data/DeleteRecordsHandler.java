@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
+import milena.broker.reading.RemoteGaps;
 import milena.common.Keyed;
 import milena.common.OffsetRange;
 import milena.kafka.api.ApiHandler;

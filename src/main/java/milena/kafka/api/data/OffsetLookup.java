@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.broker.reading.PatientRead;
+import milena.broker.reading.RemoteGaps;
 import milena.broker.reading.TimeSearch;
 import milena.broker.tier.cache.NotLoadedException;
 import milena.log.LogView.TimestampAndOffset;

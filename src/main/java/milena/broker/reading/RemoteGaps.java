@@ -1,4 +1,4 @@
-package milena.kafka.api.data;
+package milena.broker.reading;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,7 +27,8 @@ public record RemoteGaps(long withoutRecords, List<OffsetRange> gaps) {
   private static final int TAG = 10_000;
   private static final int GAPS_MAX = 10;
 
-  static void describe(SegmentChain chain, long logStart, ListOffsetsPartitionResponse into) {
+  public static void describe(
+      SegmentChain chain, long logStart, ListOffsetsPartitionResponse into) {
     long bridged =
         chain.links().stream()
             .filter(link -> link.segment().isBridge())
@@ -60,7 +61,7 @@ public record RemoteGaps(long withoutRecords, List<OffsetRange> gaps) {
     return request;
   }
 
-  static void confirmSkip(OffsetRange gap, DeleteRecordsPartitionResult into) {
+  public static void confirmSkip(OffsetRange gap, DeleteRecordsPartitionResult into) {
     put(into, gap.from(), gap.to());
   }
 
