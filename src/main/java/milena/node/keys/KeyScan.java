@@ -1,5 +1,6 @@
 package milena.node.keys;
 
+import milena.metadata.decision.DeletedTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,10 @@ public final class KeyScan {
     deadlineMs = KeyWatch.nowMs() + PASS_MS;
     failures.values().removeIf(failure -> KeyWatch.nowMs() - failure.atMs() >= RETRY_MS);
     Set<TopicIdPartition> assigned = assigned(image);
-    replicas.keySet().retainAll(assigned);
+    // A deleted tiered topic needs its keys for as long as it can be undeleted.
+    replicas
+        .keySet()
+        .removeIf(id -> !assigned.contains(id) && DeletedTopic.find(image, id.topicId()).isEmpty());
     Optional<String> gap = Optional.empty();
     for (TopicIdPartition id : assigned) {
       Optional<String> own = scan(image, id);
