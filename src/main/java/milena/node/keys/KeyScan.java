@@ -1,6 +1,5 @@
 package milena.node.keys;
 
-import milena.metadata.decision.DeletedTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +24,7 @@ import milena.log.segment.SegmentFile;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.DeletedTopic;
 import milena.record.KeyId;
 import milena.tier.SegmentChain.Link;
 import milena.tier.TieredPartition;
