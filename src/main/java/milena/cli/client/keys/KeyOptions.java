@@ -184,12 +184,12 @@ public final class KeyOptions {
   }
 
   /**
-   * All keys that can be had; none unless {@link #isGiven}.
+   * All keys that can be had; none unless the options lead to a key file.
    *
    * @param complaints gets a sentence for each of the others
    */
   public Keys keys(Consumer<String> complaints) {
-    if (!isGiven()) {
+    if (!isGiven() || settings().file().isEmpty()) {
       return Keys.NONE;
     }
     Map<String, EncryptionKey> present = new HashMap<>();
