@@ -69,7 +69,7 @@ final class SimulatedTiering {
     this.unclean = !wipes && random.nextInt(3) == 0 || bug.needsUncleanElections();
     this.switches = !wipes && random.nextInt(3) == 0 || bug == TierBug.MISS_A_SWITCH;
     this.mistakes = !wipes && !damages && random.nextInt(5) == 0 || bug == TierBug.SKIP_THE_GAP;
-    this.lateMs = wipes || random.nextInt(3) == 0 ? 0 : 100;
+    this.lateMs = wipes || bug == TierBug.MISS_A_SWITCH || random.nextInt(3) == 0 ? 0 : 100;
     this.speed = random.nextBoolean() ? 100 : 1000;
     this.limited = new Retention(true, limit(100, 800), limit(500 * speed, 4000 * speed));
     this.local = new Retention(true, limit(0, 100), limit(0, 500 * speed));
@@ -136,6 +136,11 @@ final class SimulatedTiering {
     return mistakes && world.isFaulty() && random.nextInt(3) == 0 ? wrongStore : store;
   }
 
+  /** Whether each listing shows exactly what the right store has. */
+  boolean hasTrueListings() {
+    return lateMs == 0 && !mistakes;
+  }
+
   boolean isAway() {
     return world.isFaulty() && world.nowMs() < awayUntilMs;
   }
@@ -173,7 +178,35 @@ final class SimulatedTiering {
   private void switchTo(Mode wanted) {
     mode = wanted;
     offs += mode == Mode.OFF ? 1 : 0;
+    if (mode == Mode.OFF && random.nextInt(3) == 0) {
+      missTheSwitch(world.brokers().get(random.nextInt(world.brokers().size())));
+    }
     commitSettings();
+  }
+
+  /** The broker is down until tiering is on again, and is then the only one that runs. */
+  private void missTheSwitch(SimulatedBroker absent) {
+    world.happenings.in(500, () -> switchTo(Mode.ON));
+    world.happenings.in(
+        520,
+        () ->
+            world.brokers().stream()
+                .filter(each -> each != absent)
+                .forEach(each -> restartIn(900, each)));
+    restartIn(540, absent);
+  }
+
+  private void restartIn(int ms, SimulatedBroker broker) {
+    if (broker.isUp()) {
+      broker.crash(false, random);
+    }
+    world.happenings.in(
+        ms,
+        () -> {
+          if (!broker.isUp()) {
+            broker.start();
+          }
+        });
   }
 
   private void commitSettings() {

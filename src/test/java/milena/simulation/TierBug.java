@@ -39,6 +39,6 @@ enum TierBug {
   }
 
   boolean needsUncleanElections() {
-    return this == TRUST_ANY_HISTORY || this == NOTE_FOR_ALL_HISTORIES;
+    return this == TRUST_ANY_HISTORY || this == NOTE_FOR_ALL_HISTORIES || this == MISS_A_SWITCH;
   }
 }

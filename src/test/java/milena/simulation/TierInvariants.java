@@ -270,9 +270,24 @@ final class TierInvariants {
     }
     checked = chain;
     chain.links().forEach(link -> mustAgree(replica, link));
+    if (isLeader(replica) && isInForce(replica) && tiering.hasTrueListings()) {
+      chain.gaps().forEach(gap -> mustBeDamage(replica, gap));
+    }
     if (isLeader(replica) && isInForce(replica) && chain.settledEnd() > toldUpTo) {
       mustBeStored(toldUpTo, chain.settledEnd(), "with the told end " + chain.settledEnd());
       toldUpTo = chain.settledEnd();
+    }
+  }
+
+  /** Turning tiering off and on leaves no gap, not even for a replica that has missed it. */
+  private void mustBeDamage(SimulatedReplica replica, OffsetRange gap) {
+    long last = gap.to() - 1;
+    boolean isStored =
+        tiering.store.intact().stream()
+            .anyMatch(each -> each.baseOffset() <= last && last < each.nextOffset());
+    boolean isExpired = tiering.store.list().logStart() > last;
+    if (!isStored && !isExpired && !damaged.get((int) last)) {
+      throw new Violation("NoGap", replica + " reports the gap " + gap);
     }
   }
 
