@@ -100,6 +100,10 @@ public final class FollowerState {
     forgetTieredEnd();
     if (answer.moved() != null) {
       gap = answer.gap();
+      if (gap != null) {
+        // The log agrees with the leader's, and only committed records may fill the gap.
+        onTaken(answer.highWatermark(), logEnd);
+      }
       return new StartBehind(answer.moved());
     }
     if (answer.outOfRange()) {

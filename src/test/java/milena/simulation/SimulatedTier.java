@@ -65,6 +65,7 @@ final class SimulatedTier {
   private OffsetRange gap;
 
   private long gapUploadedEnd;
+  private long gapUploadedMs;
   private boolean isFillingGap;
 
   SimulatedTier(ReplicationWorld world, SimulatedReplica replica) {
@@ -115,7 +116,6 @@ final class SimulatedTier {
   }
 
   private void restartBehind(TieredHistory history) {
-    world.trace("%s resumes at %d", replica, history.localStart());
     if (history.localStart() == history.logStart()) {
       log.restartAt(history.logStart());
       return;
@@ -127,8 +127,17 @@ final class SimulatedTier {
       StoredSegment holder =
           store().intact().stream()
               .filter(each -> each.baseOffset() <= offset && offset < each.nextOffset())
+              .filter(
+                  each ->
+                      RecordBatch.at(store().get(each).batches().get(0), 0).baseOffset() <= offset)
               .max(Comparator.comparingInt(StoredSegment::leaderEpoch))
-              .orElseThrow();
+              .orElse(null);
+      if (holder == null) {
+        // Records were deleted, and that is not noted yet. A log in memory can't have a gap.
+        restartBehind(
+            new TieredHistory(offset + 1, history.localStart(), history.epochs(), List.of()));
+        return;
+      }
       store().get(holder).batches().stream()
           .filter(batch -> RecordBatch.at(batch, 0).lastOffset() >= offset)
           .forEach(batches::add);
@@ -197,7 +206,7 @@ final class SimulatedTier {
 
   private void fillGap() {
     OffsetRange wanted = settings().copies() ? gapToFill() : null;
-    if (wanted != null && !wanted.equals(gap)) {
+    if (wanted != null && (!wanted.equals(gap) || tiering.wallMs() - gapUploadedMs > 900_000)) {
       gapUploadedEnd = wanted.from();
     }
     gap = wanted;
@@ -211,6 +220,7 @@ final class SimulatedTier {
             isFillingGap = false;
             if (result instanceof TierResult.Copied && wanted.equals(gap)) {
               gapUploadedEnd = next.nextOffset();
+              gapUploadedMs = tiering.wallMs();
             }
           });
     }

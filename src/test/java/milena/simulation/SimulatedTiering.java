@@ -1,5 +1,7 @@
 package milena.simulation;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -178,8 +180,12 @@ final class SimulatedTiering {
   private void switchTo(Mode wanted) {
     mode = wanted;
     offs += mode == Mode.OFF ? 1 : 0;
-    if (mode == Mode.OFF && random.nextInt(3) == 0) {
-      missTheSwitch(world.brokers().get(random.nextInt(world.brokers().size())));
+    if (mode == Mode.OFF && (random.nextInt(3) == 0 || bug == TierBug.MISS_A_SWITCH)) {
+      missTheSwitch(
+          world.broker(
+              Collections.max(
+                      world.replicas(0), Comparator.comparingLong(each -> each.log.localStart()))
+                  .id));
     }
     commitSettings();
   }

@@ -10,6 +10,7 @@ import akka.actor.typed.ActorRef;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.Arrays;
@@ -35,14 +36,18 @@ import milena.broker.tier.store.BucketSegments;
 import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.StoreException;
 import milena.broker.tier.work.TierWork;
+import milena.common.OffsetRange;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.common.config.TierConfig;
+import milena.log.TieredHistory;
 import milena.log.disk.LogDirectory;
+import milena.log.segment.LeaderEpochs;
 import milena.metadata.SettingsLease;
+import milena.replication.FollowerState;
 import milena.testing.ShownMetrics;
 import milena.tier.ObjectName;
 import milena.tier.Resumption;
@@ -436,6 +441,25 @@ public class LeaderTierTest extends JUnitSuite {
 
     lease.onHeartbeat(node.nowMs.get(), 0, 0, 3_000);
     await(List.of(2L, 2L), starts);
+  }
+
+  @Test
+  public void aFollowerUploadsTheRecordsOfAGapBeforeItDiscardsItsLog() {
+    ActorRef<Command> replica = leaderOf(0, 3, tiered("remote.copy.lag.ms", 3_600_000));
+    replica.tell(
+        new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory));
+    TieredHistory at9 = new TieredHistory(0, 9, LeaderEpochs.EMPTY.with(0, 0), List.of());
+    var moved = new FollowerState.Answer(9, 0, null, false, -1, at9, new OffsetRange(1, 2));
+    ActorRef<FetcherCommand> fetcher = node.kit.<FetcherCommand>createTestProbe().ref();
+    await(
+        9L,
+        () -> {
+          replica.tell(
+              new PartitionReplica.Fetched(
+                  1, 3, moved, ByteBuffer.allocate(0), new ResponseMemory(() -> {}), fetcher));
+          return node.view(0).log().localStartOffset();
+        });
+    assertEquals(List.of(1L), store.baseOffsets());
   }
 
   @Test
