@@ -11,8 +11,9 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * Nodes as processes under stock clients while they are killed, stopped, paused, cut off, slowed
- * and starved of disk: nothing acknowledged is lost, doubled or out of order, nothing read
- * vanishes, no group forgets or skips. A third of a minute of it, or {@code -Dchaos.minutes}.
+ * and starved of disk, and an {@link Operator} makes mistakes: nothing acknowledged is lost,
+ * doubled or out of order, nothing read vanishes, no group forgets or skips. A third of a minute of
+ * it, or {@code -Dchaos.minutes}.
  */
 public class ChaosIT extends JUnitSuite {
   private static final int MINUTES = Integer.getInteger("chaos.minutes", 0);
@@ -31,8 +32,14 @@ public class ChaosIT extends JUnitSuite {
         options.nodes(),
         options.breakable() ? "cuts and full disks too" : "without cuts and full disks",
         result.story());
-    System.out.println("faults " + result.faults() + ", told to clients " + result.errors());
+    System.out.println(
+        "faults "
+            + result.faults()
+            + ", operator "
+            + result.actions()
+            + ", told to clients "
+            + result.errors());
     assertEquals("see " + options.home(), List.of(), result.findings());
-    assertTrue("nothing happened", result.faults().size() > 0);
+    assertTrue("nothing happened", result.faults().size() + result.actions().size() > 0);
   }
 }

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A run by hand: {@code java -cp ... -Dchaos.minutes=60 -Dchaos.nodes=5 milena.chaos.ChaosMain}.
@@ -20,6 +22,7 @@ final class ChaosMain {
         ChaosRun.run(options(seed, Integer.getInteger("chaos.minutes", 10) * 60));
     System.out.println("seed " + seed + ": " + result.story());
     System.out.println("faults: " + result.faults());
+    System.out.println("operator: " + result.actions());
     System.out.println("errors told to clients: " + result.errors());
     result.findings().forEach(System.out::println);
     System.exit(result.findings().isEmpty() ? 0 : 1);
@@ -36,19 +39,24 @@ final class ChaosMain {
         Integer.getInteger("chaos.rate", 100),
         ChaosRun.PROTOCOLS.size(),
         Namespaces.possible() && !Boolean.getBoolean("chaos.loopback"),
-        wanted(),
+        named("chaos.faults", Faults.Fault.class, any -> true),
+        named("chaos.operator", Operator.Action.class, action -> seconds >= 60 || action.isQuick()),
+        Integer.getInteger("chaos.operator.every", 5),
         Path.of(System.getProperty("chaos.home", "target/chaos"))
             .resolve(Long.toString(seed))
             .toAbsolutePath());
   }
 
-  /** Those named by {@code -Dchaos.faults=KILL,PAUSE}, or all. */
-  private static Set<Faults.Fault> wanted() {
-    String names = System.getProperty("chaos.faults");
-    return names == null
-        ? EnumSet.allOf(Faults.Fault.class)
-        : Arrays.stream(names.split(","))
-            .map(Faults.Fault::valueOf)
-            .collect(Collectors.toCollection(() -> EnumSet.noneOf(Faults.Fault.class)));
+  /** Those that a property names, as in {@code -Dchaos.faults=KILL,PAUSE}; else the usual ones. */
+  private static <T extends Enum<T>> Set<T> named(
+      String property, Class<T> type, Predicate<T> isUsual) {
+    String names = System.getProperty(property);
+    Stream<T> chosen =
+        names == null
+            ? EnumSet.allOf(type).stream().filter(isUsual)
+            : Arrays.stream(names.split(","))
+                .filter(name -> !name.isEmpty())
+                .map(name -> Enum.valueOf(type, name));
+    return chosen.collect(Collectors.toCollection(() -> EnumSet.noneOf(type)));
   }
 }

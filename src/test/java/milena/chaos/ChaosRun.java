@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.chaos.Clients.Protocol;
@@ -45,6 +46,7 @@ final class ChaosRun {
    * @param faults how long things break
    * @param perSecond records of all producers together
    * @param breakable whether links and disks break too
+   * @param operatorEvery one step in so many is the operator's
    * @param home where the nodes' outputs, their files and the diary go
    */
   record Options(
@@ -56,12 +58,15 @@ final class ChaosRun {
       int groups,
       boolean breakable,
       Set<Faults.Fault> faultsToUse,
+      Set<Operator.Action> actions,
+      int operatorEvery,
       Path home) {}
 
   /** What came of it. */
   record Result(
       List<Finding> findings,
       Map<Faults.Fault, Integer> faults,
+      Map<Operator.Action, Integer> actions,
       Map<String, Integer> errors,
       String story) {}
 
@@ -107,17 +112,21 @@ final class ChaosRun {
     }
   }
 
-  private static Map<String, String> nodeSettings(Options options) throws IOException {
+  private static IntFunction<Map<String, String>> nodeSettings(Options options) throws IOException {
     Map<String, String> settings = new HashMap<>(ChangelogClients.NODE_SETTINGS);
-    Path keys = EncryptedTopics.keyFile(options.home(), new Random(options.seed()));
-    settings.put("milena.encryption.key-file", keys.toString());
+    EncryptedTopics.createKeyFiles(options.home(), options.nodes(), new Random(options.seed()));
     settings.putAll(TieredTopics.nodeSettings(options.home()));
     settings.put("log.segment.bytes", Integer.toString(1 << 20));
     settings.put("group.consumer.min.session.timeout.ms", "10000");
     settings.put("group.consumer.session.timeout.ms", "10000");
     settings.put("group.consumer.min.heartbeat.interval.ms", "1000");
     settings.put("group.consumer.heartbeat.interval.ms", "1000");
-    return settings;
+    return node -> {
+      Map<String, String> own = new HashMap<>(settings);
+      own.put(
+          "milena.encryption.key-file", EncryptedTopics.keyFile(options.home(), node).toString());
+      return own;
+    };
   }
 
   /** As {@link ProcessCluster#await}; a node that gave up its start is started again meanwhile. */
@@ -135,10 +144,12 @@ final class ChaosRun {
   }
 
   private Result in(Place place, ProcessCluster cluster) throws Exception {
+    history.onFinding(finding -> tell("FOUND " + finding));
     cluster.startAll();
     Random random = new Random(options.seed());
     try (Admin admin = cluster.admin()) {
       createTopics(admin);
+      long beganMs = System.currentTimeMillis();
       Clients clients = new Clients(cluster.bootstrapServers(), history, partitions);
       for (int i = 0; i < options.producers(); i++) {
         clients.startProducer(
@@ -183,10 +194,21 @@ final class ChaosRun {
               new Aiming(admin, allPartitions, random),
               this::tell);
       awaitProgress("at the start");
+      Operator.Scene scene =
+          new Operator.Scene(
+              cluster,
+              faults,
+              new Replicas(admin, withInternalTopics()),
+              history,
+              options.home(),
+              new Random(random.nextLong()),
+              this::tell);
+      Operator operator = new Operator(scene, options.actions(), beganMs);
+      operator.prepare();
       changes.start();
       encrypted.start();
       tiered.start();
-      breakThings(random);
+      breakThings(random, operator);
       tell("peace");
       faults.mendAll();
       tiered.end();
@@ -208,13 +230,16 @@ final class ChaosRun {
       for (TopicPartition partition : allPartitions) {
         holders.put(partition, replicas.of(partition));
       }
+      Map<TopicPartition, ReplicaFiles.Required> required = new HashMap<>();
+      for (TopicPartition partition : uncompacted) {
+        required.put(partition, replicas.required(partition));
+      }
       faults.noticeTheDead();
       cluster.nodes().forEach(NodeProcess::terminate);
       cluster.nodes().forEach(NodeProcess::stop);
-      long batches = compareReplicas(cluster, holders);
+      long batches = compareReplicas(cluster, holders, required);
       encrypted.check(options.home());
       List<Finding> findings = history.finish();
-      findings.forEach(finding -> tell("FOUND " + finding));
       if (!findings.isEmpty()) {
         keepDisks(place, cluster);
       }
@@ -235,9 +260,17 @@ final class ChaosRun {
                   rereaders.told());
       Map<String, Integer> errors = clients.errors();
       errors.putAll(transactions.errors());
-      tell(story + ", " + faults.counts() + ", " + errors);
-      return new Result(findings, faults.counts(), errors, story);
+      tell(story + ", " + faults.counts() + ", " + operator.counts() + ", " + errors);
+      return new Result(findings, faults.counts(), operator.counts(), errors, story);
     }
+  }
+
+  private List<TopicPartition> withInternalTopics() {
+    return Stream.concat(
+            allPartitions.stream(),
+            Stream.of("__consumer_offsets", "__transaction_state")
+                .map(topic -> new TopicPartition(topic, 0)))
+        .toList();
   }
 
   private void createTopics(Admin admin) throws Exception {
@@ -259,12 +292,17 @@ final class ChaosRun {
     }
   }
 
-  private void breakThings(Random random) throws InterruptedException {
+  private void breakThings(Random random, Operator operator)
+      throws InterruptedException, IOException {
     long end = System.nanoTime() + options.faults().toNanos();
     int steps = 0;
     while (System.nanoTime() < end) {
       Thread.sleep(300 + random.nextInt(5_000));
-      faults.step();
+      if (!options.actions().isEmpty() && (steps + 1) % options.operatorEvery() == 0) {
+        operator.act();
+      } else {
+        faults.step();
+      }
       if (++steps % CALM_EVERY == 0) {
         faults.mendAll();
         tell("calm");
@@ -356,13 +394,16 @@ final class ChaosRun {
     await(5, () -> false);
   }
 
-  private long compareReplicas(ProcessCluster cluster, Map<TopicPartition, List<Integer>> holders) {
+  private long compareReplicas(
+      ProcessCluster cluster,
+      Map<TopicPartition, List<Integer>> holders,
+      Map<TopicPartition, ReplicaFiles.Required> required) {
     return uncompacted.stream()
         .mapToLong(
             partition -> {
               Map<Integer, Path> directories = new TreeMap<>();
               holders.get(partition).forEach(id -> directories.put(id, cluster.dataOf(id)));
-              return ReplicaFiles.compare(partition, directories, history);
+              return ReplicaFiles.compare(partition, required.get(partition), directories, history);
             })
         .sum();
   }

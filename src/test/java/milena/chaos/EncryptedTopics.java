@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,16 +55,29 @@ final class EncryptedTopics extends Changes {
     this.random = random;
   }
 
-  /** Writes the key file of all nodes. */
-  static Path keyFile(Path home, Random random) throws IOException {
-    List<String> lines = new ArrayList<>();
-    for (String name : KEYS) {
-      byte[] secret = new byte[EncryptionKey.SECRET_BYTES];
-      random.nextBytes(secret);
-      lines.add(name + " = " + Base64.getEncoder().encodeToString(secret));
+  /** Writes a key file for each node, all with the same keys. */
+  static void createKeyFiles(Path home, int nodes, Random random) throws IOException {
+    List<String> lines = KEYS.stream().map(name -> newKey(name, random)).toList();
+    for (int node = 1; node <= nodes; node++) {
+      writeKeys(keyFile(home, node), lines);
     }
-    Path file = Files.write(home.resolve("keys"), lines).toAbsolutePath();
-    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+  }
+
+  static Path keyFile(Path home, int node) {
+    return home.resolve("keys-" + node).toAbsolutePath();
+  }
+
+  /** A line of a key file. */
+  static String newKey(String name, Random random) {
+    byte[] secret = new byte[EncryptionKey.SECRET_BYTES];
+    random.nextBytes(secret);
+    return name + " = " + Base64.getEncoder().encodeToString(secret);
+  }
+
+  static void writeKeys(Path file, List<String> lines) throws IOException {
+    Path next = Files.write(file.resolveSibling("next-keys"), lines);
+    Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-------"));
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** What a topic is created with. */

@@ -180,6 +180,11 @@ final class Faults {
     };
   }
 
+  /** Cuts a node off from the others, or pauses it where links can't be cut. Returns the undo. */
+  Runnable isolate(int node) {
+    return begin(place.canBeBroken() ? Fault.CUT_FROM_ALL : Fault.PAUSE, node);
+  }
+
   private List<Integer> placesBut(int id, boolean clientsToo) {
     List<Integer> places = new ArrayList<>(cluster.ids());
     places.remove(Integer.valueOf(id));

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import milena.chaos.Finding.Kind;
 import org.apache.kafka.common.TopicPartition;
 
@@ -37,6 +38,7 @@ final class History {
   private final List<Gap> gaps = new ArrayList<>();
   private final Set<String> groups = new HashSet<>();
   private final List<Finding> findings = new ArrayList<>();
+  private Consumer<Finding> listener = finding -> {};
   private long acknowledged;
   private long polled;
   private long commits;
@@ -130,10 +132,17 @@ final class History {
     partition.deleted = Math.max(partition.deleted, before);
   }
 
+  /** The listener gets each finding when it is made. */
+  synchronized void onFinding(Consumer<Finding> newListener) {
+    listener = newListener;
+  }
+
   /** Anything else that must not be. */
   synchronized void found(Kind kind, String what) {
     if (findings.size() < FINDINGS_MAX) {
-      findings.add(new Finding(kind, what));
+      Finding finding = new Finding(kind, what);
+      findings.add(finding);
+      listener.accept(finding);
     }
   }
 

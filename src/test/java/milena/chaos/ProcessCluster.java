@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import milena.node.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
@@ -26,6 +27,11 @@ final class ProcessCluster implements AutoCloseable {
    * @param settings over those of {@link #properties}
    */
   ProcessCluster(int count, Place place, Path home, Map<String, String> settings) {
+    this(count, place, home, id -> settings);
+  }
+
+  /** With other settings for each node. */
+  ProcessCluster(int count, Place place, Path home, IntFunction<Map<String, String>> settings) {
     this.place = place;
     List<Integer> free = FreePorts.some(2 * count);
     for (int id = 1; id <= count; id++) {
@@ -34,7 +40,7 @@ final class ProcessCluster implements AutoCloseable {
     for (int id = 1; id <= count; id++) {
       Path config = home.resolve("node-" + id + ".properties");
       Map<String, String> all = properties(id);
-      all.putAll(settings);
+      all.putAll(settings.apply(id));
       write(config, all);
       nodes.add(new NodeProcess(id, place, config, home.resolve("node-" + id + ".log")));
     }

@@ -5,8 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import milena.chaos.Finding.Kind;
 import org.apache.kafka.common.TopicPartition;
@@ -15,58 +18,90 @@ import org.apache.kafka.common.TopicPartition;
 final class ReplicaFiles {
   private static final int SIZE_AT = 8;
   private static final int HEAD = 12;
+  private static final int LAST_OFFSET_DELTA_AT = 23;
 
   private ReplicaFiles() {}
 
   /**
-   * Compares all replicas of a partition where each has something: one may have begun later, or
-   * have deleted more old segments, and one may end sooner.
+   * The offsets that every replica must have on disk.
+   *
+   * @param from MAX_VALUE for a tiered topic, whose replicas drop old segments independently
+   * @param to exclusive
+   */
+  record Required(long from, long to) {}
+
+  /**
+   * Checks that each replica has the required offsets without a hole, and that replicas have the
+   * same bytes wherever both have a batch.
    *
    * @param directories the log directory of each node that has a replica
    * @return how many batches were compared
    */
-  static long compare(TopicPartition partition, Map<Integer, Path> directories, History history) {
-    TreeMap<Long, ByteBuffer> first = null;
-    int firstNode = 0;
+  static long compare(
+      TopicPartition partition,
+      Required required,
+      Map<Integer, Path> directories,
+      History history) {
+    Map<Long, ByteBuffer> seen = new HashMap<>();
     long compared = 0;
     for (Map.Entry<Integer, Path> each : directories.entrySet()) {
       Path directory = each.getValue().resolve(partition.toString());
-      if (!Files.isDirectory(directory)) {
+      Consumer<String> differs =
+          what ->
+              history.found(
+                  Kind.REPLICAS_DIFFER,
+                  "%s on node %d of %s %s"
+                      .formatted(partition, each.getKey(), directories.keySet(), what));
+      List<Path> segments = segments(directory);
+      if (segments.isEmpty()) {
+        differs.accept("has no segment");
         continue;
       }
-      TreeMap<Long, ByteBuffer> batches = batches(directory);
-      if (first == null) {
-        first = batches;
-        firstNode = each.getKey();
-        continue;
-      }
-      for (Map.Entry<Long, ByteBuffer> batch : batches.entrySet()) {
-        ByteBuffer other = first.get(batch.getKey());
-        boolean isOutside =
-            first.isEmpty()
-                || batch.getKey() > first.lastKey()
-                || batch.getKey() < first.firstKey();
-        if (!batch.getValue().equals(other) && !isOutside) {
-          history.found(
-              Kind.REPLICAS_DIFFER,
-              "%s at %d on the nodes %d and %d"
-                  .formatted(partition, batch.getKey(), firstNode, each.getKey()));
+      long start = baseOffset(segments.get(0));
+      long next = start;
+      for (ByteBuffer batch : batches(segments, differs)) {
+        long base = batch.getLong(0);
+        ByteBuffer other = seen.putIfAbsent(base, batch);
+        if (base > next || other != null && !other.equals(batch)) {
+          differs.accept(base > next ? "lacks offset " + next : "has other bytes at " + base);
+          next = Long.MAX_VALUE;
           break;
         }
-        compared++;
+        compared += other == null ? 0 : 1;
+        next = base + batch.getInt(LAST_OFFSET_DELTA_AT) + 1;
+      }
+      if (start > required.from() || next < required.to()) {
+        differs.accept("has offsets %d to %d, but needs %s".formatted(start, next, required));
       }
     }
     return compared;
   }
 
-  private static TreeMap<Long, ByteBuffer> batches(Path directory) {
-    TreeMap<Long, ByteBuffer> batches = new TreeMap<>();
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.filter(f -> f.toString().endsWith(".log")).sorted().toList()) {
+  private static long baseOffset(Path segment) {
+    return Long.parseLong(segment.getFileName().toString().substring(0, 20));
+  }
+
+  private static List<Path> segments(Path directory) {
+    return Stream.ofNullable(directory.toFile().list())
+        .flatMap(Stream::of)
+        .filter(name -> name.matches("\\d{20}\\.log"))
+        .sorted()
+        .map(directory::resolve)
+        .toList();
+  }
+
+  private static List<ByteBuffer> batches(List<Path> segments, Consumer<String> differs) {
+    List<ByteBuffer> batches = new ArrayList<>();
+    try {
+      for (Path file : segments) {
         ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file));
         while (all.remaining() >= HEAD) {
           int length = HEAD + all.getInt(all.position() + SIZE_AT);
-          batches.put(all.getLong(all.position()), all.slice(all.position(), length));
+          if (length > all.remaining()) {
+            differs.accept("has a partial batch at the end of " + file.getFileName());
+            break;
+          }
+          batches.add(all.slice(all.position(), length));
           all.position(all.position() + length);
         }
       }

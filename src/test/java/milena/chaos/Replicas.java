@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -64,6 +65,43 @@ final class Replicas {
         .stream()
         .map(Node::id)
         .toList();
+  }
+
+  /** What each replica must have on disk now. */
+  ReplicaFiles.Required required(TopicPartition partition)
+      throws ExecutionException, InterruptedException {
+    boolean isTiered = TieredTopics.ALL.contains(partition.topic());
+    return new ReplicaFiles.Required(
+        isTiered ? Long.MAX_VALUE : offset(partition, OffsetSpec.earliest()),
+        offset(partition, OffsetSpec.latest()));
+  }
+
+  private long offset(TopicPartition partition, OffsetSpec spec)
+      throws ExecutionException, InterruptedException {
+    return admin.listOffsets(Map.of(partition, spec)).partitionResult(partition).get().offset();
+  }
+
+  /** The leader; -1 if there is none, or nobody responds. */
+  int leaderOf(TopicPartition partition) {
+    try {
+      Node leader =
+          described().get(partition.topic()).partitions().get(partition.partition()).leader();
+      return leader == null ? -1 : leader.id();
+    } catch (ExecutionException | TimeoutException e) {
+      return -1;
+    }
+  }
+
+  /** Whether the controller has committed that the node is down. */
+  boolean isFenced(int node) {
+    try {
+      return admin.describeCluster().nodes().get().stream().noneMatch(each -> each.id() == node);
+    } catch (ExecutionException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError(e);
+    }
   }
 
   private Map<String, TopicDescription> described() throws ExecutionException, TimeoutException {

@@ -19,8 +19,10 @@ final class TieredTopics extends Changes {
 
   static final List<String> ALL = List.of(WHOLE, "chaos-3", TransactionClients.WRITTEN);
 
+  static final String LOCAL_RETENTION_MS = "3000";
+  static final Path FOLDER = Path.of("objects");
+
   private static final String LINK = "store";
-  private static final Path FOLDER = Path.of("objects");
 
   private final Path link;
   private final Random random;
@@ -51,7 +53,7 @@ final class TieredTopics extends Changes {
         ? Map.of(
             "remote.storage.enable", "true",
             "segment.ms", "2000",
-            "local.retention.ms", "3000",
+            "local.retention.ms", LOCAL_RETENTION_MS,
             "file.delete.delay.ms", "0")
         : Map.of();
   }
