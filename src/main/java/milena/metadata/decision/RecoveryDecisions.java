@@ -102,12 +102,13 @@ public record RecoveryDecisions(ElectionRules rules) {
             .filter(broker -> broker != claimant)
             .toList();
     RecoveryNote note = RecoveryNote.of(delta.image(), id).afterElection();
-    if (partition.elr().contains(claimant)) {
-      // Nothing was committed since it left the ISR.
+    boolean isCertain = report.kind() == LogReport.Kind.CLAIM;
+    if (isCertain && partition.elr().contains(claimant)) {
+      // Nothing was committed since it left the ISR. A claim in doubt doesn't outweigh what the
+      // leader has acknowledged with acks=1 meanwhile.
       elect(delta, id, List.of(claimant), note.plus(Brokers.OVERRULED, partition.isr()));
       return;
     }
-    boolean isCertain = report.kind() == LogReport.Kind.CLAIM;
     Dispute dispute = new Dispute(claimant, isCertain, report.epoch(), report.offset());
     RecoveryNotes.put(delta, id, note.with(dispute).plus(Brokers.WITNESSES, witnesses));
     delta.add(new PartitionChanged(id, partition.stopped(List.of(), NO_LEADER)));
@@ -160,12 +161,13 @@ public record RecoveryDecisions(ElectionRules rules) {
   private void electLongest(MetadataDelta delta, TopicIdPartition id, RecoveryNote note) {
     PartitionImage partition = delta.image().partition(id);
     Map<Integer, End> ends = ends(delta.image(), id);
-    if (ends.size() < partition.replicas().size()) {
-      return;
-    }
     Set<Integer> incomplete = note.get(Brokers.INCOMPLETE);
     int longest = longest(ends, incomplete).orElseThrow();
-    if (!terms(delta, id).canLead().test(longest)) {
+    Terms terms = terms(delta, id);
+    if (ends.size() < partition.replicas().size() || !terms.canLead().test(longest)) {
+      // A topic that allows unclean elections doesn't wait for brokers that are down.
+      Election.elect(partition, narrowed(delta.image(), id, terms))
+          .ifPresent(elected -> RecoveryNotes.change(delta, id, elected, terms.unclean()));
       return;
     }
     long end = ends.get(longest).offset();

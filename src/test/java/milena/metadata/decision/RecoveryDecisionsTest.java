@@ -118,6 +118,37 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     assertEquals(Verdict.SET_ASIDE, evidence(1).judge(new Cut(0, 5, 0, 5, 8)));
   }
 
+  @Test
+  public void aTopicThatAllowsUncleanElectionsDoesNotWaitForStoppedBrokers() {
+    rules = new ElectionRules(1, true);
+    stop(3, 2, 1);
+    unfence(1);
+    report(1, Kind.INCOMPLETE, 0, 5, 8);
+
+    assertEquals(1, partition().leader());
+    assertTrue(evidence(1).mayLeadIncomplete());
+  }
+
+  @Test
+  public void anUncommittedTailDoesNotDisplaceWhatTheLeaderHasAcknowledgedSince() {
+    rules = new ElectionRules(2, false);
+    stop(3, 1, 2);
+    unfence(2);
+    unfence(1);
+    assertTrue(partition().elr().contains(1));
+    report(1, Kind.CLAIM_IN_DOUBT, 0, 5, 5);
+    report(1, Kind.END, 0, 6, 5);
+    ClusterImage disputed = image;
+
+    report(2, Kind.END, 3, 1000, 5); // written with acks=1
+    assertEquals(2, partition().leader());
+    assertEquals(Verdict.SET_ASIDE, evidence(1).judge(new Cut(0, 5, 0, 5, 5)));
+
+    image = disputed;
+    report(2, Kind.END, 0, 5, 5);
+    assertEquals(1, partition().leader());
+  }
+
   private PartitionImage partition() {
     return image.partition(ID);
   }
