@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
+import milena.log.segment.Segment;
 
 /**
  * Keeps records that a follower truncates although they may have been acknowledged. They lie beside
@@ -42,22 +43,17 @@ public final class TruncatedRecords {
   public static Optional<Path> setAside(PartitionLog log, long offset, long nowMs)
       throws IOException {
     log.writeStaged();
-    Path from = log.directory();
-    Path to = freePath(from, nowMs);
-    List<Long> bases =
-        LogFiles.namesIn(from).stream()
-            .map(name -> LogFiles.offsetOf(name, LogFiles.LOG))
-            .filter(base -> base >= 0)
-            .sorted(Comparator.reverseOrder())
-            .toList();
-    for (long base : bases) {
-      Path segment = LogFiles.path(from, base, LogFiles.LOG);
+    Path to = freePath(log.directory(), nowMs);
+    Segment[] segments = ((LogSnapshot) log.view()).segments();
+    for (int i = segments.length - 1; i >= 0; i--) {
+      Segment segment = segments[i];
+      long base = segment.baseOffset();
       if (base <= offset) {
-        copyFrom(offset, segment, base, to);
+        copyFrom(offset, segment, to);
         break;
       }
-      if (Files.size(segment) > 0) {
-        link(segment, LogFiles.path(Files.createDirectories(to), base, LogFiles.LOG));
+      if (segment.size() > 0) {
+        link(segment.file().path(), LogFiles.path(Files.createDirectories(to), base, LogFiles.LOG));
       }
     }
     if (!Files.exists(to)) {
@@ -82,12 +78,12 @@ public final class TruncatedRecords {
     }
   }
 
-  private static void copyFrom(long offset, Path segment, long base, Path to) throws IOException {
-    try (FileChannel source = FileChannel.open(segment, StandardOpenOption.READ)) {
-      long size = source.size();
-      long position = 0;
-      long first = base;
-      BatchHeaders headers = new BatchHeaders(source, 0, (int) size);
+  private static void copyFrom(long offset, Segment segment, Path to) throws IOException {
+    try (FileChannel source = FileChannel.open(segment.file().path(), StandardOpenOption.READ)) {
+      int size = segment.size();
+      long position = segment.indexes().floorPosition(offset - 1, size);
+      long first = position == 0 ? segment.baseOffset() : offset;
+      BatchHeaders headers = new BatchHeaders(source, (int) position, size);
       while (headers.next() && headers.header().lastOffset() < offset) {
         position = headers.position() + headers.header().sizeInBytes();
         first = headers.header().nextOffset();
