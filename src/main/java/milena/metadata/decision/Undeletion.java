@@ -5,9 +5,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import milena.common.TopicIdPartition;
+import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
+import milena.metadata.RecoveryNote;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -51,6 +54,11 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
     Map<String, String> settings = new HashMap<>(deleted.settings());
     settings.putAll(request.configs());
     settings.remove(DeletedTopic.UNDELETE);
+    if (!LogConfig.Tiering.isOn(settings)) {
+      throw Errors.INVALID_CONFIG.exception(
+          "An undeleted topic needs remote.storage.enable=true: all its records are in remote"
+              + " storage, and would be deleted.");
+    }
     short replicas =
         request.replicationFactor() == -1
             ? (short) Math.min(deleted.replicationFactor(), image.brokers().size())
@@ -68,5 +76,17 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
         placed.leader(),
         deleted.epoch() + 1,
         deleted.epoch() + 1);
+  }
+
+  /**
+   * A broker that was down since the deletion still has its old log, with records that were never
+   * uploaded. As after an unclean election, it sets them aside instead of stopping the partition.
+   */
+  void giveUpOldLogs(MetadataDelta delta) {
+    RecoveryNote note =
+        new RecoveryNote(Map.of()).with(RecoveryNote.Epoch.UNCLEAN, deleted.epoch() + 1);
+    for (int index = 0; index < deleted.partitions(); index++) {
+      RecoveryNotes.put(delta, new TopicIdPartition(deleted.id(), index), note);
+    }
   }
 }

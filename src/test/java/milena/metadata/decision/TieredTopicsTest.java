@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import milena.common.Outcome;
+import milena.common.TopicIdPartition;
 import milena.common.config.ConfigRules;
 import milena.common.config.SettingsRules;
 import milena.common.config.TestSettings;
@@ -20,6 +21,9 @@ import milena.metadata.ConfigChange.Op;
 import milena.metadata.Images;
 import milena.metadata.MemberNode;
 import milena.metadata.NewTopic;
+import milena.metadata.TopicImage;
+import milena.metadata.decision.ReplicaEvidence.Cut;
+import milena.metadata.decision.ReplicaEvidence.Verdict;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
 import org.apache.kafka.common.config.ConfigResource;
@@ -126,6 +130,36 @@ public class TieredTopicsTest extends JUnitSuite {
     assertRefused(Errors.DUPLICATE_BROKER_REGISTRATION, "a later release", run(2, BEFORE_TIERING));
   }
 
+  @Test
+  public void undeletingWithTieringOffIsRefusedAndKeepsTheGracePeriod() {
+    deleteTiered();
+    String off = DeletedTopic.UNDELETE + "= remote.storage.enable=false";
+    assertRefused(Errors.INVALID_CONFIG, "would be deleted", create("t", off));
+    assertTrue(create("t", DeletedTopic.UNDELETE + "=").ok());
+  }
+
+  @Test
+  public void aReplicaThatMissedTheDeletionDoesNotStopTheUndeletedPartition() {
+    int oldEpoch = image.topic("t").partition(0).leaderEpoch();
+    deleteTiered();
+    assertTrue(create("t", DeletedTopic.UNDELETE + "=").ok());
+    TopicImage topic = image.topic("t");
+    ReplicaEvidence returning =
+        new ReplicaEvidence(
+            new TopicIdPartition(topic.id(), 0), 2, topic.partition(0), image, false);
+    Cut neverUploaded = new Cut(oldEpoch, 300, oldEpoch, 350, 1_000_000_300);
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, returning.judge(neverUploaded));
+  }
+
+  private void deleteTiered() {
+    assertTrue(alter(TOPIC, false, ON).ok());
+    commit(topics().deleteWithGrace(image, List.of(image.topic("t").id()), 0));
+  }
+
+  private TopicDecisions topics() {
+    return new TopicDecisions(new TopicDecisions.TopicDefaults(1, (short) 1), rules, Policies.NONE);
+  }
+
   private void assertRefusedEverywhere(String words, String settings) {
     assertRefused(Errors.INVALID_CONFIG, words, create("new", settings));
     assertRefused(Errors.INVALID_CONFIG, words, alter(TOPIC, false, settings));
@@ -146,9 +180,7 @@ public class TieredTopicsTest extends JUnitSuite {
     Map<String, String> own = new HashMap<>();
     ops(settings).forEach(op -> own.put(op.name(), op.value()));
     NewTopic topic = new NewTopic(name, 1, (short) 1, List.of(), own);
-    TopicDecisions topics =
-        new TopicDecisions(new TopicDecisions.TopicDefaults(1, (short) 1), rules, Policies.NONE);
-    return commit(topics.create(image, List.of(topic), new Random(1))).get(0).outcome();
+    return commit(topics().create(image, List.of(topic), new Random(1))).get(0).outcome();
   }
 
   private Outcome alter(ConfigResource resource, boolean replace, String settings) {
