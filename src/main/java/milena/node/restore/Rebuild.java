@@ -28,6 +28,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.TopicEvent.TopicDeleted;
 import milena.metadata.decision.DeletedTopic;
+import milena.tier.Resumption;
 import milena.tier.StoredLog;
 import milena.tier.TieredPartition;
 import milena.tier.upkeep.Owner;
@@ -45,7 +46,6 @@ import org.apache.kafka.common.internals.Topic;
  * are lost. Each restore that has begun with the same metadata may have used that room, too.
  */
 public final class Rebuild {
-  private static final long OFFSETS_SKIPPED = 1_000_000_000L;
   private static final int EPOCHS_SKIPPED = 1_000;
   private static final long PRODUCER_IDS_SKIPPED = 1_000_000_000_000L;
 
@@ -174,7 +174,7 @@ public final class Rebuild {
 
   private void plan(StoredTopic topic, Map<TopicIdPartition, Long> furthest) {
     // A bridge tells where an earlier restore went on. A topic without tiering has none.
-    long skipped = OFFSETS_SKIPPED * (topic.isTiered() ? 1 : owner.number());
+    long skipped = Resumption.OFFSETS_SKIPPED * (topic.isTiered() ? 1 : owner.number());
     for (int index = 0; index < topic.logs().size(); index++) {
       TopicIdPartition id = new TopicIdPartition(topic.id(), index);
       StoredLog log = topic.logs().get(index);
