@@ -355,9 +355,15 @@ public final class PartitionLog implements Closeable {
     if (!config.tiering().enabled() || !tail.isDueForTier(config, nowMs)) {
       return false;
     }
+    roll(nowMs);
+    return true;
+  }
+
+  /** Closes the active segment, which must not be empty. */
+  public void roll(long nowMs) throws IOException {
+    status.ensureOpen();
     status.changes();
     tail.roll(nowMs);
-    return true;
   }
 
   /**

@@ -80,6 +80,11 @@ public record SegmentChain(
     return gaps.isEmpty() ? null : gaps.get(gaps.size() - 1);
   }
 
+  /** The highest gap that begins below the offset; null for none. */
+  public OffsetRange lastGapBelow(long offset) {
+    return gaps.stream().filter(gap -> gap.from() < offset).reduce((a, b) -> b).orElse(null);
+  }
+
   public SegmentChain withSettledEnd(long end) {
     return new SegmentChain(links, gaps, tieredEnd, end, Math.min(verifiedEnd, end), bytes);
   }

@@ -3,6 +3,7 @@ package milena.it;
 import static milena.it.TieredTopic.bytes;
 import static milena.it.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
@@ -75,6 +76,7 @@ public class TieredLossesIT extends JUnitSuite {
     assertEquals(List.of(), objects(topic, "start-%020d".formatted(0)));
     String health = milena("cluster", "health").output();
     assertTrue(health, health.contains("has recovered those below offset 300"));
+    assertFalse(health, health.replaceAll("\\s+", " ").contains("from offset 1000000300 on"));
   }
 
   @Test
@@ -102,15 +104,19 @@ public class TieredLossesIT extends JUnitSuite {
   @Test
   public void aFollowerUploadsWhatOnlyItStillHas() throws Exception {
     TieredTopic topic = TieredTopic.empty(CLUSTER, List.of(1, 2));
-    topic.write(0, 250);
+    topic.write(0, 300); // the last 100 stay in the follower's active segment
     topic.place(1, 2);
     CLUSTER.kill(2);
-    topic.write(250, 450);
-    topic.keepOnDisk(50, 400);
-    loseObject(topic, 100);
+    topic.write(300, 550);
+    topic.keepOnDisk(50, 500);
+    Path beyondFollower = objects(topic, "%020d-".formatted(400)).get(0);
+    byte[] saved = Files.readAllBytes(beyondFollower);
+    for (int baseOffset : List.of(0, 200, 400)) {
+      loseObject(topic, baseOffset);
+    }
     try (var consumer = topic.consumer()) {
       consumer.assign(List.of(topic.partition));
-      consumer.seek(topic.partition, 100);
+      consumer.seek(topic.partition, 0);
       Await.until(
           "the leader has found the gap",
           () -> {
@@ -121,7 +127,8 @@ public class TieredLossesIT extends JUnitSuite {
       CLUSTER.start(2);
     }
     topic.awaitStored(0, 100, 200, 300);
-    assertEquals(offsets(0, 450), topic.read());
+    Files.write(beyondFollower, saved);
+    assertEquals(offsets(0, 550), topic.read());
   }
 
   @Test

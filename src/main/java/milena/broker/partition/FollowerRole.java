@@ -218,6 +218,8 @@ final class FollowerRole extends ReplicaRole {
       open.truncateFullyAndStartAt(start.offset());
       state.onStartedAt(start.offset());
     } else if (step instanceof StartBehind start) {
+      // The leader has found no divergence, and the checkpointed high watermark may be old.
+      state.onTaken(fetched.answer().highWatermark(), open.logEndOffset());
       return startBehind(start.history());
     } else {
       // Before the append: an empty log may start within the leader's first batch.
@@ -267,6 +269,9 @@ final class FollowerRole extends ReplicaRole {
       // With older settings than the leader's, this log would take tiering for switched off.
       boolean isCurrent = host.settings().confirmedMs(host.nowMs()) >= 0;
       if (isCurrent && open.config().tiering().enabled() && history.localStart() > end) {
+        if (hasGapToFill()) {
+          log.recovery().setAside(open.localStartOffset()); // it can't be uploaded
+        }
         open.restartBehind(history);
         state.onStartedAt(history.localStart());
         started = true;

@@ -1,6 +1,7 @@
 package milena.broker.partition;
 
 import java.io.IOException;
+import java.util.List;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.broker.tier.work.StoreCall;
 import milena.broker.tier.work.TierWork;
@@ -46,21 +47,33 @@ final class GapUpload {
     if (gap == null || call != null || isPaused) {
       return;
     }
-    if (log.rollForTier(role.host.nowMs())) {
+    if (isInActiveSegment()) {
+      log.roll(role.host.nowMs());
       role.publish();
       role.log.flushWhenDue();
     }
     ClosedSegment next = next();
     if (next == null) {
-      pause(); // the records are in the active segment, or the leader has yet to list the uploads
+      pause(); // a transaction is open, or the leader has yet to list the uploads
     } else {
       call = work.copy(role.handle.tiered(), next, follower.leaderEpoch(), role.handle::answer);
     }
   }
 
-  /** Whether a segment is still to be uploaded, so that the log must not be discarded. */
+  private boolean isInActiveSegment() {
+    PartitionLog log = role.log.get();
+    List<ClosedSegment> closed = log.view().closedSegments();
+    long base =
+        closed.isEmpty() ? log.localStartOffset() : closed.get(closed.size() - 1).nextOffset();
+    return Math.max(base, gap.from()) < Math.min(log.logEndOffset(), gap.to());
+  }
+
+  /**
+   * Whether the log must not be discarded yet: a segment is still to be uploaded, or the leader has
+   * yet to list the uploads and to report the next gap.
+   */
   boolean hasLastCopy() {
-    return gap != null && next() != null;
+    return gap != null && (uploadedEnd > gap.from() || next() != null);
   }
 
   private ClosedSegment next() {

@@ -123,7 +123,9 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       }
       role.onStoreAnswered(answered);
       if (role.isOutdated()) {
+        // The replica has proved that it may lead, and has reported its loss.
         role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+        role = new LeaderRole(role, role.image);
         takeRole();
       }
     } else if (message instanceof PartitionReplica.SkipGap skip) {

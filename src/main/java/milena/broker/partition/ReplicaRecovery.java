@@ -215,7 +215,8 @@ final class ReplicaRecovery {
     return true;
   }
 
-  private Optional<Path> setAside(long offset) throws IOException {
+  /** Keeps the records from this offset on for a while. Remove them from the log next. */
+  Optional<Path> setAside(long offset) throws IOException {
     Optional<Path> kept = TruncatedRecords.setAside(log.get(), offset, host.nowMs());
     kept.ifPresent(
         path ->

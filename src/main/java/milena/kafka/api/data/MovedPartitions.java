@@ -6,6 +6,7 @@ import java.util.List;
 import milena.broker.fetcher.TierFields;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.common.OffsetRange;
 import milena.log.TieredHistory;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
@@ -22,8 +23,10 @@ final class MovedPartitions {
 
   /**
    * @param upTo the follower may begin here, or earlier
+   * @param gap the next one that the follower's log may fill; null for none
    */
-  private record Moved(PartitionHandle handle, PartitionView view, long upTo, PartitionData data) {}
+  private record Moved(
+      PartitionHandle handle, PartitionView view, long upTo, OffsetRange gap, PartitionData data) {}
 
   private final List<Moved> moved = new ArrayList<>();
 
@@ -35,7 +38,8 @@ final class MovedPartitions {
     if (moved.size() < HISTORIES_MAX) {
       // The follower may lead next. So it skips only what any leader will find in the store.
       long copied = Math.min(view.stored().settledEnd(), view.lastStableOffset());
-      moved.add(new Moved(handle, view, position.skipsCopied() ? copied : -1, data));
+      OffsetRange gap = view.stored().lastGapBelow(position.fetchOffset());
+      moved.add(new Moved(handle, view, position.skipsCopied() ? copied : -1, gap, data));
     }
   }
 
@@ -47,8 +51,8 @@ final class MovedPartitions {
       try {
         byte[] history = each.view.log().historyUpTo(each.upTo).toBytes();
         TierFields.putHistory(each.data, history);
-        if (each.view.stored().lastGap() != null) {
-          TierFields.putGap(each.data, -1, each.view.stored().lastGap());
+        if (each.gap != null) {
+          TierFields.putGap(each.data, -1, each.gap);
         }
         bytes += history.length;
       } catch (IOException e) {
