@@ -132,6 +132,32 @@ public class ReturningReplicasIT extends JUnitSuite {
   }
 
   @Test
+  public void aDeletedSegmentIsFetchedAgainAndAStaleReplicaDoesNotReplaceTheLaterOnes()
+      throws Exception {
+    MilenaCluster.Builder builder = MilenaCluster.builder().controllers(1).brokers(2);
+    start(builder.config("log.roll.ms", "1"), 1, 2, 3);
+    for (int i = 1; i <= 5; i++) {
+      write(i, i); // a segment each
+    }
+    String second = "t-0/00000000000000000001.log";
+    cluster.stopNode(3);
+    cluster.stopNode(2);
+    Files.delete(data(2).resolve(second));
+    cluster.startNode(2);
+    cluster.startNode(3);
+    assertNothingLost(5, 2, 3);
+
+    cluster.stopNode(3);
+    write(6, 8);
+    cluster.stopNode(2);
+    Files.delete(data(2).resolve(second));
+    cluster.startNode(2);
+    cluster.startNode(3);
+    awaitInSync(2, 3);
+    assertEquals(numbers(1, 8), values(data(3).resolve("t-0")));
+  }
+
+  @Test
   public void divergingCommittedRecordsWaitForAnUncleanElectionAndAreSetAside() throws Exception {
     start(MilenaCluster.builder().controllers(1).brokers(2), 1, 2, 3);
     write(1, 5);

@@ -125,7 +125,7 @@ final class ReplicaLog {
               .formatted(opened.logEndOffset(), committedEnd - 1, folder));
     }
     use(opened);
-    recovery.check(directory.highWatermark(name));
+    recovery.check(image, directory.highWatermark(name));
     if (mayReplaceLost) {
       UncheckedEnd.mark(opened);
     }

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import milena.log.LogView;
 import milena.log.PartitionLog;
+import milena.log.SegmentGaps;
 import milena.log.TruncatedRecords;
 import milena.log.UncheckedEnd;
 import milena.log.disk.IncompleteMark;
@@ -33,6 +35,12 @@ final class ReplicaRecovery {
   /** Null unless the log has lost records. */
   private IncompleteMark incomplete;
 
+  /** Where the batches of an incomplete log ended when it was opened, with those after damage. */
+  private long batchesEnd;
+
+  /** Whether the incomplete replica has been outside the ISR. */
+  private boolean wasOutOfSync;
+
   /** Null unless the directory has vanished and the log was not opened since. */
   private IncompleteMark missing;
 
@@ -56,12 +64,12 @@ final class ReplicaRecovery {
    *
    * @param committedEnd the checkpointed high watermark
    */
-  void check(long committedEnd) throws IOException {
+  void check(PartitionImage image, long committedEnd) throws IOException {
     PartitionLog open = log.get();
     Optional<IncompleteMark> earlier =
         missing != null ? Optional.of(missing) : IncompleteMark.read(open.directory());
     long expectedEnd = Math.max(committedEnd, earlier.map(IncompleteMark::committedEnd).orElse(0L));
-    long end = open.damagedFrom() >= 0 ? open.damagedFrom() : open.logEndOffset();
+    long end = intactEnd(open, image);
     incomplete = null;
     if (earlier.isPresent() && open.view().sizeInBytes() <= earlier.get().logBytes()) {
       mark(Math.min(end, earlier.get().intactEnd()), expectedEnd);
@@ -71,6 +79,17 @@ final class ReplicaRecovery {
       IncompleteMark.remove(open.directory());
     }
     missing = null;
+    wasOutOfSync = false;
+    batchesEnd = incomplete == null ? 0 : SegmentGaps.batchesEnd(open.view());
+  }
+
+  /** A single replica has no source for a missing segment; the background scan reports that. */
+  private long intactEnd(PartitionLog open, PartitionImage image) throws IOException {
+    long end = open.damagedFrom() >= 0 ? open.damagedFrom() : open.logEndOffset();
+    boolean isCompacted =
+        open.config().compaction().enabled() || handle.directory().wasCompacted(handle.name());
+    long gap = isCompacted || image.replicas().size() == 1 ? -1 : SegmentGaps.first(open.view());
+    return gap >= 0 ? Math.min(gap, end) : end;
   }
 
   private void mark(long intactEnd, long committedEnd) throws IOException {
@@ -155,15 +174,12 @@ final class ReplicaRecovery {
       return false;
     }
     ReplicaEvidence evidence = evidence(image);
-    if (incomplete != null && evidence.mustCatchUp()) {
+    wasOutOfSync |= !image.isr().contains(host.brokerId());
+    if (incomplete != null && (evidence.mustCatchUp() || hasRejoined(image))) {
       complete();
       return false;
     }
-    long end = incomplete != null ? incomplete.intactEnd() : log.get().logEndOffset();
-    long committedEnd = incomplete != null ? incomplete.committedEnd() : highWatermark;
-    Optional<LogReport> report =
-        evidence.report(
-            incomplete != null, log.get().view().epochOfOffset(end - 1), end, committedEnd);
+    Optional<LogReport> report = logReport(evidence, highWatermark);
     report.ifPresent(host.replication()::report);
     if (image.awaitsLogEnds()) {
       stopped(whyOffline(image, evidence.note()));
@@ -173,6 +189,28 @@ final class ReplicaRecovery {
               .formatted(handle, host.brokerId(), shortfall(), adviceForOldController()));
     }
     return report.isPresent();
+  }
+
+  /** A controller of an earlier release takes no report, and keeps the replica eligible. */
+  private boolean hasRejoined(PartitionImage image) {
+    int self = host.brokerId();
+    return wasOutOfSync && image.isr().contains(self) && image.leader() != self;
+  }
+
+  private Optional<LogReport> logReport(ReplicaEvidence evidence, long highWatermark) {
+    LogView view = log.get().view();
+    long end = view.logEndOffset();
+    if (incomplete == null) {
+      return evidence.report(false, view.epochOfOffset(end - 1), end, highWatermark);
+    }
+    long intactEnd = incomplete.intactEnd();
+    long committedEnd = incomplete.committedEnd();
+    long last = Math.min(batchesEnd, end) - 1;
+    // Batches after the damage count, or a stale replica would win and they would all be lost.
+    // One offset less lets an intact log of the same length win.
+    return last >= intactEnd
+        ? evidence.report(true, view.epochOfOffset(last), last, Math.max(committedEnd, last + 1))
+        : evidence.report(true, view.epochOfOffset(intactEnd - 1), intactEnd, committedEnd);
   }
 
   /**

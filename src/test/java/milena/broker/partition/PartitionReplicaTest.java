@@ -40,6 +40,7 @@ import milena.log.disk.BootMark;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
@@ -49,6 +50,7 @@ import milena.record.RecordCursor;
 import milena.replication.FollowerState;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
@@ -123,6 +125,19 @@ public class PartitionReplicaTest extends JUnitSuite {
     // The answer to another message shows that this one was handled.
     node.append(replica, 1, node.batch("refused")).await();
     assertEquals(1L, (long) node.files.readCheckpoint(Checkpoint.RECOVERY_POINT).get(name));
+  }
+
+  /** As under a controller of an earlier release, which never takes it out of the ELR. */
+  @Test
+  public void anIncompleteReplicaMayLeadOnceItsLeaderHasTakenItIntoTheIsr() {
+    ActorRef<Command> replica = node.spawn(0);
+    List<Uuid> directories = List.of(Uuid.ZERO_UUID, Uuid.ZERO_UUID);
+    PartitionImage eligible =
+        new PartitionImage(List.of(1, 2), directories, List.of(2), List.of(1), 2, 1, 1);
+    replica.tell(new PartitionReplica.BecomeReplica("t", eligible, DEFAULT, node.directory, true));
+    replica.tell(become(Replicas.image(1, 2, 2, 1, 2), DEFAULT));
+    replica.tell(become(Replicas.image(2, 3, 1, 1, 2), DEFAULT));
+    assertEquals(Errors.NONE, node.append(replica, 1, node.batch("a")).await().error());
   }
 
   @Test

@@ -1,0 +1,103 @@
+package milena.log;
+
+import static org.junit.Assert.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import milena.common.config.TestSettings;
+import milena.log.disk.LogFiles;
+import milena.record.AppendOrigin;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.Before;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** The log has four segments with three batches each, and an index entry for most batches. */
+public class SegmentGapsTest extends JUnitSuite {
+  private static final long NOW = 1_700_000_000_000L;
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+
+  @Before
+  public void write() throws IOException {
+    try (PartitionLog log = open(0)) {
+      for (int i = 0; i < 12; i++) {
+        log.append(
+            TestBatches.plain(NOW + i / 3 * 10, "x".repeat(5000)), 5, AppendOrigin.CLIENT, NOW);
+      }
+    }
+  }
+
+  @Test
+  public void findsNoGapInAnIntactLog() throws IOException {
+    assertFound(-1, 12);
+  }
+
+  @Test
+  public void findsDeletedSegments() throws IOException {
+    Files.delete(segment(6));
+    assertFound(6, 12);
+    Files.delete(segment(0));
+    assertFound(0, 12);
+  }
+
+  @Test
+  public void findsAShortenedSegment() throws IOException {
+    shorten(3);
+    assertFound(4, 12);
+  }
+
+  @Test
+  public void theBatchesEndBeforeALostTail() throws IOException {
+    shorten(9);
+    assertFound(10, 10);
+  }
+
+  @Test
+  public void ignoresGapsBelowTheLogStart() throws IOException {
+    Files.delete(segment(3));
+    try (PartitionLog log = open(12)) {
+      log.raiseLogStart(6);
+      assertEquals(-1, SegmentGaps.first(log.view()));
+    }
+  }
+
+  @Test
+  public void ignoresAGapBesideCompactedRecords() throws IOException {
+    byte[] bytes = Files.readAllBytes(segment(3));
+    Files.write(segment(3), Arrays.copyOfRange(bytes, bytes.length / 3, bytes.length / 3 * 2));
+    assertFound(-1, 12);
+  }
+
+  private void assertFound(long gap, long batchesEnd) throws IOException {
+    try (PartitionLog log = open(12)) {
+      assertEquals(gap, SegmentGaps.first(log.view()));
+      assertEquals(batchesEnd, SegmentGaps.batchesEnd(log.view()));
+    }
+  }
+
+  private void shorten(long base) throws IOException {
+    byte[] bytes = Files.readAllBytes(segment(base));
+    Files.write(segment(base), Arrays.copyOf(bytes, bytes.length / 2));
+  }
+
+  private Path segment(long base) {
+    return LogFiles.path(folder.getRoot().toPath(), base, LogFiles.LOG);
+  }
+
+  private PartitionLog open(long recoveryPoint) throws IOException {
+    return PartitionLog.open(
+        folder.getRoot().toPath(),
+        new TopicPartition("orders", 0),
+        new Uuid(1, 2),
+        TestSettings.topic(Map.of("segment.ms", 1L)),
+        new PartitionLog.OpenOptions(recoveryPoint, 0, 0, true, 86_400_000),
+        NOW);
+  }
+}
