@@ -218,8 +218,6 @@ final class FollowerRole extends ReplicaRole {
       open.truncateFullyAndStartAt(start.offset());
       state.onStartedAt(start.offset());
     } else if (step instanceof StartBehind start) {
-      // The leader has found no divergence, and the checkpointed high watermark may be old.
-      state.onTaken(fetched.answer().highWatermark(), open.logEndOffset());
       return startBehind(start.history());
     } else {
       // Before the append: an empty log may start within the leader's first batch.

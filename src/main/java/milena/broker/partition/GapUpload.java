@@ -19,6 +19,9 @@ import milena.tier.TierResult;
 final class GapUpload {
   private static final long RETRY_MS = 30_000;
 
+  /** A gap that outlasts its uploads for so long has lost them again. Listings lag for less. */
+  private static final long REPEAT_MS = 900_000;
+
   private final FollowerRole role;
   private final FollowerState follower;
   private final TierWork work;
@@ -27,6 +30,7 @@ final class GapUpload {
   private OffsetRange gap;
 
   private long uploadedEnd;
+  private long uploadedMs;
   private StoreCall call;
   private boolean isPaused;
 
@@ -40,7 +44,7 @@ final class GapUpload {
     PartitionLog log = role.log.get();
     OffsetRange wanted =
         log.config().tiering().copies() ? follower.gapToFill(log.localStartOffset()) : null;
-    if (wanted != null && !wanted.equals(gap)) {
+    if (wanted != null && (!wanted.equals(gap) || role.host.nowMs() - uploadedMs > REPEAT_MS)) {
       uploadedEnd = wanted.from();
     }
     gap = wanted;
@@ -94,6 +98,7 @@ final class GapUpload {
     call = null;
     if (answered.result() instanceof TierResult.Copied copied) {
       uploadedEnd = copied.segment().nextOffset();
+      uploadedMs = role.host.nowMs();
       step();
     } else {
       pause();
