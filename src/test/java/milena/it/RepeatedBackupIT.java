@@ -63,7 +63,7 @@ public class RepeatedBackupIT extends JUnitSuite {
   }
 
   @Test
-  public void recordsThatOnlyTheBackupHasNeedConfirmation() throws Exception {
+  public void recordsThatOnlyTheBackupHasAreSetAsideOrNeedConfirmation() throws Exception {
     Path older = root.resolve("older");
     try (SingleNode old = SingleNode.start(config(root, "old"))) {
       for (String topic : List.of("deleted", "emptied", "orders")) {
@@ -77,11 +77,25 @@ public class RepeatedBackupIT extends JUnitSuite {
           .deleteRecords(Map.of(new TopicPartition("emptied", 0), RecordsToDelete.beforeOffset(1)))
           .all()
           .get();
-      assertFails(old.run("backup", backup), "deleted (deleted), emptied (emptied before");
-      assertTrue(Files.exists(backup.resolve("deleted-0")));
       old.write("orders", List.of("second"));
-      old.run("backup", backup, "--yes").printed("Copied 1 new");
-      assertTrue(Files.notExists(backup.resolve("deleted-0")));
+      Path expired = Files.createDirectory(backup.resolve("backup.dropped-1"));
+      StockTool nightly = old.run("backup", backup);
+      nightly.printed("Copied 1 new");
+      assertTrue(
+          nightly.errors(), nightly.errors().contains("deleted (deleted), emptied (emptied"));
+      assertTrue(Files.notExists(backup.resolve("deleted-0")) && Files.notExists(expired));
+      old.run("backup", backup).succeeded();
+      old.admin().deleteTopics(List.of("emptied", "orders")).all().get();
+      assertFails(old.run("backup", backup), "orders (deleted)");
+    }
+    Path dropped;
+    try (var all = Files.newDirectoryStream(backup, "backup.dropped-*")) {
+      dropped = all.iterator().next();
+    }
+    milena("restore", dropped, "--config", config(root, "dropped")).succeeded();
+    try (SingleNode restored = SingleNode.start(config(root, "dropped"))) {
+      assertEquals(List.of("first"), restored.read("deleted"));
+      assertEquals(List.of("first"), restored.read("emptied"));
     }
     milena("restore", older, "--config", config(root, "new")).succeeded();
     try (SingleNode restored = SingleNode.start(config(root, "new"))) {

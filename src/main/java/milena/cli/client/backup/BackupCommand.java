@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
@@ -49,7 +50,7 @@ import picocli.CommandLine.Parameters;
       "Copies a running cluster into a directory: topics, records with their offsets, groups with",
       "their positions, settings, access rules and quotas, all as of one moment. Repeated with the",
       "same directory, it copies what is new, and replaces the previous backup only when the new one",
-      "is complete. It asks before it drops a topic that the cluster has lost."
+      "is complete. The copy of a deleted topic is kept for 7 days, in a subdirectory."
     },
     footer = {"", "Example:", "  milena backup /backup/monday -b milena-1:9092"})
 public final class BackupCommand extends ClientCommand {
@@ -117,6 +118,8 @@ public final class BackupCommand extends ClientCommand {
     if (!isFirst) {
       backup.discardNext();
     }
+    SortedMap<String, String> dropped = new TreeMap<>(previous.removed());
+    dropped.putAll(previous.lost());
     Progress progress = new Progress(err());
     try (LogDirectory next = backup.openNext();
         var consumer = consumer()) {
@@ -125,6 +128,8 @@ public final class BackupCommand extends ClientCommand {
       records.run(consumer, cluster.timeoutSeconds());
       progress.end();
       confirm(records.lost());
+      dropped.putAll(records.removed());
+      dropped.putAll(records.lost());
       try (GroupsCopy groups = new GroupsCopy(next, metadata, nowMs)) {
         for (var group : positions.entrySet()) {
           groups.add(group.getKey(), group.getValue());
@@ -140,7 +145,15 @@ public final class BackupCommand extends ClientCommand {
       }
       throw e;
     }
+    if (!dropped.isEmpty()) {
+      Path kept = DroppedTopics.setAside(backup, dropped.keySet(), nowMs);
+      warn(
+          ("The previous backup has records that the cluster no longer has: %s. These topics are kept"
+                  + " for %d days in %s, which 'milena restore' takes.")
+              .formatted(described(dropped), DroppedTopics.RETENTION.toDays(), kept));
+    }
     backup.replaceWithNext();
+    DroppedTopics.expire(backup.logs(), nowMs);
     String trimmed =
         previous.trimmed().isEmpty()
             ? ""
@@ -164,14 +177,16 @@ public final class BackupCommand extends ClientCommand {
     if (!lost.isEmpty()) {
       confirmation.require(
           ("The backup in %s has records that the cluster no longer has: %s. This backup would"
-                  + " delete them. To keep them, back up into a new directory.")
-              .formatted(
-                  directory,
-                  lost.entrySet().stream()
-                      .map(each -> each.getKey() + " (" + each.getValue() + ")")
-                      .collect(Collectors.joining(", "))),
+                  + " keep them for only %d days. To keep them longer, back up into a new directory.")
+              .formatted(directory, described(lost), DroppedTopics.RETENTION.toDays()),
           "yes");
     }
+  }
+
+  private static String described(SortedMap<String, String> reasons) {
+    return reasons.entrySet().stream()
+        .map(each -> each.getKey() + " (" + each.getValue() + ")")
+        .collect(Collectors.joining(", "));
   }
 
   /**

@@ -2,6 +2,7 @@ package milena.cli.client.backup;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -27,17 +28,20 @@ import org.apache.kafka.common.internals.Topic;
  * has.
  *
  * @param kept the last batch of each partition that the cluster still seems to have
- * @param lost by topic, why replacing the backup would destroy the only copy of its records
+ * @param lost by topic, why the cluster seems to have lost its records by accident
+ * @param removed by topic, how an operator has removed its records
  * @param trimmed the topics whose oldest records the cluster has deleted since
  */
 record PreviousBackup(
     Map<TopicPartition, LastBatch> kept,
     SortedMap<String, String> lost,
+    SortedMap<String, String> removed,
     SortedSet<String> trimmed) {
 
   static PreviousBackup compare(BackupDirectory backup, BackupMetadata cluster, long nowMs)
       throws IOException {
-    PreviousBackup found = new PreviousBackup(new HashMap<>(), new TreeMap<>(), new TreeSet<>());
+    PreviousBackup found =
+        new PreviousBackup(new HashMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
     ClusterImage before = backup.image().orElse(ClusterImage.EMPTY);
     Map<TopicPartition, Long> starts = backup.logs().readCheckpoint(Checkpoint.LOG_START);
     for (PartitionDirectory partition : backup.logs().partitions()) {
@@ -51,12 +55,12 @@ record PreviousBackup(
       TopicImage topic = cluster.image().topic(name.topic());
       Extent extent = cluster.extents().get(name);
       if (topic == null || !topic.id().equals(partition.topicId())) {
-        found.lost.put(name.topic(), topic == null ? "deleted" : "deleted and created again");
+        found.removed.put(name.topic(), topic == null ? "deleted" : "deleted and created again");
       } else if (extent == null || extent.end() < last.get().nextOffset()) {
         found.lost.put(name.topic(), "ends at a lower offset than in the backup");
       } else if (extent.start() >= last.get().nextOffset()
           && !hasExpired(name.topic(), last.get(), before, cluster.image(), nowMs)) {
-        found.lost.put(name.topic(), "emptied before its retention was over");
+        found.removed.put(name.topic(), "emptied before its retention was over");
       } else {
         found.kept.put(name, last.get());
         if (extent.start() > start) {
@@ -64,7 +68,17 @@ record PreviousBackup(
         }
       }
     }
+    if (hasLostAllTopics(before, cluster.image())) {
+      found.lost.putAll(found.removed);
+    }
     return found;
+  }
+
+  /** As a cluster that has started on empty disks. A single topic may be deleted on purpose. */
+  private static boolean hasLostAllTopics(ClusterImage before, ClusterImage now) {
+    List<TopicImage> topics =
+        before.topics().values().stream().filter(each -> !Topic.isInternal(each.name())).toList();
+    return topics.size() > 1 && topics.stream().allMatch(each -> now.topic(each.id()) == null);
   }
 
   /** By the retention at the time of the backup, since a wrong new one is a way to lose records. */

@@ -118,17 +118,23 @@ final class RecordsCopy {
   }
 
   /** By topic, the losses that only the copied records show; see {@link PreviousBackup#lost}. */
-  SortedMap<String, String> lost() throws IOException {
+  SortedMap<String, String> lost() {
     SortedMap<String, String> lost = new TreeMap<>();
     diverged.forEach(name -> lost.put(name.topic(), "has other records at the same offsets"));
+    return lost;
+  }
+
+  /** The same for {@link PreviousBackup#removed}: compaction, or an erased key. */
+  SortedMap<String, String> removed() throws IOException {
+    SortedMap<String, String> removed = new TreeMap<>();
     for (Map.Entry<TopicPartition, LastBatch> each : previous.entrySet()) {
       TopicPartition name = each.getKey();
       if (each.getValue().nextOffset() > starts.get(name)
           && BackupSegment.lastBatch(backup.partitionPath(name)).isEmpty()) {
-        lost.put(name.topic(), "has no readable records in a partition that had some");
+        removed.put(name.topic(), "has no readable records in a partition that had some");
       }
     }
-    return lost;
+    return removed;
   }
 
   private void copy(Consumer<byte[], byte[]> consumer, int patienceS, List<TopicPartition> all)

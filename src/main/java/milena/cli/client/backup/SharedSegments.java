@@ -31,6 +31,15 @@ final class SharedSegments {
       active = last.nextOffset();
       Files.createFile(LogFiles.path(to, active, LogFiles.LOG));
     }
+    linkOrCopy(from, to, active);
+  }
+
+  /** For a partition that is never appended to again, so its last segment is shared, too. */
+  static void shareAll(Path from, Path to) throws IOException {
+    linkOrCopy(from, Files.createDirectory(to), Long.MAX_VALUE);
+  }
+
+  private static void linkOrCopy(Path from, Path to, long active) throws IOException {
     for (String name : LogFiles.namesIn(from)) {
       if (!isOfSegmentBefore(name, active) || !link(from.resolve(name), to.resolve(name))) {
         DurableFiles.forceFile(Files.copy(from.resolve(name), to.resolve(name)));
