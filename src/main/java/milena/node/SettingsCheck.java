@@ -11,6 +11,7 @@ import milena.kafka.authentication.SecureListener;
 import milena.node.network.KafkaListeners;
 import milena.node.network.NodeSecurity;
 import milena.node.network.NodeSystem;
+import milena.node.plugins.PolicyPlugins;
 import milena.node.plugins.TierPlugins;
 import milena.node.settings.AclSettings;
 import milena.node.settings.NodeConfig;
@@ -36,6 +37,7 @@ final class SettingsCheck {
       warnings.addAll(parsed.warnings());
       warnings.addAll(settings.warnings());
       warnings.addAll(SettingsRemarks.idle(parsed));
+      PolicyPlugins.checkReplicaSelector(parsed.config()).ifPresent(warnings::add);
       return new SettingsReport(credentials.problems(), warnings);
     } catch (StartFailure e) {
       List<String> problems =

@@ -132,6 +132,13 @@ public class NodeConfigTest extends JUnitSuite {
   }
 
   @Test
+  public void aMissingReplicaSelectorIsOnlyAWarning() {
+    SettingsReport report = SettingsCheck.of(Settings.of(with("replica.selector.class", "a.B")));
+    assertEquals(List.of(), report.problems());
+    assertTrue(report.warnings().toString().contains("no ReplicaSelector named a.B"));
+  }
+
+  @Test
   public void checksSettingsWithoutStarting() {
     SettingsReport good = SettingsCheck.of(Settings.of(with("log.retention.hour", "1")));
     assertEquals(List.of(), good.problems());

@@ -9,7 +9,6 @@ import java.util.List;
 
 /** Replicas, leadership and replication. */
 final class ReplicationSettings {
-  /** The only supported selector, since plug-ins are not loaded. */
   private ReplicationSettings() {}
 
   static List<Setting> all() {

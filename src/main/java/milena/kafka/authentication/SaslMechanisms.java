@@ -52,9 +52,9 @@ final class SaslMechanisms implements AutoCloseable {
    */
   SaslMechanisms(ListenerSecurity settings, CompletableFuture<ImageSource> images) {
     this.values = SecurityValues.of(settings);
+    SecurityValues.addProviders(values);
     for (String name : settings.mechanisms()) {
       try {
-        SecurityValues.addProviders(values);
         mechanisms.put(name, mechanism(name, settings.listener(), images));
       } catch (RuntimeException | LinkageError e) {
         close();

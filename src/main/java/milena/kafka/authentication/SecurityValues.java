@@ -12,10 +12,13 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.auth.SecurityProviderCreator;
 import org.apache.kafka.common.utils.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads a listener's settings as Kafka's security classes expect them. */
 public final class SecurityValues {
   private static final String PROVIDERS = "security.providers";
+  private static final Logger LOG = LoggerFactory.getLogger(SecurityValues.class);
 
   private SecurityValues() {}
 
@@ -36,17 +39,20 @@ public final class SecurityValues {
 
   /**
    * Registers the providers of {@code security.providers} with the JVM, in their order. Kafka's TLS
-   * engines do that by themselves, but a listener may have SASL alone.
-   *
-   * @throws ConfigException when a class is missing
+   * engines do that by themselves, but a listener may have SASL alone. As in Kafka, a provider that
+   * can't be loaded is logged and skipped.
    */
   static void addProviders(Map<String, Object> values) {
     if (values.get(PROVIDERS) instanceof String names && !names.isBlank()) {
       int position = 1;
       for (String name : names.split(",")) {
-        var creator = (SecurityProviderCreator) Utils.newInstance(load(PROVIDERS, name.strip()));
-        creator.configure(values);
-        Security.insertProviderAt(creator.getProvider(), position++);
+        try {
+          var creator = Utils.newInstance(name.strip(), SecurityProviderCreator.class);
+          creator.configure(values);
+          Security.insertProviderAt(creator.getProvider(), position++);
+        } catch (ClassNotFoundException | RuntimeException | LinkageError e) {
+          LOG.warn("{}: {} is ignored: {}.", PROVIDERS, name.strip(), reason(e));
+        }
       }
     }
   }

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 /** Loads plug-ins as Apache Kafka does, among them a controller's policies. */
 public final class PolicyPlugins {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+  private static final String SELECTOR = "replica.selector.class";
 
   private PolicyPlugins() {}
 
@@ -44,11 +45,34 @@ public final class PolicyPlugins {
         : Policies.NONE;
   }
 
-  /**
-   * @throws StartFailure when it can't be loaded
-   */
+  /** Empty if it can't be loaded: earlier releases started with any class name here. */
   public static Optional<ReplicaSelector> replicaSelector(BrokerConfig config) {
-    return load(config, "replica.selector.class", ReplicaSelector.class);
+    try {
+      return load(config, SELECTOR, ReplicaSelector.class);
+    } catch (StartFailure e) {
+      LOG.warn("{}", withoutSelector(e));
+      return Optional.empty();
+    }
+  }
+
+  /** Warns if a broker's replica selector is not on the class path. Creates no instance. */
+  public static Optional<String> checkReplicaSelector(BrokerConfig config) {
+    try {
+      if (config.isBroker()) {
+        config
+            .layers()
+            .optional(SELECTOR)
+            .ifPresent(name -> find(SELECTOR, name, ReplicaSelector.class));
+      }
+      return Optional.empty();
+    } catch (StartFailure e) {
+      return Optional.of(withoutSelector(e));
+    }
+  }
+
+  private static String withoutSelector(StartFailure failure) {
+    return failure.getMessage().replaceFirst("\\.?$", ".")
+        + " The setting has no effect, and consumers read from the leader.";
   }
 
   static <T extends Configurable> Optional<T> load(
@@ -97,6 +121,8 @@ public final class PolicyPlugins {
           "%s: there is no %s named %s. Put its jar on the CLASSPATH."
               .formatted(setting, type.getSimpleName(), name),
           e);
+    } catch (LinkageError e) {
+      throw failure(setting, name, e);
     }
   }
 

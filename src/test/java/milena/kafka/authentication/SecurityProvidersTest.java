@@ -1,15 +1,14 @@
 package milena.kafka.authentication;
 
+import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNotNull;
-import static org.junit.Assert.assertTrue;
 
 import java.security.Provider;
 import java.security.Security;
 import java.util.concurrent.CompletableFuture;
-import milena.common.config.SettingsException;
+import milena.node.Warnings;
 import org.apache.kafka.common.security.auth.SecurityProviderCreator;
 import org.junit.After;
-import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -39,9 +38,12 @@ public class SecurityProvidersTest extends JUnitSuite {
   }
 
   @Test
-  public void aMissingClassIsAnError() {
-    String message = Assert.assertThrows(SettingsException.class, () -> open("a.B")).getMessage();
-    assertTrue(message, message.contains("security.providers"));
+  public void aMissingClassIsLoggedAndSkipped() {
+    try (Warnings warnings = new Warnings("milena")) {
+      open("a.B," + Creator.class.getName());
+      assertEquals(1, warnings.containing("security.providers: a.B").size());
+    }
+    assertNotNull(Security.getProvider(NAME));
   }
 
   private static void open(String providers) {

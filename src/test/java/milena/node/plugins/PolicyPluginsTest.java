@@ -20,6 +20,7 @@ import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.Policies;
 import milena.metadata.decision.TopicDecisions;
 import milena.metadata.decision.TopicDecisions.TopicDefaults;
+import milena.node.Warnings;
 import milena.testing.CombinedNode;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -73,6 +74,17 @@ public class PolicyPluginsTest extends JUnitSuite {
 
   private static Policies load(String setting, String policy) {
     return PolicyPlugins.load(CombinedNode.config("few.partitions=3", setting + "=" + policy));
+  }
+
+  @Test
+  public void aBrokerStartsWithoutAReplicaSelectorThatCannotBeLoaded() {
+    for (String name : List.of("a.B", KeepsRetention.class.getName())) {
+      var config = CombinedNode.config("replica.selector.class=" + name);
+      try (Warnings warnings = new Warnings("milena.node")) {
+        assertEquals(Optional.empty(), PolicyPlugins.replicaSelector(config));
+        assertEquals(1, warnings.containing("read from the leader").size());
+      }
+    }
   }
 
   private static ClusterImage oneBroker() {
