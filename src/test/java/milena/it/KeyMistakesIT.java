@@ -72,25 +72,12 @@ public class KeyMistakesIT extends JUnitSuite {
     Files.write(keys, List.of(line("shop-1", 1), line("shop-2", 2)));
     try (MilenaNode node = start();
         Admin admin = admin(node)) {
-      Map<String, String> settings =
-          Map.of(
-              ENCRYPTION_KEY,
-              "shop-2",
-              "remote.storage.enable",
-              "true",
-              "segment.bytes",
-              "1048576",
-              "local.retention.ms",
-              "1");
-      admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1).configs(settings))).all().get();
+      createTiered(admin, "shop-2");
       send(node, "first");
       setKey(admin, "shop-1"); // in the middle of a segment
       send(node, "second");
       setKey(admin, "shop-2");
-      send(node, "x".repeat(600_000));
-      send(node, "x".repeat(600_000));
-      Path segment = root.resolve("data/cards-0/00000000000000000000.log");
-      Await.until("only remote storage has the first segment", () -> Files.notExists(segment));
+      fillFirstSegment(node);
     }
     assertFails(milena("log", "keys", root.resolve("data")), "cards-0 is tiered");
     milena("log", "keys", root.resolve("data"), "--config", config).printed(id(1), "remote");
@@ -116,6 +103,60 @@ public class KeyMistakesIT extends JUnitSuite {
   }
 
   @Test
+  public void aDeletedTieredTopicNeedsItsKeyAfterARestart() throws Exception {
+    Files.write(keys, List.of(line("shop-1", 1), line("shop-2", 2)));
+    try (MilenaNode node = start();
+        Admin admin = admin(node)) {
+      createTiered(admin, "shop-1");
+      Await.until("a scan is saved", () -> Files.exists(root.resolve("data/key-id-checkpoint")));
+      fillFirstSegment(node);
+      Await.until("it finds the records", () -> hasRecords(node, "shop-1"));
+      admin.deleteTopics(List.of(TOPIC)).all().get();
+    }
+    try (MilenaNode node = start();
+        Admin admin = admin(node)) {
+      var other = new NewTopic("other", 1, (short) 1).configs(Map.of(ENCRYPTION_KEY, "shop-2"));
+      admin.createTopics(List.of(other)).all().get();
+      try (var producer = producer(node)) {
+        producer.send(new ProducerRecord<>("other", "new")).get();
+      }
+      Await.until("it has scanned again", () -> hasRecords(node, "shop-2"));
+      assertFails(ask(node, "keys", "status", "shop-1"), "needed");
+
+      ask(node, "topics", "undelete", TOPIC).succeeded();
+      Await.until("the scan is complete", () -> ask(node, "keys", "status").exitCode() == 0);
+      assertTrue(hasRecords(node, "shop-1"));
+    }
+  }
+
+  private static boolean hasRecords(MilenaNode node, String key) {
+    return ask(node, "keys", "status", key, "--json")
+        .output()
+        .matches("(?s).*records_in\" ?: \".*");
+  }
+
+  private static void createTiered(Admin admin, String key) throws Exception {
+    Map<String, String> settings =
+        Map.of(
+            ENCRYPTION_KEY,
+            key,
+            "remote.storage.enable",
+            "true",
+            "segment.bytes",
+            "1048576",
+            "local.retention.ms",
+            "1");
+    admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1).configs(settings))).all().get();
+  }
+
+  private void fillFirstSegment(MilenaNode node) throws Exception {
+    send(node, "x".repeat(600_000));
+    send(node, "x".repeat(600_000));
+    Path segment = root.resolve("data/cards-0/00000000000000000000.log");
+    Await.until("only remote storage has the first segment", () -> Files.notExists(segment));
+  }
+
+  @Test
   public void aLostKeysNameTakesNoOtherKeyUntilTheLostKeyIsErased() throws Exception {
     Files.write(keys, List.of(line("shop-1", 1)));
     try (MilenaNode node = start();
@@ -133,7 +174,9 @@ public class KeyMistakesIT extends JUnitSuite {
         Warnings warnings = new Warnings("milena");
         var producer = producer(node)) {
       var waiting = producer.send(new ProducerRecord<>(TOPIC, "new"));
-      Await.until("it says why", () -> ready(node).matches("(?s)503.*Keep both keys.*"));
+      Await.until(
+          "it says why",
+          () -> ready(node).matches("(?s)503.*Keep both keys.*erase --id " + id(1) + ".*"));
       assertFails(
           milena("keys", "erase", "shop-1", "--id", id(1), "--config", config), "omit the name");
       assertFalse(waiting.isDone());

@@ -169,8 +169,11 @@ final class KeyProblems {
     return Map.of(
         "%swith the id %s (records of %s)"
             .formatted(name.map(each -> each + " ").orElse(""), id, topics),
-        "%s. If it is lost for good, run 'milena keys erase --id %s'"
-            .formatted(name.map(each -> whyLacking(image, each)).orElse(absent()), id));
+        name.filter(each -> ring.keys().named(each).isPresent())
+            .map(each -> whyLacking(image, each))
+            .orElse(
+                "%s. If it is lost for good, run 'milena keys erase --id %s'"
+                    .formatted(absent(), id)));
   }
 
   /** Whether the name's own line is erased, or its key was erased by id and nothing replaces it. */
@@ -191,8 +194,14 @@ final class KeyProblems {
     if (bound != null && ring.keys().isErased(KeyId.parse(bound))) {
       return "its new key counts once all brokers have it and have erased the old key " + bound;
     }
-    return "the name stands for %s, but this broker's key file has the key %s under it. Keep both keys, and don't overwrite either file: rename this broker's line, and give all brokers a file with both lines"
-        .formatted(bound == null ? "another key on other brokers" : "the key " + bound, own.get());
+    return "the name stands for %s, but this broker's key file has the key %s under it. Keep both keys, and don't overwrite either file: rename this broker's line, and give all brokers a file with both lines%s"
+        .formatted(
+            bound == null ? "another key on other brokers" : "the key " + bound,
+            own.get(),
+            bound == null
+                ? ""
+                : ". Only if no copy of the first key is left, run 'milena keys erase --id %s'"
+                    .formatted(bound));
   }
 
   private String absent() {

@@ -51,9 +51,11 @@ public final class KeyScan {
 
   /**
    * @param topicsById the topics that have records with each key id
+   * @param encrypted those of them that exist, not deleted topics of the same names
    * @param gap why there may be more
    */
-  record Result(Map<String, SortedSet<String>> topicsById, Optional<String> gap) {}
+  record Result(
+      Map<String, SortedSet<String>> topicsById, Set<String> encrypted, Optional<String> gap) {}
 
   private record Failure(String reason, long atMs) {}
 
@@ -73,6 +75,7 @@ public final class KeyScan {
   private Map<TopicIdPartition, ReplicaKeys> replicas;
 
   private String saved = "";
+  private Map<String, SortedSet<String>> savedIds = Map.of();
   private long saveAtMs = Long.MIN_VALUE;
   private long deadlineMs;
   private volatile boolean isStopped;
@@ -114,14 +117,19 @@ public final class KeyScan {
       Optional<String> own = scan(image, id);
       gap = gap.or(() -> own);
     }
-    save();
     Map<String, SortedSet<String>> topicsById = new HashMap<>();
-    for (ReplicaKeys keys : replicas.values()) {
-      for (KeyId id : keys.ids()) {
-        topicsById.computeIfAbsent(id.toString(), any -> new TreeSet<>()).add(keys.topic());
-      }
-    }
-    return new Result(topicsById, gap);
+    Set<String> encrypted = new HashSet<>();
+    replicas.forEach(
+        (partition, keys) -> {
+          for (KeyId id : keys.ids()) {
+            topicsById.computeIfAbsent(id.toString(), any -> new TreeSet<>()).add(keys.topic());
+            if (assigned.contains(partition)) {
+              encrypted.add(keys.topic());
+            }
+          }
+        });
+    save(topicsById);
+    return new Result(topicsById, encrypted, gap);
   }
 
   private Set<TopicIdPartition> assigned(ClusterImage image) {
@@ -255,10 +263,12 @@ public final class KeyScan {
     return isStopped || KeyWatch.nowMs() > deadlineMs;
   }
 
-  private void save() {
-    if (isStopped || replicas.isEmpty() || KeyWatch.nowMs() < saveAtMs) {
+  /** A change of the ids is saved at once: those of a deleted topic can't be scanned again. */
+  private void save(Map<String, SortedSet<String>> topicsById) {
+    if (isStopped || topicsById.equals(savedIds) && KeyWatch.nowMs() < saveAtMs) {
       return;
     }
+    savedIds = topicsById;
     String text = KeyIdCheckpoint.text(replicas);
     saveAtMs = KeyWatch.nowMs() + CHECKPOINT_MS;
     try {

@@ -10,9 +10,9 @@ import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -177,11 +177,7 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
       boolean hasDefault =
           setup.settings().broker(image).logConfig(Map.of()).encryptionKey().isPresent();
       plainTopics
-          .review(
-              image,
-              hasDefault,
-              scanned == null ? List.of() : scanned.topicsById().values(),
-              nowMs())
+          .review(image, hasDefault, scanned == null ? Set.of() : scanned.encrypted(), nowMs())
           .ifPresent(problem -> found.put("topics without a key", problem));
     }
     reports.report(found, nowMs());
@@ -200,7 +196,9 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
                       failure == null
                           ? result
                           : new KeyScan.Result(
-                              Map.of(), Optional.of("its scan failed: " + failure.getMessage()))));
+                              Map.of(),
+                              Set.of(),
+                              Optional.of("its scan failed: " + failure.getMessage()))));
     }
   }
 

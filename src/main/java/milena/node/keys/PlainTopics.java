@@ -1,6 +1,5 @@
 package milena.node.keys;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -28,19 +27,19 @@ final class PlainTopics {
   private boolean hadDefault;
 
   /**
-   * @param encrypted sets of topics with encrypted records on this broker
+   * @param encrypted the topics with encrypted records on this broker
    */
   Optional<Problem> review(
-      ClusterImage image,
-      boolean hasDefault,
-      Collection<? extends Set<String>> encrypted,
-      long nowMs) {
-    if (last.configs() != image.configs()) {
+      ClusterImage image, boolean hasDefault, Set<String> encrypted, long nowMs) {
+    if (last.configs() != image.configs() || !lostAtMs.isEmpty()) {
       for (TopicImage topic : last.topics().values()) {
-        if (image.topic(topic.id()) != null
-            && hasKey(last, topic.name(), hadDefault)
-            && !hasKey(image, topic.name(), hasDefault)) {
-          lostAtMs.put(topic.name(), nowMs);
+        String name = topic.name();
+        if (image.topic(topic.id()) == null) {
+          lostAtMs.remove(name);
+        } else if (hasKey(last, name, hadDefault) && !hasKey(image, name, hasDefault)) {
+          lostAtMs.put(name, nowMs);
+        } else if (ownKey(last, name) == null && ownKey(image, name) != null) {
+          lostAtMs.remove(name); // the operator has followed the warning
         }
       }
     }
@@ -48,20 +47,23 @@ final class PlainTopics {
     hadDefault = hasDefault;
     lostAtMs.values().removeIf(atMs -> nowMs - atMs > WARNING_MS);
     SortedSet<String> plain = new TreeSet<>(lostAtMs.keySet());
-    encrypted.stream()
-        .flatMap(Set::stream)
-        .filter(topic -> ownKey(image, topic) == null)
-        .forEach(plain::add);
+    encrypted.stream().filter(topic -> ownKey(image, topic) == null).forEach(plain::add);
     plain.removeIf(topic -> image.topic(topic) == null || hasKey(image, topic, hasDefault));
-    return plain.isEmpty() ? Optional.empty() : Optional.of(warning(plain));
+    return plain.isEmpty() ? Optional.empty() : Optional.of(warning(image, plain));
   }
 
-  private static Problem warning(Set<String> topics) {
+  private static Problem warning(ClusterImage image, Set<String> topics) {
+    boolean isExplicit = topics.stream().allMatch(topic -> ownKey(image, topic) != null);
     return new Problem(
         Problem.Kind.KEY_WARNING,
         Problem.CLUSTER,
-        "Encryption was switched off for %s: new records are stored in clear, and compaction rewrites the old records in clear. Set %s to a key again, or to the empty value if this is intended."
-            .formatted(StoredKeys.some(topics), LogConfig.ENCRYPTION_KEY));
+        "Encryption is switched off for %s: new records are stored in clear, and compaction rewrites the encrypted records in clear. Set %s to a key, %s."
+            .formatted(
+                StoredKeys.some(topics),
+                LogConfig.ENCRYPTION_KEY,
+                isExplicit
+                    ? "unless this is intended. This warning ends an hour after the change"
+                    : "or to the empty value if this is intended"));
   }
 
   private static boolean hasKey(ClusterImage image, String topic, boolean hasDefault) {
