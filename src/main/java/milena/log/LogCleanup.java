@@ -32,6 +32,9 @@ public final class LogCleanup {
   private final TierMark mark;
   private long cleanedUpTo;
 
+  /** The last compaction's {@link Compaction#nextDueFrom}. */
+  private long dueFrom;
+
   /** The compaction that is planned and not finished; null if there is none. */
   private Compaction compaction;
 
@@ -66,6 +69,7 @@ public final class LogCleanup {
 
   void truncatedTo(long endOffset) {
     cleanedUpTo = Math.min(cleanedUpTo, endOffset);
+    dueFrom = Math.min(dueFrom, endOffset);
   }
 
   /** Selects the segments to delete by time, by size and by log start offset. */
@@ -172,6 +176,7 @@ public final class LogCleanup {
             segments.all(),
             producers,
             cleanedUpTo,
+            dueFrom,
             stableOffset,
             nowMs);
     compaction = planned.orElse(null);
@@ -200,6 +205,7 @@ public final class LogCleanup {
     status.changes();
     DeletedSegments sources = segments.replace(done.groups());
     cleanedUpTo = Math.max(cleanedUpTo, done.cleanedUpTo());
+    dueFrom = done.nextDueFrom();
     snapshots.deleteStray(segments.all().stream().map(Segment::baseOffset).toList());
     return sources;
   }

@@ -20,12 +20,14 @@ import java.util.function.Consumer;
 import milena.log.compaction.Compaction;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.MissingKeyException;
+import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
 import milena.record.EncryptedBatch;
 import milena.record.KeyId;
 import milena.record.Keys;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Before;
@@ -272,10 +274,38 @@ public class EncryptedLogTest extends JUnitSuite {
     putInNewSegment("c=1");
     topic.keys = SHOP_1_ERASED;
     topic.isNewlyErased = true;
+    topic.compact();
+    topic.useKey("");
+    putInNewSegment("d=1");
     Assert.assertThrows(MissingKeyException.class, topic::compact);
 
     topic.keys = KeyedLog.BOTH;
-    assertEquals(List.of("a=1", "b=1", "c=1"), topic.readAll());
+    assertEquals(List.of("a=1", "b=1", "c=1", "d=1"), topic.readAll());
+  }
+
+  @Test
+  public void compactionContinuesAroundANewlyErasedKeyAndUndoingItRevivesNoDeletedRecord()
+      throws IOException {
+    topic.set("delete.retention.ms", 0L);
+    topic.put("a=1", "b=1");
+    topic.useKey("shop-2");
+    topic.put("c=1");
+    topic.put("c=2");
+    topic.append(
+        new BatchBuilder(Compression.NONE).append(NOW, TestBatches.bytes("a"), null).build());
+    topic.keys = SHOP_1_ERASED;
+    topic.isNewlyErased = true;
+    for (String record : List.of("d=1", "e=1")) { // the second pass would expire the tombstone
+      putInNewSegment(record);
+      topic.compact();
+    }
+    assertEquals(List.of("c=2", "a=null", "d=1", "e=1"), topic.readAll());
+    assertTrue(topic.log.cleanup().planCompaction(NOW, topic.log.logEndOffset()).isEmpty());
+
+    topic.keys = KeyedLog.BOTH;
+    putInNewSegment("f=1");
+    topic.compact();
+    assertEquals(List.of("b=1", "c=2", "d=1", "e=1", "f=1"), topic.readAll());
   }
 
   private void putInNewSegment(String record) throws IOException {

@@ -49,8 +49,12 @@ final class BatchCompactor implements AutoCloseable {
     records.limitDecompressed(config.batches().decompressedMaxBytes());
   }
 
-  /** The compacted batch; null if nothing of it stays. */
-  ByteBuffer compact(RecordBatch batch) {
+  /**
+   * The compacted batch; null if nothing of it stays.
+   *
+   * @param keepsTombstones whether an earlier batch can't be read, and may have their keys
+   */
+  ByteBuffer compact(RecordBatch batch, boolean keepsTombstones) {
     boolean discardable;
     boolean discard;
     if (batch.isControl()) {
@@ -66,7 +70,7 @@ final class BatchCompactor implements AutoCloseable {
     boolean all = true;
     records.start(batch);
     for (int i = 0; !discard && records.next(); i++) {
-      if (batch.isControl() || outlives(batch)) {
+      if (batch.isControl() || outlives(batch, keepsTombstones)) {
         kept.set(i);
         tombstones |= !records.hasValue();
       } else {
@@ -82,14 +86,17 @@ final class BatchCompactor implements AutoCloseable {
     return all && !stampHorizon ? batch.slice() : rebuilt(batch, kept, stampHorizon);
   }
 
-  private boolean outlives(RecordBatch batch) {
+  private boolean outlives(RecordBatch batch, boolean keepsTombstones) {
     if (records.offset() >= endOffset) {
       return true;
     }
     if (!records.hasKey() || records.offset() < lastOffsets.get(records.key())) {
       return false;
     }
-    return records.hasValue() || !batch.hasDeleteHorizon() || nowMs < batch.deleteHorizonMs();
+    return records.hasValue()
+        || keepsTombstones
+        || !batch.hasDeleteHorizon()
+        || nowMs < batch.deleteHorizonMs();
   }
 
   private boolean isLastOfProducer(RecordBatch batch) {

@@ -20,6 +20,7 @@ import milena.log.segment.LogCipher;
 import milena.log.segment.MissingKeyException;
 import milena.log.segment.Segment;
 import milena.log.segment.TransactionIndex;
+import milena.record.EncryptedBatch;
 import milena.record.OversizedRecordException;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
@@ -46,7 +47,12 @@ public final class Compaction {
   private final Map<Long, BatchCompactor.LastOfProducer> producers;
   private final long nowMs;
   private final List<Group> groups = new ArrayList<>();
+  private final long upTo;
   private long cleanedUpTo;
+
+  /** The first batch that stays unread, because the erasure of its key may still be undone. */
+  private long firstErased = Long.MAX_VALUE;
+
   private volatile boolean cancelled;
 
   private LongConsumer pace;
@@ -73,15 +79,21 @@ public final class Compaction {
     this.cipher = cipher;
     this.segments = segments;
     this.dirtyFrom = dirtyFrom;
+    this.upTo = upTo;
     this.cleanedUpTo = upTo;
     this.aborted = aborted;
     this.producers = producers;
     this.nowMs = nowMs;
   }
 
-  /** End offset of the compacted part after {@link #run}. */
+  /** End offset of the compacted part after {@link #run}. Unread batches remain dirty. */
   public long cleanedUpTo() {
-    return cleanedUpTo;
+    return Math.min(cleanedUpTo, firstErased);
+  }
+
+  /** The offset from which records can make the next compaction due; unread batches can't. */
+  public long nextDueFrom() {
+    return firstErased < cleanedUpTo ? upTo : cleanedUpTo;
   }
 
   /** How many of the log's oldest segments it reads. */
@@ -107,7 +119,7 @@ public final class Compaction {
    * files are deleted. So they are if it is cancelled meanwhile, which is no error.
    *
    * @throws DamagedLogException when a source is damaged, which then stays unchanged
-   * @throws MissingKeyException when a key is missing or newly erased; a later compaction retries
+   * @throws MissingKeyException when the node lacks a key; a later compaction may have it
    */
   public void run(CompactionLimits limits) throws IOException {
     pace = limits.pace();
@@ -182,8 +194,7 @@ public final class Compaction {
             continue;
           }
           if (!transactions.isAborted(batch)
-              && !readKeys(
-                  records.start(cipher.decryptToRewrite(headers.readWhole())), lastOffsets)) {
+              && !readKeys(records.start(decrypt(headers.readWhole())), lastOffsets)) {
             cleanedUpTo = batch.baseOffset();
             return;
           }
@@ -285,14 +296,29 @@ public final class Compaction {
 
   /** What stays of a batch, as it is to be stored; null for nothing. */
   private ByteBuffer compact(RecordBatch stored, BatchCompactor compactor) throws IOException {
-    RecordBatch plain = cipher.decryptToRewrite(stored);
-    ByteBuffer kept = compactor.compact(plain);
+    RecordBatch plain = decrypt(stored);
+    // The compactor must see every batch, or it would drop the markers of their transactions.
+    ByteBuffer kept = compactor.compact(plain, stored.baseOffset() > firstErased);
+    if (stored.baseOffset() >= firstErased && cipher.isNewlyErased(stored, plain)) {
+      return stored.slice();
+    }
     if (kept == null || config.encryptionKey().isEmpty()) {
       return kept;
     }
     String keyName = config.encryptionKey().get();
     boolean isUnchanged = cipher.isEncryptedWith(stored, keyName) && kept.equals(plain.slice());
     return isUnchanged ? stored.slice() : cipher.encrypt(kept, keyName);
+  }
+
+  private RecordBatch decrypt(RecordBatch stored) throws IOException {
+    RecordBatch plain = cipher.decrypt(stored);
+    if (cipher.isNewlyErased(stored, plain)) {
+      if (config.encryptionKey().isEmpty()) { // a plain segment can't hold an encrypted batch
+        throw cipher.missing(EncryptedBatch.keyId(stored).toString());
+      }
+      firstErased = Math.min(firstErased, stored.baseOffset());
+    }
+    return plain;
   }
 
   /** Plans as {@code LogCleanup.planCompaction} says. */
@@ -303,12 +329,14 @@ public final class Compaction {
       List<Segment> all,
       ProducerStates producers,
       long cleanedUpTo,
+      long dueFrom,
       long stableOffset,
       long nowMs)
       throws IOException {
     long dirtyFrom = Math.max(cleanedUpTo, all.get(0).baseOffset());
-    List<Segment> cleanable = cleanable(all, config, dirtyFrom, stableOffset, nowMs);
-    if (!config.compaction().enabled() || !isDue(cleanable, dirtyFrom, config, nowMs)) {
+    long newFrom = Math.max(dirtyFrom, dueFrom);
+    List<Segment> cleanable = cleanable(all, config, newFrom, stableOffset, nowMs);
+    if (!config.compaction().enabled() || !isDue(cleanable, newFrom, config, nowMs)) {
       return Optional.empty();
     }
     // A follower that is cut off from the controller may not know yet that the topic names a key.

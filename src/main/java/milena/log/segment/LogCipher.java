@@ -55,7 +55,8 @@ public record LogCipher(String topic, Uuid topicId, KeySource keys, Consumer<byt
     return stored.flip();
   }
 
-  private MissingKeyException missing(String key) {
+  /** The failure for a key, given by name or id. */
+  public MissingKeyException missing(String key) {
     return new MissingKeyException("The key %s of %s is not there".formatted(key, topic));
   }
 
@@ -76,19 +77,14 @@ public record LogCipher(String topic, Uuid topicId, KeySource keys, Consumer<byt
   }
 
   /**
-   * As {@link #decrypt(RecordBatch)}, for a batch that the result replaces on disk. An erasure can
-   * be a mistake, so a newly erased key counts as missing.
+   * Whether a batch has decrypted to nothing by an erasure that may still prove a mistake.
+   *
+   * @param plain the result of {@link #decrypt(RecordBatch)}
    */
-  public RecordBatch decryptToRewrite(RecordBatch stored)
-      throws MissingKeyException, DamagedLogException {
-    RecordBatch plain = decrypt(stored);
-    if (stored.isEncrypted() && !plain.hasData()) {
-      KeyId id = EncryptedBatch.keyId(stored);
-      if (keys.isNewlyErased(id)) {
-        throw missing(id.toString());
-      }
-    }
-    return plain;
+  public boolean isNewlyErased(RecordBatch stored, RecordBatch plain) {
+    return stored.isEncrypted()
+        && !plain.hasData()
+        && keys.isNewlyErased(EncryptedBatch.keyId(stored));
   }
 
   /** The batch itself if it is plain; else as {@link #decrypt(RecordBatch, ByteBuffer)} has it. */
