@@ -9,8 +9,10 @@ import org.apache.kafka.common.Uuid;
  *
  * @param brokerEpoch the last epoch that the directory has recorded; -1 if it has none
  * @param incarnations those that have used it since, and may have died before recording their epoch
+ * @param isLiveCopy whether it was copied from a directory that was not closed cleanly
  */
-public record DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> incarnations) {
+public record DirectoryHistory(
+    Uuid directory, long brokerEpoch, List<Uuid> incarnations, boolean isLiveCopy) {
   public DirectoryHistory {
     incarnations = List.copyOf(incarnations);
   }
@@ -19,11 +21,9 @@ public record DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> inca
     return brokerEpoch == broker.epoch() || incarnations.contains(broker.incarnation());
   }
 
-  /** Whether it is an older copy of a directory that this incarnation used. */
+  /** Whether it is a copy that may lack what this incarnation wrote to the directory. */
   public boolean predates(BrokerImage broker) {
-    return broker.directories().contains(directory)
-        && brokerEpoch >= 0
-        && brokerEpoch < broker.epoch()
-        && !wasUsedBy(broker);
+    boolean isOfEarlierRun = brokerEpoch >= 0 && brokerEpoch < broker.epoch() && !wasUsedBy(broker);
+    return broker.directories().contains(directory) && (isLiveCopy || isOfEarlierRun);
   }
 }

@@ -55,6 +55,15 @@ public final class TieredStory {
       promise(disk, "leaving the tier", 700, 0L, 700L);
       replica.log.leaveTier();
       promise(disk, "the time after it", 700, 700L);
+
+      UncheckedEnd.mark(replica.log);
+      disk.promise("a log that must be compared with remote storage", TieredStory::isUnchecked);
+    }
+  }
+
+  private static void isUnchecked(Path root) throws Exception {
+    try (TieredLog replica = new TieredLog(root.resolve("t-0"))) {
+      assertTrue(UncheckedEnd.isMarked(replica.log));
     }
   }
 

@@ -89,6 +89,23 @@ public class ReturningReplicasIT extends JUnitSuite {
     assertNothingLost(5, 1, 2);
   }
 
+  @Test
+  public void aCopyOfARunningLeaderDoesNotLead() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2), 2, 3, 2);
+    write(1, 5);
+    Path snapshot = snapshot(data(3));
+    write(6, 10);
+    kill(2);
+    kill(3);
+    restore(snapshot, data(3));
+
+    cluster.startNode(3);
+    assertFalse(await(now -> true).hasLeader());
+    cluster.startNode(2);
+
+    assertNothingLost(10, 2, 3);
+  }
+
   /** Nothing on the restored disk shows the loss, and the other high watermark may lag. */
   @Test
   public void theFollowerTakesOverFromASnapshotOfTheSameRun() throws Exception {
@@ -99,6 +116,7 @@ public class ReturningReplicasIT extends JUnitSuite {
     kill(3);
     kill(2);
     restore(snapshot, data(3));
+    Files.delete(data(3).resolve("milena.boot.inode")); // a block-level snapshot shows no copy
     Files.deleteIfExists(data(2).resolve("replication-offset-checkpoint"));
 
     cluster.startNode(3);

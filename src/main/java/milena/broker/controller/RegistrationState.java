@@ -2,7 +2,7 @@ package milena.broker.controller;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import milena.metadata.SettingsLease;
+import milena.replication.SettingsLease;
 
 /** This broker's epoch and fencing, written by {@link BrokerLifecycle}. Thread-safe. */
 public final class RegistrationState {

@@ -7,8 +7,8 @@ import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
-import milena.metadata.SettingsLease;
 import milena.metadata.TopicImage;
+import milena.replication.SettingsLease;
 import org.apache.kafka.common.Uuid;
 
 /**

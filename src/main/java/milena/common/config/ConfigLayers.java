@@ -209,7 +209,8 @@ public record ConfigLayers(
     return setting;
   }
 
-  static boolean parses(Setting setting, String text) {
+  /** Whether the text is a valid value of the setting. */
+  public static boolean parses(Setting setting, String text) {
     try {
       setting.parse(text);
       return true;

@@ -3,30 +3,63 @@ package milena.log.disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 /**
  * Tells a crash of the process from one of the operating system: a log directory stores the id of
  * the boot that last used it. After a mere process crash, all written data is still in the page
  * cache, flushed or not, except for what the disk refused.
+ *
+ * <p>A copy that was taken while the broker ran has the same boot id, but may lack records. So a
+ * second file records the inode and ctime of the first, which no copy of the files preserves.
  */
 public final class BootMark {
+  /** What the mark showed at a start. */
+  public enum Found {
+    /** These very files were last used in this boot. */
+    SAME_BOOT,
+    /** The files are copies of those that the broker wrote. */
+    COPY,
+    /** Another boot, no mark, or files that were touched and may be copies. */
+    UNKNOWN
+  }
+
   private static final Path THIS_BOOT = Path.of("/proc/sys/kernel/random/boot_id");
   private static final String FILE = "milena.boot";
+  private static final String INODE_FILE = "milena.boot.inode";
 
   private BootMark() {}
 
-  /**
-   * Stores this boot's id in the directory. Returns whether it was there already; always false on
-   * systems without boot ids.
-   */
-  public static boolean replace(Path directory) throws IOException {
-    String now = Files.isReadable(THIS_BOOT) ? Files.readString(THIS_BOOT).strip() : "";
+  /** Stores this boot's id in the directory. Systems without boot ids never find the same boot. */
+  public static Found replace(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
-    String before = Files.isReadable(file) ? Files.readString(file).strip() : "";
-    if (!now.equals(before)) {
-      Files.writeString(file, now + "\n");
+    Path inodeFile = directory.resolve(INODE_FILE);
+    String now = read(THIS_BOOT);
+    String recorded = read(inodeFile);
+    Found found = !now.isEmpty() && now.equals(read(file)) ? Found.SAME_BOOT : Found.UNKNOWN;
+    // Earlier releases recorded no inode. A chown changes the ctime, too, so that proves no copy.
+    if (recorded.contains(" ") && Files.exists(file) && !recorded.equals(inodeOf(file))) {
+      boolean isSameInode = recorded.split(" ")[0].equals(inodeOf(file).split(" ")[0]);
+      found = isSameInode ? Found.UNKNOWN : Found.COPY;
     }
-    return !now.isEmpty() && now.equals(before);
+    if (found != Found.SAME_BOOT || recorded.isEmpty()) {
+      Files.writeString(file, now + "\n");
+      Files.writeString(inodeFile, inodeOf(file) + "\n");
+    }
+    return found;
+  }
+
+  private static String read(Path file) throws IOException {
+    return Files.isReadable(file) ? Files.readString(file).strip() : "";
+  }
+
+  /** The inode number and the ctime; empty on file systems without them. */
+  private static String inodeOf(Path file) throws IOException {
+    if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      return "";
+    }
+    Map<String, Object> attributes = Files.readAttributes(file, "unix:ino,ctime");
+    return attributes.get("ino") + " " + attributes.get("ctime");
   }
 
   /**

@@ -10,7 +10,7 @@ import milena.common.Amounts;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
-import milena.common.config.RetentionDefaults;
+import milena.log.RetentionDefaults;
 import milena.metadata.ClusterImage;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;

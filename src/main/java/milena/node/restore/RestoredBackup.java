@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import milena.broker.tier.upkeep.StoredImage;
 import milena.common.config.BrokerConfig;
-import milena.common.config.RetentionDefaults;
+import milena.log.RetentionDefaults;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
 import milena.metadata.TieredTopics;

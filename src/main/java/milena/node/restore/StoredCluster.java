@@ -13,7 +13,7 @@ import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.upkeep.ClusterFolder;
 import milena.common.Amounts;
 import milena.common.StartFailure;
-import milena.common.config.RetentionDefaults;
+import milena.log.RetentionDefaults;
 import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.format.ImageCodec;

@@ -296,10 +296,11 @@ public final class Directories implements Closeable {
     incarnation = Uuid.randomUuid();
     for (Owned entry : List.copyOf(owned)) {
       try {
-        sameBoot &= BootMark.replace(entry.directory.path());
+        BootMark.Found boot = BootMark.replace(entry.directory.path());
+        sameBoot &= boot == BootMark.Found.SAME_BOOT;
         ReplicaDirectory loaded =
             ReplicaDirectory.load(entry.directory, entry.identity.directoryId());
-        found.add(markRun(loaded));
+        found.add(markRun(loaded, boot == BootMark.Found.COPY));
         read.add(loaded);
       } catch (IOException e) {
         drop(entry, e);
@@ -314,11 +315,12 @@ public final class Directories implements Closeable {
   }
 
   /** Adds this run to the directory's mark before it registers, and returns the earlier ones. */
-  private DirectoryHistory markRun(ReplicaDirectory directory) throws IOException {
+  private DirectoryHistory markRun(ReplicaDirectory directory, boolean isCopy) throws IOException {
     RunMark mark = RunMark.read(directory.path());
     long epoch = Math.max(mark.brokerEpoch(), directory.cleanStopEpoch().orElse(-1));
     new RunMark(epoch, mark.incarnations()).plus(incarnation).write(directory.path());
-    return new DirectoryHistory(directory.id(), epoch, mark.incarnations());
+    boolean isLiveCopy = isCopy && directory.cleanStopEpoch().isEmpty();
+    return new DirectoryHistory(directory.id(), epoch, mark.incarnations(), isLiveCopy);
   }
 
   /** The id with which this run registers. */

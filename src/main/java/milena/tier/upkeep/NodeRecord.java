@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import milena.common.config.QuorumConfig.Address;
-import milena.common.config.RetentionDefaults;
+import milena.log.RetentionDefaults;
 
 /**
  * What a restore must know of a node and can't find in the metadata copy. Each node keeps one such

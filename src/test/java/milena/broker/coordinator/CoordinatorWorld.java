@@ -44,6 +44,7 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.record.RecordBatch;
 import milena.testing.CombinedNode;
@@ -222,16 +223,7 @@ public final class CoordinatorWorld implements AutoCloseable {
   }
 
   public void deleteTopic(String name) {
-    ClusterImage old = images.current;
-    images.become(
-        ClusterImages.of(
-            old.lastSequence() + 1,
-            old.clusterId(),
-            old.brokers(),
-            old.topics().minus(old.topicIds().get(name)),
-            old.topicIds().minus(name),
-            old.configs(),
-            0));
+    apply(new TopicEvent.TopicDeleted(topicId(name)));
   }
 
   private static PartitionImage ledBy(int leader, int epoch) {

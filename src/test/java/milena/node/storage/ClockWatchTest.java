@@ -5,7 +5,7 @@ import static org.junit.Assert.assertEquals;
 import java.util.List;
 import milena.common.Problem;
 import milena.common.Problems;
-import milena.metadata.SettingsLease;
+import milena.replication.SettingsLease;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 

@@ -5,8 +5,10 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import milena.broker.partition.ReplicaDirectory;
@@ -123,6 +125,30 @@ public class DirectoriesTest extends JUnitSuite {
       directories.all().get(0).markCleanShutdown(7);
       assertEquals(PreviousStop.CLEAN, directories.read().previousStop());
     }
+  }
+
+  @Test
+  public void aCopyIsNotTakenForACrashOfTheProcessUnlessItWasClosedCleanly() throws Exception {
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      directories.read();
+      replaceBootMarkWithACopy();
+      assertEquals(PreviousStop.LOSSY, directories.read().previousStop());
+      assertTrue(directories.histories().get(0).isLiveCopy());
+
+      assertEquals(PreviousStop.PROCESS_CRASH, directories.read().previousStop());
+      assertFalse(directories.histories().get(0).isLiveCopy());
+
+      directories.all().get(0).markCleanShutdown(7);
+      replaceBootMarkWithACopy();
+      assertEquals(PreviousStop.CLEAN, directories.read().previousStop());
+      assertFalse(directories.histories().get(0).isLiveCopy());
+    }
+  }
+
+  private void replaceBootMarkWithACopy() throws IOException {
+    Path mark = folder.getRoot().toPath().resolve("a/milena.boot");
+    Path copy = Files.copy(mark, mark.resolveSibling("copy"), StandardCopyOption.COPY_ATTRIBUTES);
+    Files.move(copy, mark, StandardCopyOption.REPLACE_EXISTING);
   }
 
   @Test

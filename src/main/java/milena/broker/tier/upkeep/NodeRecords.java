@@ -9,7 +9,7 @@ import milena.broker.tier.store.ObjectStore;
 import milena.broker.tier.store.ObjectStore.Content;
 import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Address;
-import milena.common.config.RetentionDefaults;
+import milena.log.RetentionDefaults;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;

@@ -1,9 +1,10 @@
-package milena.broker.partition;
+package milena.node.storage;
 
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.util.List;
+import milena.broker.partition.ReplicaDirectory;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;

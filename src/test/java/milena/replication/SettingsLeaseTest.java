@@ -1,4 +1,4 @@
-package milena.metadata;
+package milena.replication;
 
 import static org.junit.Assert.assertEquals;
 

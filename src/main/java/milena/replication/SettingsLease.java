@@ -1,4 +1,4 @@
-package milena.metadata;
+package milena.replication;
 
 /**
  * Says up to when a broker is known to have had the cluster's current settings. Retention and
