@@ -153,10 +153,11 @@ public final class LogCleanup {
     if (plan.segmentCount() >= segments.all().size()) {
       tail.roll(nowMs);
     }
-    DeletedSegments gone = segments.takeOldest(plan.segmentCount());
-    long firstOffset = segments.first().baseOffset();
+    long firstOffset = endOf(plan);
+    long logStart = keepsStart ? mark.logStart() : firstOffset;
+    DeletedSegments gone = segments.takeOldest(plan.segmentCount(), logStart);
     snapshots.deleteBelow(firstOffset);
-    status.deletedBelow(keepsStart ? mark.logStart() : firstOffset);
+    status.deletedBelow(logStart);
     return gone;
   }
 

@@ -12,6 +12,7 @@ import milena.log.segment.Segment;
 public final class LogFlush {
   private final Path directory;
   private final List<Segment> segments;
+  private final SegmentList list;
   private final LeaderEpochs newEpochs;
   private final TierMark mark;
   private final TierMark.Version newMark;
@@ -30,6 +31,7 @@ public final class LogFlush {
   LogFlush(
       Path directory,
       List<Segment> segments,
+      SegmentList list,
       LeaderEpochs newEpochs,
       TierMark mark,
       boolean newFiles,
@@ -38,6 +40,7 @@ public final class LogFlush {
       int truncations) {
     this.directory = directory;
     this.segments = segments;
+    this.list = list;
     this.newEpochs = newEpochs;
     this.mark = mark;
     this.newMark = mark.unwritten();
@@ -68,6 +71,7 @@ public final class LogFlush {
   /** Forces the files to disk. Blocks; call it exactly once. */
   public void force() throws IOException {
     try {
+      list.extend();
       for (Segment segment : segments) {
         segment.force();
       }

@@ -44,6 +44,7 @@ final class LogRecovery {
   final ProducerStates producers = new ProducerStates();
   ProducerSnapshots snapshots;
   TierMark mark;
+  SegmentList list;
   LeaderEpochs epochs;
   LeaderEpochs epochsOnDisk;
   long logStartOffset;
@@ -52,6 +53,11 @@ final class LogRecovery {
 
   /** Start offset of the first damage that was kept, -1 if there is none. */
   long damagedFrom = -1;
+
+  /** The first offset of a listed segment that is gone or shorter, -1 if there is none. */
+  long missingFrom = -1;
+
+  private SegmentList.Content listed;
 
   /**
    * The end offset of the last segment that was found, without offsets that are skipped after it.
@@ -69,6 +75,17 @@ final class LogRecovery {
   }
 
   void run(PartitionFiles files) throws IOException {
+    listed =
+        files.has(LogFiles.SEGMENT_LIST) ? SegmentList.read(directory) : SegmentList.Content.NONE;
+    recoverLog(files);
+    missingFrom = listed.firstMissing(segments, logStartOffset);
+    if (missingFrom >= 0) {
+      LOG.warn("{}: the segment with offset {} was deleted or shortened", directory, missingFrom);
+    }
+    list = SegmentList.open(directory, listed, logStartOffset, segments);
+  }
+
+  private void recoverLog(PartitionFiles files) throws IOException {
     snapshots = new ProducerSnapshots(directory, files.snapshots());
     LeaderEpochs found =
         files.has(LogFiles.LEADER_EPOCHS)
@@ -154,10 +171,10 @@ final class LogRecovery {
   }
 
   /**
-   * Usually the first segment's base offset. But a clean close saves where the log starts, in the
-   * checkpoint and in the leader epochs. If both say that it starts earlier, somebody removed
-   * files. The start then stays, since a higher one would delete the intact records of other
-   * replicas and of remote storage.
+   * Usually the first segment's base offset. But the segment list says where the log starts, and
+   * after a clean close so do the leader epochs. If one of them and the checkpoint say that it
+   * starts earlier, somebody removed files. The start then stays, since a higher one would delete
+   * the intact records of other replicas and of remote storage.
    */
   private long startWithoutMark(long savedStart, long firstBase) throws IOException {
     boolean isKnown =
@@ -165,7 +182,8 @@ final class LogRecovery {
             && options.recoveryPoint() > 0
             && !epochsOnDisk.starts().isEmpty()
             && !mayHaveGaps();
-    long start = Math.max(savedStart, isKnown ? epochsOnDisk.starts().get(0).offset() : firstBase);
+    long byEpochs = isKnown ? epochsOnDisk.starts().get(0).offset() : firstBase;
+    long start = Math.max(savedStart, listed.start() < firstBase ? listed.start() : byEpochs);
     if (start >= firstBase) {
       return start;
     }

@@ -20,14 +20,16 @@ final class LogSegments {
 
   private final Path directory;
   private final List<Segment> segments;
+  private final SegmentList list;
   private final List<DeletedSegments> unerased = new ArrayList<>();
   private Segment[] published = NONE;
   private long sealedBytes;
 
   /** Owns the list, which must not be empty. */
-  LogSegments(Path directory, List<Segment> segments) {
+  LogSegments(Path directory, List<Segment> segments, SegmentList list) {
     this.directory = directory;
     this.segments = segments;
+    this.list = list;
     changed();
   }
 
@@ -41,6 +43,10 @@ final class LogSegments {
 
   List<Segment> all() {
     return segments;
+  }
+
+  SegmentList list() {
+    return list;
   }
 
   Segment first() {
@@ -81,11 +87,15 @@ final class LogSegments {
   void begin(long baseOffset) throws IOException {
     segments.add(Segment.create(directory, baseOffset, ""));
     changed();
+    list.want(published);
   }
 
   /** Replaces the empty active segment by one with another base offset. */
   void rebase(long baseOffset) throws IOException {
     if (active().baseOffset() != baseOffset) {
+      if (segments.size() == 1) {
+        list.clear(baseOffset);
+      }
       segments.remove(segments.size() - 1).erase();
       begin(baseOffset);
     }
@@ -102,6 +112,9 @@ final class LogSegments {
   long cutAt(long offset, LeaderEpochs epochs, int indexIntervalBytes, boolean isFlushed)
       throws IOException {
     int count = segments.size();
+    if (active().baseOffset() > offset) {
+      list.keep(segments.stream().filter(each -> each.baseOffset() <= offset).toList());
+    }
     while (active().baseOffset() > offset) {
       segments.remove(segments.size() - 1).erase();
     }
@@ -126,8 +139,9 @@ final class LogSegments {
     return resume.endOffset();
   }
 
-  /** Deletes all segments. Only {@link #restart} may follow. */
-  void eraseAll() throws IOException {
+  /** Deletes all segments. Only {@link #restart} may follow, for a log with this start. */
+  void eraseAll(long logStart) throws IOException {
+    list.clear(logStart);
     while (!segments.isEmpty()) {
       segments.remove(segments.size() - 1).erase();
     }
@@ -136,11 +150,13 @@ final class LogSegments {
   /** Starts an empty segment at the offset, in the place of all earlier ones. */
   void restart(long offset) throws IOException {
     begin(offset);
+    list.extend();
     DurableFiles.forceDirectory(directory);
   }
 
-  /** Removes the oldest segments and renames their files. */
-  DeletedSegments takeOldest(int count) throws IOException {
+  /** Removes the oldest segments and renames their files. The log then has this start. */
+  DeletedSegments takeOldest(int count, long logStart) throws IOException {
+    list.keep(logStart, segments.subList(count, segments.size()));
     DeletedSegments gone = newDeletion();
     for (int i = 0; i < count; i++) {
       first().rename(directory, LogFiles.DELETED);
@@ -152,11 +168,15 @@ final class LogSegments {
 
   /** Replaces the sources of a compaction by the compacted segments, and returns the sources. */
   DeletedSegments replace(List<Compaction.Group> groups) throws IOException {
+    List<Segment> untouched = new ArrayList<>(segments);
+    groups.forEach(group -> untouched.removeAll(group.sources()));
+    list.keep(untouched);
     DeletedSegments gone = newDeletion();
     for (Compaction.Group group : groups) {
       replace(group);
       group.sources().forEach(gone::add);
     }
+    list.keep(segments);
     return gone;
   }
 
@@ -183,6 +203,7 @@ final class LogSegments {
 
   /** Closes all files once their readers are done, also those that wait to be erased. */
   void release() {
+    list.cancel();
     segments.forEach(segment -> segment.file().releaseByLog());
     unerased.forEach(DeletedSegments::release);
   }

@@ -54,7 +54,7 @@ record LogTruncation(
 
   /** Deletes all records; the next one gets the offset. */
   void restartAt(long offset) throws IOException {
-    eraseAll();
+    eraseAll(offset);
     mark.remove();
     epochs.note(LeaderEpochs.EMPTY);
     beginAt(offset, offset);
@@ -65,7 +65,7 @@ record LogTruncation(
    * recovery finds an empty log without a history.
    */
   void restartBehind(TieredHistory history) throws IOException {
-    eraseAll();
+    eraseAll(history.logStart());
     long start = history.localStart();
     snapshots.write(start, history.producers());
     producers.restore(history.producers());
@@ -77,12 +77,12 @@ record LogTruncation(
     beginAt(history.logStart(), start);
   }
 
-  private void eraseAll() throws IOException {
+  private void eraseAll(long logStart) throws IOException {
     status.changes();
     cleanup.cancelCompaction();
     mark.cancel();
     tail.drop();
-    segments.eraseAll();
+    segments.eraseAll(logStart);
     snapshots.deleteAbove(-1); // after the segments: they can't tell of the producers in the store
     producers.clear();
   }

@@ -95,7 +95,8 @@ final class PartitionFiles {
   private void removeLeftovers() throws IOException {
     for (String name : List.copyOf(names)) {
       for (String leftover : LEFTOVERS) {
-        if (name.endsWith(leftover) || name.endsWith(LogFiles.SWAP)) {
+        if (name.endsWith(leftover) && !name.equals(LogFiles.SEGMENT_LIST)
+            || name.endsWith(LogFiles.SWAP)) {
           Files.deleteIfExists(directory.resolve(name));
           names.remove(name);
         }

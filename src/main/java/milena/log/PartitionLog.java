@@ -83,6 +83,7 @@ public final class PartitionLog implements Closeable {
   private final TierMark mark;
   private final LogCleanup cleanup;
   private final LogTruncation truncation;
+  private final long missingFrom;
   private LogConfig config;
   private LogCipher cipher;
 
@@ -99,7 +100,8 @@ public final class PartitionLog implements Closeable {
     this.topicId = topicId;
     this.config = config;
     this.cipher = LogCipher.withoutKeys(name.topic(), topicId);
-    this.segments = new LogSegments(directory, recovered.segments);
+    this.segments = new LogSegments(directory, recovered.segments, recovered.list);
+    this.missingFrom = recovered.missingFrom;
     this.epochs =
         new LeaderEpochCheckpoint(
             directory, recovered.epochs, recovered.epochsOnDisk, options.cleanShutdown());
@@ -247,6 +249,14 @@ public final class PartitionLog implements Closeable {
    */
   public long damagedFrom() {
     return status.damagedFrom();
+  }
+
+  /**
+   * The first offset of a sealed segment that {@link #open} found deleted or shortened, according
+   * to the {@link SegmentList}; -1 if there is none. The next opening no longer knows it.
+   */
+  public long missingAtOpening() {
+    return missingFrom;
   }
 
   /** The newest leader epoch, -1 if there is none. */
@@ -450,6 +460,9 @@ public final class PartitionLog implements Closeable {
   public boolean leaveTier() throws IOException {
     status.ensureOpen();
     boolean rose = raiseLogStart(localStartOffset());
+    if (mark.exists()) {
+      segments.list().keep(segments.first().baseOffset(), segments.all());
+    }
     mark.remove();
     return rose;
   }

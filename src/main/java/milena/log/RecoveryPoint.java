@@ -70,6 +70,7 @@ final class RecoveryPoint {
     return new LogFlush(
         directory,
         segments.retainUnforced(offset),
+        segments.list(),
         epochs.unforced(),
         mark,
         newFiles,

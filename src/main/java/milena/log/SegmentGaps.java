@@ -55,6 +55,11 @@ public final class SegmentGaps {
     return 0;
   }
 
+  /** The offset after the segment's last whole batch. */
+  static long endOf(Segment segment) throws IOException {
+    return walk(segment, 0).end;
+  }
+
   private static long tailEnd(Segment segment) throws IOException {
     Path directory = segment.file().path().getParent();
     ByteBuffer position = ByteBuffer.allocate(Integer.BYTES); // ends each entry of the index

@@ -36,8 +36,10 @@ public class LogTailTest extends JUnitSuite {
   @Before
   public void setUp() throws Exception {
     Path directory = folder.getRoot().toPath();
+    List<Segment> all = new ArrayList<>(List.of(Segment.create(directory, 0, "")));
     segments =
-        new LogSegments(directory, new ArrayList<>(List.of(Segment.create(directory, 0, ""))));
+        new LogSegments(
+            directory, all, SegmentList.open(directory, SegmentList.Content.NONE, 0, all));
     epochs = new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, true);
     snapshots = new ProducerSnapshots(directory, List.of());
     tail =

@@ -30,8 +30,10 @@ public class RecoveryPointTest extends JUnitSuite {
   @Before
   public void setUp() throws Exception {
     Path directory = folder.getRoot().toPath();
+    List<Segment> all = new ArrayList<>(List.of(Segment.create(directory, 0, "")));
     segments =
-        new LogSegments(directory, new ArrayList<>(List.of(Segment.create(directory, 0, ""))));
+        new LogSegments(
+            directory, all, SegmentList.open(directory, SegmentList.Content.NONE, 0, all));
     LeaderEpochCheckpoint epochs =
         new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, true);
     point = new RecoveryPoint(directory, segments, epochs, TierMark.none(directory), 0, OPENED_MS);

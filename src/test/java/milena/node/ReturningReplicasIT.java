@@ -176,6 +176,31 @@ public class ReturningReplicasIT extends JUnitSuite {
   }
 
   @Test
+  public void aKilledLeaderWithoutItsFirstSegmentFetchesItAgain() throws Exception {
+    loseSegmentAfterKill("delete", SEGMENT);
+  }
+
+  @Test
+  public void aKilledLeaderWithoutACompactedSegmentFetchesItAgain() throws Exception {
+    loseSegmentAfterKill("compact", "t-0/00000000000000000002.log");
+  }
+
+  private void loseSegmentAfterKill(String policy, String segment) throws Exception {
+    MilenaCluster.Builder builder = MilenaCluster.builder().controllers(1).brokers(2);
+    builder.config("log.cleanup.policy", policy).config("log.cleaner.backoff.ms", "600000");
+    start(builder.config("log.roll.ms", "1"), 1, 2, 3);
+    for (int i = 1; i <= 5; i++) {
+      write(i, i); // a segment each
+    }
+    cluster.stopNode(3);
+    kill(2);
+    Files.delete(data(2).resolve(segment));
+    cluster.startNode(2);
+    cluster.startNode(3);
+    assertNothingLost(5, 2, 3);
+  }
+
+  @Test
   public void divergingCommittedRecordsWaitForAnUncleanElectionAndAreSetAside() throws Exception {
     start(MilenaCluster.builder().controllers(1).brokers(2), 1, 2, 3);
     write(1, 5);
@@ -247,7 +272,7 @@ public class ReturningReplicasIT extends JUnitSuite {
             new StringSerializer(),
             new StringSerializer())) {
       for (String value : numbers(first, last)) {
-        producer.send(new ProducerRecord<>("t", 0, null, value)).get(60, TimeUnit.SECONDS);
+        producer.send(new ProducerRecord<>("t", 0, value, value)).get(60, TimeUnit.SECONDS);
       }
     }
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import milena.log.LogView;
 import milena.log.PartitionLog;
 import milena.log.SegmentGaps;
@@ -83,13 +84,22 @@ final class ReplicaRecovery {
     batchesEnd = incomplete == null ? 0 : SegmentGaps.batchesEnd(open.view());
   }
 
-  /** A single replica has no source for a missing segment; the background scan reports that. */
+  /**
+   * A single replica has no source for a missing segment. The background scan reports that, unless
+   * the log is compacted.
+   */
   private long intactEnd(PartitionLog open, PartitionImage image) throws IOException {
     long end = open.damagedFrom() >= 0 ? open.damagedFrom() : open.logEndOffset();
     boolean isCompacted =
         open.config().compaction().enabled() || handle.directory().wasCompacted(handle.name());
-    long gap = isCompacted || image.replicas().size() == 1 ? -1 : SegmentGaps.first(open.view());
-    return gap >= 0 ? Math.min(gap, end) : end;
+    if (!isCompacted && image.replicas().size() == 1) {
+      return end;
+    }
+    long gap = isCompacted ? -1 : SegmentGaps.first(open.view());
+    return LongStream.of(end, gap, open.missingAtOpening())
+        .filter(at -> at >= 0)
+        .min()
+        .orElseThrow();
   }
 
   private void mark(long intactEnd, long committedEnd) throws IOException {

@@ -43,6 +43,12 @@ public final class LogFiles {
   /** Says that a tiered log may end before its remote data. */
   public static final String TIER_UNCHECKED = "tier-unchecked";
 
+  /**
+   * Lists the sealed segments that must exist. Earlier releases don't maintain it, and the suffix
+   * makes them delete it.
+   */
+  public static final String SEGMENT_LIST = "segment-list.new";
+
   private static final int DIGITS = 20;
 
   private LogFiles() {}
