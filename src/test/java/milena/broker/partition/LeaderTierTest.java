@@ -449,11 +449,13 @@ public class LeaderTierTest extends JUnitSuite {
     replica.tell(
         new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory));
     TieredHistory at9 = new TieredHistory(0, 9, LeaderEpochs.EMPTY.with(0, 0), List.of());
-    var moved = new FollowerState.Answer(9, 0, null, false, -1, at9, new OffsetRange(1, 2));
     ActorRef<FetcherCommand> fetcher = node.kit.<FetcherCommand>createTestProbe().ref();
     await(
         9L,
         () -> {
+          // The leader reports the gap until it lists the upload.
+          OffsetRange gap = store.baseOffsets().contains(1L) ? null : new OffsetRange(1, 2);
+          var moved = new FollowerState.Answer(9, 0, null, false, -1, at9, gap);
           replica.tell(
               new PartitionReplica.Fetched(
                   1, 3, moved, ByteBuffer.allocate(0), new ResponseMemory(() -> {}), fetcher));
