@@ -55,7 +55,8 @@ final class RecoveryProblems {
     }
     String text = texts.values().iterator().next();
     if (texts.size() > 1) {
-      text += " The broker's log names %d more such partitions.".formatted(texts.size() - 1);
+      // In parentheses, because the text may end with a command.
+      text += " (The broker's log names %d more such partitions.)".formatted(texts.size() - 1);
     }
     board.update(key, new Problem(kind, board.nodeId(), text));
   }

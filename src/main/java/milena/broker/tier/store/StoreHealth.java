@@ -42,6 +42,8 @@ public final class StoreHealth implements Metrics.Source {
           "1 while this node reports that its calls to the tiered store fail.");
 
   private static final String KEY = "tiered store";
+  private static final String LOST_ADVICE =
+      " (put it back, or delete its records with 'milena topics skip-gap', which keeps all others)";
   private static final String SLOW = "it is too slow, or hangs: a call has taken more than 30 s";
 
   /** What a call is for. */
@@ -126,7 +128,7 @@ public final class StoreHealth implements Metrics.Source {
       return result;
     } catch (StoreException e) {
       boolean isLost = e instanceof StoreException.Missing && work == Work.READ;
-      note(call, e.getMessage() + (isLost ? " (put it back, or delete its records)" : ""));
+      note(call, e.getMessage() + (isLost ? LOST_ADVICE : ""));
       throw e;
     } finally {
       running.remove(call);

@@ -101,8 +101,8 @@ public final class TierTroubles {
   public void resumed(long remoteEnd, long nextOffset) {
     lost(
         ("Broker %d leads %s without its newest records, and has recovered those below offset %d"
-                + " from the tiered store. Later records were never uploaded and are lost. New"
-                + " records start at offset %d.")
+                + " from the tiered store. Any later records were never uploaded and are lost."
+                + " New records start at offset %d.")
             .formatted(nodeId, partition, remoteEnd, nextOffset));
   }
 

@@ -86,6 +86,14 @@ public class StoreHealthTest extends JUnitSuite {
   }
 
   @Test
+  public void aMissingObjectNamesTheCommandThatGivesUpOnlyItsRecords() {
+    fails(Work.READ, 1, new StoreException.Missing("segment"));
+    fails(Work.READ, 1, new StoreException.Missing("segment"));
+    String text = after(0).get(0);
+    assertTrue(text, text.contains("'milena topics skip-gap'"));
+  }
+
+  @Test
   public void otherWorkThatSucceedsDoesNotEndIt() throws IOException {
     fails(Work.READ, "lost");
     for (int i = 0; i < 10; i++) {
