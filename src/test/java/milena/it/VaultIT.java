@@ -87,9 +87,10 @@ public class VaultIT extends JUnitSuite {
                 KEY_FILE + "=" + keys,
                 UNWRAP + "=vault:http://" + address + "/transit/milena",
                 TOKEN_FILE + "=" + Files.writeString(root.resolve("token"), TOKEN),
-                ENCRYPTION_KEY + "=shop-1"));
+                ENCRYPTION_KEY + "=shop-1",
+                "log.dirs=" + root.resolve("data")));
     KeysIT.milena("keys", "new", "shop-1", "--config", config).printed(", wrapped.");
-    MilenaNode.Builder builder = MilenaNode.builder().dataDir(root.resolve("data"));
+    MilenaNode.Builder builder = MilenaNode.builder();
     for (String line : Files.readAllLines(config)) {
       builder.config(line.split("=")[0], line.split("=")[1]);
     }
@@ -122,9 +123,14 @@ public class VaultIT extends JUnitSuite {
     Path token = Files.writeString(root.resolve("token"), TOKEN);
     Map<String, String> settings =
         Map.of(
-            KEY_FILE, keys.toString(),
-            UNWRAP, "vault:http://" + address + "/transit/milena",
-            TOKEN_FILE, token.toString());
+            "log.dirs",
+            root.resolve("data").toString(),
+            KEY_FILE,
+            keys.toString(),
+            UNWRAP,
+            "vault:http://" + address + "/transit/milena",
+            TOKEN_FILE,
+            token.toString());
     Path config =
         Files.write(
             root.resolve("server.properties"),
