@@ -20,6 +20,12 @@ public record LogReport(
     /** The leader lacks committed records that this follower has. */
     CLAIM,
     /** A restarted leader lacks records of this follower, which may have been acknowledged. */
-    CLAIM_IN_DOUBT
+    CLAIM_IN_DOUBT,
+    /**
+     * The log has a leader epoch or a producer id that the metadata have not given out, so they
+     * were restored from an older copy. Here {@code offset} is the log's highest producer id, or
+     * -1.
+     */
+    OUTDATED_METADATA
   }
 }

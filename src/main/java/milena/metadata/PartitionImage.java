@@ -136,6 +136,20 @@ public record PartitionImage(
         reassignment);
   }
 
+  /** The same partition in a later leader epoch. */
+  public PartitionImage withLeaderEpoch(int later) {
+    return new PartitionImage(
+        replicas,
+        directories,
+        isr,
+        elr,
+        lastKnownLeader,
+        leader,
+        later,
+        partitionEpoch + 1,
+        reassignment);
+  }
+
   /** The same partition without a last known leader. */
   public PartitionImage withoutLastLeader() {
     return new PartitionImage(

@@ -106,6 +106,28 @@ public class ReturningReplicasIT extends JUnitSuite {
     assertNothingLost(10, 2, 3);
   }
 
+  @Test
+  public void metadataThatAreOlderThanTheLogsReuseNoLeaderEpochOrProducerId() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
+    write(1, 5);
+    Path snapshot = snapshot(data(1));
+    for (int broker : List.of(2, 3, 2, 3)) {
+      cluster.stopNode(broker);
+      cluster.startNode(broker);
+      awaitInSync(2, 3);
+    }
+    write(6, 10);
+    int lastEpoch = await(now -> true).leaderEpoch();
+    List.of(3, 2, 1).forEach(cluster::stopNode);
+    restore(snapshot, data(1));
+
+    List.of(1, 2, 3).forEach(cluster::startNode);
+
+    await(now -> now.leaderEpoch() > lastEpoch && now.isr().size() == 2);
+    write(11, 12);
+    assertNothingLost(12, 2, 3);
+  }
+
   /** Nothing on the restored disk shows the loss, and the other high watermark may lag. */
   @Test
   public void theFollowerTakesOverFromASnapshotOfTheSameRun() throws Exception {

@@ -58,7 +58,9 @@ final class FollowerRole extends ReplicaRole {
 
   /** An incomplete replica that was elected follows nobody until the controller replaces it. */
   private boolean hasLeader() {
-    return image.hasLeader() && image.leader() != host.brokerId();
+    return image.hasLeader()
+        && image.leader() != host.brokerId()
+        && !log.recovery().awaitsNewEpoch();
   }
 
   private boolean isAdded() {

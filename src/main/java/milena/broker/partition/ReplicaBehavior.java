@@ -219,6 +219,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     role.write(); // staged records belong to the epoch that ends now
     if (!role.continueIn(image)) {
       role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+      log.recovery().compareWithMetadata(image);
       role =
           image.leader() == host.brokerId() && log.recovery().mayLead(image)
               ? new LeaderRole(role, image)

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import milena.log.LogView;
+import milena.log.LogView.ProducerStateView;
 import milena.log.PartitionLog;
 import milena.log.SegmentGaps;
 import milena.log.TruncatedRecords;
@@ -45,6 +46,12 @@ final class ReplicaRecovery {
   /** Null unless the directory has vanished and the log was not opened since. */
   private IncompleteMark missing;
 
+  /** Whether the metadata have been found at least as new as the log, since that was opened. */
+  private boolean fitsMetadata;
+
+  /** Null unless the present role has found the log newer than the metadata. */
+  private LogReport outdatedMetadata;
+
   /** What the operator is told while the partition waits; null if it doesn't. */
   private String problem;
 
@@ -81,6 +88,7 @@ final class ReplicaRecovery {
     }
     missing = null;
     wasOutOfSync = false;
+    fitsMetadata = false;
     batchesEnd = incomplete == null ? 0 : SegmentGaps.batchesEnd(open.view());
   }
 
@@ -107,8 +115,34 @@ final class ReplicaRecovery {
     incomplete.write(log.get().directory());
   }
 
+  /** Call it before each new role. */
+  void compareWithMetadata(PartitionImage image) {
+    if (fitsMetadata) {
+      return;
+    }
+    LogView view = log.get().view();
+    int lastEpoch = view.epochOfOffset(view.logEndOffset() - 1);
+    LongStream producerIds =
+        view.activeProducers().stream().mapToLong(ProducerStateView::producerId);
+    outdatedMetadata = evidence(image).outdatedMetadata(lastEpoch, producerIds).orElse(null);
+    fitsMetadata = outdatedMetadata == null;
+    if (!fitsMetadata) {
+      LOG.warn(
+          "{} has a leader epoch or a producer id that the metadata have not given out, so they may be an older copy. Waiting for the controller to skip those.",
+          handle);
+    }
+  }
+
+  /** Whether the replica must neither lead nor follow in this leader epoch. */
+  boolean awaitsNewEpoch() {
+    return outdatedMetadata != null;
+  }
+
   /** Whether an elected replica may take the leader's role. */
   boolean mayLead(PartitionImage image) throws IOException {
+    if (awaitsNewEpoch()) {
+      return false;
+    }
     ReplicaEvidence evidence = evidence(image);
     if (incomplete != null && !evidence.mayLeadIncomplete()) {
       LOG.warn("{} can't lead: {}.", handle, shortfall());
@@ -180,6 +214,10 @@ final class ReplicaRecovery {
    * @return whether to call again soon
    */
   boolean report(PartitionImage image, long highWatermark) throws IOException {
+    if (awaitsNewEpoch()) {
+      host.replication().report(outdatedMetadata);
+      return true;
+    }
     if (incomplete == null && !image.awaitsLogEnds()) {
       return false;
     }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
+import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
 import milena.metadata.LogReport;
 import milena.metadata.PartitionImage;
@@ -32,9 +33,13 @@ import org.apache.kafka.common.protocol.Errors;
  *   <li>If a follower claims records that its leader lacks, the partition stops. The follower takes
  *       over if it also has all that this leader may have committed. Otherwise a certain claim
  *       waits for an unclean election, and a claim in doubt is overruled.
+ *   <li>If a log shows that the metadata are outdated, leader epochs and producer ids skip past its
+ *       own.
  * </ul>
  */
 public record RecoveryDecisions(ElectionRules rules) {
+  /** Covers the ids that were given out after the highest one in the reported log. */
+  private static final long PRODUCER_IDS_SKIPPED = 1_000_000;
 
   /** Decides each report separately, in order. Replicas repeat theirs until they take effect. */
   public Proposal<List<Outcome>> report(
@@ -62,9 +67,19 @@ public record RecoveryDecisions(ElectionRules rules) {
         distrust(delta, id, broker);
         compare(delta, broker, brokerEpoch, report);
       }
+      case OUTDATED_METADATA -> skipUsedNumbers(delta, partition, report);
       case END -> compare(delta, broker, brokerEpoch, report);
     }
     return Outcome.SUCCESS;
+  }
+
+  private static void skipUsedNumbers(
+      MetadataDelta delta, PartitionImage partition, LogReport report) {
+    if (report.offset() >= delta.image().nextProducerId()) {
+      delta.add(new ProducerIdsAllocated(report.offset() + PRODUCER_IDS_SKIPPED));
+    }
+    int epoch = Math.max(report.epoch(), partition.leaderEpoch()) + 1;
+    delta.add(new PartitionChanged(report.id(), partition.withLeaderEpoch(epoch)));
   }
 
   /** The replica has lost records. Only if it is the only one does it lead without a comparison. */

@@ -1,6 +1,7 @@
 package milena.metadata.decision;
 
 import java.util.Optional;
+import java.util.stream.LongStream;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.LogReport;
@@ -23,6 +24,12 @@ public record ReplicaEvidence(
     PartitionImage partition,
     ClusterImage cluster,
     boolean unclean) {
+
+  /** A later epoch than this is damage: a batch's checksum doesn't cover its leader epoch. */
+  private static final int EPOCHS_AHEAD_MAX = 1_000_000;
+
+  /** A client has made up a higher id than this. It must not use up the ids of all others. */
+  private static final long PRODUCER_IDS_AHEAD_MAX = 1_000_000_000;
 
   /**
    * Records that a leader has told its follower to remove.
@@ -82,6 +89,30 @@ public record ReplicaEvidence(
     Kind kind = verdict == Verdict.KEEP ? Kind.CLAIM : Kind.CLAIM_IN_DOUBT;
     return new LogReport(
         id, partition.leaderEpoch(), kind, cut.commonEpoch, cut.offset, cut.highWatermark);
+  }
+
+  /**
+   * The report of a log that is newer than the metadata. Such a replica neither leads nor follows.
+   * A reused leader epoch would make equal logs look divergent, and the records of a reused
+   * producer id would be acknowledged and dropped as duplicates.
+   *
+   * @param lastEpoch the leader epoch of the log's last record
+   * @param producerIds those that the log remembers
+   */
+  public Optional<LogReport> outdatedMetadata(int lastEpoch, LongStream producerIds) {
+    long next = cluster.nextProducerId();
+    long producerId =
+        producerIds
+            .filter(each -> each >= next && each - next < PRODUCER_IDS_AHEAD_MAX)
+            .max()
+            .orElse(-1);
+    long epochsAhead = (long) lastEpoch - partition.leaderEpoch();
+    int epoch = epochsAhead > 0 && epochsAhead <= EPOCHS_AHEAD_MAX ? lastEpoch : -1;
+    return (epoch >= 0 || producerId >= 0) && cluster.partition(id) != null && doAllReport()
+        ? Optional.of(
+            new LogReport(
+                id, partition.leaderEpoch(), Kind.OUTDATED_METADATA, epoch, producerId, 0))
+        : Optional.empty();
   }
 
   /** Whether the election of this epoch may have lost acknowledged records. */
