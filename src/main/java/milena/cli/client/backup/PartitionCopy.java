@@ -18,7 +18,9 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * The copy of a partition in a backup: a log with the same records at the same offsets. Records of
- * transactions are there if they were committed, and belong to none in the copy.
+ * transactions are there if they were committed, and belong to none in the copy. Its batches cover
+ * the offsets without records, too: a restored replica may roll between any two, and a gap between
+ * segments looks like a lost file.
  */
 final class PartitionCopy implements Closeable {
   private static final int BATCH_BYTES = 1 << 19;
@@ -92,9 +94,13 @@ final class PartitionCopy implements Closeable {
       return false;
     }
     if (batch != null && !fits(record)) {
+      batch.lastOffset(Math.min(record.offset() - 1, base + Integer.MAX_VALUE));
       write();
     }
     if (batch == null) {
+      if (position() > start()) {
+        fillUpTo(record.offset(), epochOf(record));
+      }
       begin(record);
     }
     lastTimestampMs = record.timestamp();
@@ -140,12 +146,16 @@ final class PartitionCopy implements Closeable {
   /** Writes the rest. The copy ends where the partition did, even if its last records are gone. */
   void finish() throws IOException {
     write();
-    while (position() < extent.end()) {
-      long last = Math.min(extent.end() - 1, position() + Integer.MAX_VALUE);
+    fillUpTo(extent.end(), extent.epoch());
+  }
+
+  private void fillUpTo(long end, int leaderEpoch) throws IOException {
+    while (position() < end) {
+      long last = Math.min(end - 1, position() + Integer.MAX_VALUE);
       append(
           new BatchBuilder(Compression.NONE)
               .baseOffset(position())
-              .leaderEpoch(extent.epoch())
+              .leaderEpoch(leaderEpoch)
               .lastOffset(last)
               .build());
     }
