@@ -27,7 +27,7 @@ public final class SettingsLease {
   private long awaitedSequence;
 
   /** The newest heartbeat whose metadata were applied, and from when on such heartbeats count. */
-  private long renewedMs = NEVER;
+  private volatile long renewedMs = NEVER;
 
   private long countsFromMs;
 
@@ -61,6 +61,14 @@ public final class SettingsLease {
     if (sentMs >= countsFromMs) {
       confirmedMs = sentMs;
     }
+  }
+
+  /**
+   * Whether the renewals have stopped, so that the broker may have missed changes of leadership.
+   */
+  public boolean hasLapsed(long nowMs) {
+    long renewed = renewedMs;
+    return renewed != NEVER && nowMs - renewed > durationMs;
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import milena.common.Problem;
 import milena.it.Await;
 import milena.metadata.PartitionImage;
+import milena.testing.WireClient;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -31,6 +33,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -126,6 +133,33 @@ public class ReturningReplicasIT extends JUnitSuite {
     await(now -> now.leaderEpoch() > lastEpoch && now.isr().size() == 2);
     write(11, 12);
     assertNothingLost(12, 2, 3);
+  }
+
+  @Test
+  public void aLeaderWithoutTheControllerResetsNoConsumerThatIsAhead() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(1), 1, 2);
+    write(1, 5);
+    assertEquals(Errors.OFFSET_OUT_OF_RANGE, fetchError(9));
+
+    cluster.stopNode(1);
+
+    Await.until("the leader is in doubt", () -> fetchError(9) == Errors.NOT_LEADER_OR_FOLLOWER);
+    assertEquals(Errors.NONE, fetchError(4));
+    cluster.startNode(1);
+    Await.until("the leader is sure", () -> fetchError(9) == Errors.OFFSET_OUT_OF_RANGE);
+  }
+
+  private Errors fetchError(long offset) throws IOException {
+    FetchPartition partition =
+        new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1024);
+    FetchTopic topic = new FetchTopic().setTopic("t").setPartitions(List.of(partition));
+    int port = Integer.parseInt(cluster.bootstrapServers().split(":")[1]);
+    try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", port))) {
+      FetchResponseData response =
+          client.call(
+              FetchResponseData.class, new FetchRequestData().setTopics(List.of(topic)), 11);
+      return Errors.forCode(response.responses().get(0).partitions().get(0).errorCode());
+    }
   }
 
   /** Nothing on the restored disk shows the loss, and the other high watermark may lag. */

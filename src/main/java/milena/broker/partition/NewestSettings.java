@@ -2,7 +2,6 @@ package milena.broker.partition;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongUnaryOperator;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
@@ -29,7 +28,7 @@ public final class NewestSettings {
   }
 
   private volatile ImageSource images;
-  private volatile LongUnaryOperator confirmed = nowMs -> nowMs;
+  private volatile SettingsLease lease;
   private volatile Version version = new Version(ClusterImage.EMPTY, null, Map.of());
 
   /** Called once, when the node has images. */
@@ -40,12 +39,17 @@ public final class NewestSettings {
 
   /** Called once. Until then the settings count as current. */
   public void confirmBy(SettingsLease lease) {
-    confirmed = lease::confirmedMs;
+    this.lease = lease;
   }
 
   /** As {@link SettingsLease#confirmedMs}. Call it before {@link #current}. */
   long confirmedMs(long nowMs) {
-    return confirmed.applyAsLong(nowMs);
+    return lease == null ? nowMs : lease.confirmedMs(nowMs);
+  }
+
+  /** As {@link SettingsLease#hasLapsed}. */
+  boolean hasLapsed(long nowMs) {
+    return lease != null && lease.hasLapsed(nowMs);
   }
 
   /** The same instance until a setting changes; it allocates nothing until then. */

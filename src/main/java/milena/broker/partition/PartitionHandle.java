@@ -33,6 +33,14 @@ public interface PartitionHandle {
     return view().offline();
   }
 
+  /**
+   * Whether this leader has lost contact with the controller. Offsets past its log end may then
+   * exist at a successor, so their readers must retry instead of resetting their position.
+   */
+  default boolean mayHaveSuccessor() {
+    return false;
+  }
+
   /** Whether the topic's settings ask for compaction. */
   default boolean isCompacted() {
     return false;

@@ -149,6 +149,11 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   @Override
+  public boolean mayHaveSuccessor() {
+    return view.leading() && host.settings().hasLapsed(host.nowMs());
+  }
+
+  @Override
   public boolean isCompacted() {
     return compacted;
   }

@@ -152,7 +152,7 @@ public record LocalBroker(
     if (handle.isOffline()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
-    if (!view.leading()) {
+    if (!view.leading() || offset > view.log().logEndOffset() && handle.mayHaveSuccessor()) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
     return offset < view.log().logStartOffset() || offset > view.log().logEndOffset()

@@ -343,6 +343,11 @@ final class FetchPass {
   }
 
   private void outOfRange(FetchPosition position, PartitionView view) {
+    boolean isAhead = position.fetchOffset() > view.log().logEndOffset();
+    if (isAhead && !params.client().isFollower() && replica.mayHaveSuccessor()) {
+      fail(position, Errors.NOT_LEADER_OR_FOLLOWER);
+      return;
+    }
     PartitionData data = fail(position, Errors.OFFSET_OUT_OF_RANGE);
     if (params.client().isFollower()) {
       // The follower restarts its log there, without a ListOffsets.
