@@ -315,7 +315,7 @@ final class ReplicaRecovery {
         ("kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic %s"
                 + " --partition %d")
             .formatted(handle.name().topic(), handle.name().partition());
-    if (note.dispute().isPresent()) {
+    if (note.dispute().filter(RecoveryNote.Dispute::isCertain).isPresent()) {
       RecoveryNote.Dispute dispute = note.dispute().get();
       return ("%s is offline: from offset %d on, broker %d has acknowledged records that brokers %s lack, and those may have others. An unclean election keeps the log of the first running one in the order %s and sets the other records aside. To choose, stop a broker or reorder the replicas. Then run: %s")
           .formatted(
