@@ -204,7 +204,6 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
         return; // no directory is online, so the node is about to stop
       }
       local = new Local(name, directory.get(), partition);
-
       local.directory.replicaAdded();
       locals.put(id, local);
       reportDirectory(id, local);
