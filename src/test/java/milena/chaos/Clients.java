@@ -22,6 +22,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -179,7 +180,12 @@ final class Clients {
           pollOnce(consumer, group, name, random);
         }
       } catch (KafkaException e) {
-        failed("member", e);
+        // As in Kafka: the member's session expired, and its group became a classic one meanwhile.
+        if (e instanceof GroupIdNotFoundException && protocol == Protocol.EITHER && !classic) {
+          count("member", e);
+        } else {
+          failed("member", e);
+        }
       }
     }
   }
