@@ -345,10 +345,13 @@ public class ShareApisTest extends JUnitSuite {
     try (LogLines log = new LogLines(Class.forName("milena.broker.share.delivery.ShareLeader"))) {
       Consumer a = new Consumer("a");
       assertEquals(List.of(), acquired(a.ask(1)));
-      await(() -> assertEquals(1, log.containing("group g gets no records of t-0").size()));
+      // The leader of an earlier test may still log the same line, with another reason.
+      String line =
+          "group g gets no records of t-0 until its first offset can be found: long overflow";
+      await(() -> assertEquals(1, log.containing(line).size()));
       RequestContexts.disconnect(a.context);
       await(() -> assertNull(leaders.find(new SharePartitionKey("g", partition.id()))));
-      assertEquals(1, log.containing("gets no records").size());
+      assertEquals(1, log.containing(line).size());
     }
   }
 
