@@ -37,6 +37,10 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -145,16 +149,35 @@ public class ReturningReplicasIT extends JUnitSuite {
 
     Await.until("the leader is in doubt", () -> fetchError(9) == Errors.NOT_LEADER_OR_FOLLOWER);
     assertEquals(Errors.NONE, fetchError(4));
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, epochEndError(7));
+    assertEquals(Errors.NONE, epochEndError(0));
     cluster.startNode(1);
     Await.until("the leader is sure", () -> fetchError(9) == Errors.OFFSET_OUT_OF_RANGE);
+  }
+
+  private Errors epochEndError(int leaderEpoch) throws IOException {
+    OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData();
+    OffsetForLeaderPartition partition = new OffsetForLeaderPartition().setLeaderEpoch(leaderEpoch);
+    request
+        .topics()
+        .add(new OffsetForLeaderTopic().setTopic("t").setPartitions(List.of(partition)));
+    try (WireClient client = connect()) {
+      OffsetForLeaderEpochResponseData response =
+          client.call(OffsetForLeaderEpochResponseData.class, request, 4);
+      return Errors.forCode(response.topics().find("t").partitions().get(0).errorCode());
+    }
+  }
+
+  private WireClient connect() throws IOException {
+    int port = Integer.parseInt(cluster.bootstrapServers().split(":")[1]);
+    return new WireClient(new InetSocketAddress("127.0.0.1", port));
   }
 
   private Errors fetchError(long offset) throws IOException {
     FetchPartition partition =
         new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1024);
     FetchTopic topic = new FetchTopic().setTopic("t").setPartitions(List.of(partition));
-    int port = Integer.parseInt(cluster.bootstrapServers().split(":")[1]);
-    try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", port))) {
+    try (WireClient client = connect()) {
       FetchResponseData response =
           client.call(
               FetchResponseData.class, new FetchRequestData().setTopics(List.of(topic)), 11);

@@ -48,6 +48,11 @@ public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
     }
     PartitionView view = handle.view();
     Errors error = LocalPartitions.checkLeader(handle, view, wanted.currentLeaderEpoch());
+    if (error == Errors.NONE
+        && wanted.leaderEpoch() > view.leaderEpoch()
+        && handle.mayHaveSuccessor()) {
+      error = Errors.NOT_LEADER_OR_FOLLOWER; // an undefined end would make the consumer reset
+    }
     if (error != Errors.NONE) {
       return answer.setErrorCode(error.code());
     }
