@@ -194,8 +194,7 @@ public class ReturningReplicasIT extends JUnitSuite {
     write(6, 10);
     kill(3);
     kill(2);
-    restore(snapshot, data(3));
-    Files.delete(data(3).resolve("milena.boot.inode")); // a block-level snapshot shows no copy
+    restoreBlocks(snapshot, data(3));
     Files.deleteIfExists(data(2).resolve("replication-offset-checkpoint"));
 
     cluster.startNode(3);
@@ -288,7 +287,7 @@ public class ReturningReplicasIT extends JUnitSuite {
     Await.until("the follower knows the high watermark", () -> highWatermark(3) == 10);
     cluster.stopNode(3);
     kill(2);
-    restore(snapshot, data(2));
+    restoreBlocks(snapshot, data(2));
     cluster.startNode(2);
     write(11, 12);
 
@@ -463,6 +462,12 @@ public class ReturningReplicasIT extends JUnitSuite {
   private static void restore(Path snapshot, Path directory) throws IOException {
     delete(directory);
     Files.move(snapshot, directory);
+  }
+
+  /** As a block-level snapshot, which the broker can't tell from the original files. */
+  private static void restoreBlocks(Path snapshot, Path directory) throws IOException {
+    restore(snapshot, directory);
+    Files.delete(directory.resolve("milena.boot.inode"));
   }
 
   private static void delete(Path directory) throws IOException {
