@@ -80,7 +80,12 @@ final class NodeProcess {
     return hasSaid("it did not join its cluster in time");
   }
 
-  private boolean hasSaid(String words) {
+  /** From now on, only later output counts for {@link #hasSaid} and {@link #isUp}. */
+  void skipOutput() throws IOException {
+    saidBefore = Files.size(output);
+  }
+
+  boolean hasSaid(String words) {
     try (InputStream in = Files.newInputStream(output)) {
       in.skipNBytes(saidBefore);
       return new String(in.readAllBytes(), StandardCharsets.UTF_8).contains(words);

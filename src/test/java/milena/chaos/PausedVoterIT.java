@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import milena.testing.SeedRule;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -36,8 +35,8 @@ public class PausedVoterIT extends JUnitSuite {
   private static final int NODES = 3;
   private static final long SESSION_MS = 800;
 
-  /** After 15 seconds it counts as dead, and its run is removed. */
-  private static final long PAUSE_MS = 18_000;
+  /** A paused node counts as dead after this. The others must go on before then. */
+  private static final long DEAD_AFTER_MS = 15_000;
 
   @Rule public final SeedRule seeds = new SeedRule();
 
@@ -77,8 +76,11 @@ public class PausedVoterIT extends JUnitSuite {
       throws Exception {
     long epoch = quorum(admin).leaderEpoch();
     boolean led = quorum(admin).leaderId() == node.id;
+    for (NodeProcess each : cluster.nodes()) {
+      each.skipOutput();
+    }
     node.pause();
-    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MS);
+    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DEAD_AFTER_MS);
     // An Admin that has asked a node which stands still may wait a minute before it asks another.
     try (Admin awake = admin(cluster.bootstrapServersBut(node.id))) {
       sendToAll(cluster.bootstrapServers(), number);
@@ -88,10 +90,16 @@ public class PausedVoterIT extends JUnitSuite {
       assertNotEquals(node.id, meanwhile.leaderId());
       assertTrue("another was elected", !led || meanwhile.leaderEpoch() > epoch);
       assertTrue("the others did all this while it slept", System.nanoTime() < until);
-      LockSupport.parkNanos(until - System.nanoTime());
+      String removal = "Node " + node.id + " is dead";
+      assertTrue(
+          removal,
+          ProcessCluster.await(
+              60, () -> cluster.nodes().stream().anyMatch(each -> each.hasSaid(removal))));
     } finally {
       node.resume();
     }
+    // Until it has restarted, the node may still describe the ISR before the pause.
+    assertTrue("it has restarted itself", ProcessCluster.await(60, node::isUp));
     awaitTogether(admin);
     long end = quorum(admin).highWatermark();
     assertTrue(
