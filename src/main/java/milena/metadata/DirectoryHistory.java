@@ -9,10 +9,8 @@ import org.apache.kafka.common.Uuid;
  *
  * @param brokerEpoch the last epoch that the directory has recorded; -1 if it has none
  * @param incarnations those that have used it since, and may have died before recording their epoch
- * @param isLiveCopy whether it was copied from a directory that was not closed cleanly
  */
-public record DirectoryHistory(
-    Uuid directory, long brokerEpoch, List<Uuid> incarnations, boolean isLiveCopy) {
+public record DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> incarnations) {
   public DirectoryHistory {
     incarnations = List.copyOf(incarnations);
   }
@@ -21,9 +19,11 @@ public record DirectoryHistory(
     return brokerEpoch == broker.epoch() || incarnations.contains(broker.incarnation());
   }
 
-  /** Whether it is a copy that may lack what this incarnation wrote to the directory. */
+  /** Whether it is an older copy of a directory that this incarnation used. */
   public boolean predates(BrokerImage broker) {
-    boolean isOfEarlierRun = brokerEpoch >= 0 && brokerEpoch < broker.epoch() && !wasUsedBy(broker);
-    return broker.directories().contains(directory) && (isLiveCopy || isOfEarlierRun);
+    return broker.directories().contains(directory)
+        && brokerEpoch >= 0
+        && brokerEpoch < broker.epoch()
+        && !wasUsedBy(broker);
   }
 }

@@ -48,7 +48,7 @@ final class SimulatedBroker implements Brokers {
     this.id = id;
     this.world = world;
     this.clock = world.newClock();
-    this.history = new DirectoryHistory(SimulatedController.directory(id), -1, List.of(), false);
+    this.history = new DirectoryHistory(SimulatedController.directory(id), -1, List.of());
     for (int partition = 0; partition < world.partitions(); partition++) {
       replicas.add(new SimulatedReplica(this, partition, world));
     }
@@ -114,7 +114,7 @@ final class SimulatedBroker implements Brokers {
     incarnation = new Uuid(id, ++incarnations);
     List<Uuid> all = new ArrayList<>(history.incarnations());
     all.add(incarnation);
-    history = new DirectoryHistory(history.directory(), history.brokerEpoch(), all, false);
+    history = new DirectoryHistory(history.directory(), history.brokerEpoch(), all);
   }
 
   Snapshot snapshot() {
@@ -208,7 +208,7 @@ final class SimulatedBroker implements Brokers {
                     brokerEpoch = registration.epoch();
                     history =
                         new DirectoryHistory(
-                            history.directory(), brokerEpoch, history.incarnations(), false);
+                            history.directory(), brokerEpoch, history.incarnations());
                     lossy = false;
                   }
                 }));

@@ -1,6 +1,7 @@
 package milena.log.disk;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -50,7 +51,9 @@ public final class BootMark {
   }
 
   private static String read(Path file) throws IOException {
-    return Files.isReadable(file) ? Files.readString(file).strip() : "";
+    return Files.isReadable(file)
+        ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip()
+        : "";
   }
 
   /** The inode number and the ctime; empty on file systems without them. */

@@ -19,6 +19,9 @@ import org.apache.kafka.common.Uuid;
  * @param incarnations those that have started since, and may have been registered too
  */
 public record RunMark(long brokerEpoch, List<Uuid> incarnations) {
+  /** Older than every registered run: for a copy that may lack records of the run that it names. */
+  public static final RunMark OUTDATED = new RunMark(0, List.of());
+
   private static final String FILE = "milena.runs";
   private static final int INCARNATIONS_MAX = 32;
 

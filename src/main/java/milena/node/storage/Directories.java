@@ -316,11 +316,12 @@ public final class Directories implements Closeable {
 
   /** Adds this run to the directory's mark before it registers, and returns the earlier ones. */
   private DirectoryHistory markRun(ReplicaDirectory directory, boolean isCopy) throws IOException {
-    RunMark mark = RunMark.read(directory.path());
+    // The new mark keeps this finding, in case this run ends before it registers.
+    boolean isLiveCopy = isCopy && directory.cleanStopEpoch().isEmpty();
+    RunMark mark = isLiveCopy ? RunMark.OUTDATED : RunMark.read(directory.path());
     long epoch = Math.max(mark.brokerEpoch(), directory.cleanStopEpoch().orElse(-1));
     new RunMark(epoch, mark.incarnations()).plus(incarnation).write(directory.path());
-    boolean isLiveCopy = isCopy && directory.cleanStopEpoch().isEmpty();
-    return new DirectoryHistory(directory.id(), epoch, mark.incarnations(), isLiveCopy);
+    return new DirectoryHistory(directory.id(), epoch, mark.incarnations());
   }
 
   /** The id with which this run registers. */

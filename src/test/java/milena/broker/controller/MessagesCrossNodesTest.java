@@ -117,7 +117,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             List.of(ID),
             PreviousStop.PROCESS_CRASH,
             ref(Controller.Registered.class),
-            List.of(new DirectoryHistory(ID, 4, List.of(ID), true))),
+            List.of(new DirectoryHistory(ID, 4, List.of(ID)))),
         new RecoveryCommands.ReportLogs(
             1,
             5,

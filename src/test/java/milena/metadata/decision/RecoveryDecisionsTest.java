@@ -177,7 +177,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
             Optional.empty(),
             List.of(directory),
             PreviousStop.CLEAN,
-            List.of(new DirectoryHistory(directory, recordedEpoch, List.of(), false)));
+            List.of(new DirectoryHistory(directory, recordedEpoch, List.of())));
     apply(new BrokerDecisions(rules).register(image, identity, false));
     unfence(broker);
   }

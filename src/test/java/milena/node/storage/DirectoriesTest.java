@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.raft.RaftSettings;
 import milena.common.StartFailure;
+import milena.metadata.BrokerImage;
 import milena.metadata.PreviousStop;
 import org.apache.kafka.common.Uuid;
 import org.junit.Assert;
@@ -128,21 +130,42 @@ public class DirectoriesTest extends JUnitSuite {
   }
 
   @Test
-  public void aCopyIsNotTakenForACrashOfTheProcessUnlessItWasClosedCleanly() throws Exception {
+  public void aCopyOfARunningBrokerIsOutdatedUntilARunRegisters() throws Exception {
     try (Directories directories = Directories.open(1, paths("a"), null)) {
       directories.read();
+      BrokerImage first = register(directories, 5);
       replaceBootMarkWithACopy();
       assertEquals(PreviousStop.LOSSY, directories.read().previousStop());
-      assertTrue(directories.histories().get(0).isLiveCopy());
+      assertTrue(directories.histories().get(0).predates(first));
 
-      assertEquals(PreviousStop.PROCESS_CRASH, directories.read().previousStop());
-      assertFalse(directories.histories().get(0).isLiveCopy());
+      directories.read();
+      assertTrue("after a failed start", directories.histories().get(0).predates(first));
 
+      BrokerImage second = register(directories, 7);
       directories.all().get(0).markCleanShutdown(7);
       replaceBootMarkWithACopy();
       assertEquals(PreviousStop.CLEAN, directories.read().previousStop());
-      assertFalse(directories.histories().get(0).isLiveCopy());
+      assertFalse(directories.histories().get(0).predates(second));
     }
+  }
+
+  @Test
+  public void aGarbledBootMarkCountsAsAnotherBoot() throws Exception {
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      directories.read();
+      for (String name : List.of("a/milena.boot", "a/milena.boot.inode")) {
+        Files.write(folder.getRoot().toPath().resolve(name), new byte[] {-1, -2});
+      }
+      assertEquals(PreviousStop.LOSSY, directories.read().previousStop());
+      assertEquals(1, directories.histories().size());
+    }
+  }
+
+  private static BrokerImage register(Directories directories, long epoch) {
+    directories.registered(epoch);
+    List<Uuid> ids = List.of(directories.histories().get(0).directory());
+    return new BrokerImage(
+        1, epoch, directories.incarnation(), Map.of(), Optional.empty(), ids, false, false);
   }
 
   private void replaceBootMarkWithACopy() throws IOException {
