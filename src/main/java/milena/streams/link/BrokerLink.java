@@ -1,6 +1,7 @@
 package milena.streams.link;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -29,4 +30,18 @@ public interface BrokerLink {
   CompletionStage<ReadAnswer> read(int broker, ReadRequest request);
 
   CompletionStage<WriteAnswer> write(int broker, WriteRequest request);
+
+  /**
+   * Returns the link of one source or sink, which closes it when it ends. Does not block.
+   *
+   * @param properties the stream's Kafka properties, such as {@code client.id}
+   * @throws org.apache.kafka.common.config.ConfigException for a connection property that this link
+   *     can't honour
+   */
+  default BrokerLink open(Map<String, String> properties) {
+    return this;
+  }
+
+  /** Releases what {@link #open} has acquired. Does not block. */
+  default void close() {}
 }
