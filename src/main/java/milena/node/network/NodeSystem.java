@@ -4,6 +4,7 @@ import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterSettings;
 import akka.remote.RemoteSettings;
 import com.typesafe.config.Config;
@@ -88,7 +89,11 @@ public final class NodeSystem {
         ActorSystemSetup.create(BootstrapSetup.create(whole).withClassloader(CLASS_PATH), names);
     ActorSystem<T> system =
         ActorSystem.create(
-            guardian,
+            Behaviors.setup(
+                context -> {
+                  ReplyAddresses.makeUnique(context.getSystem());
+                  return guardian;
+                }),
             NAME,
             port.map(RemotingMailbox.PortSetup::new).map(setup::withSetup).orElse(setup));
     if (port.isPresent() && !port.get().carriesRemoting()) {

@@ -1,12 +1,17 @@
 package milena.node.network;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +44,34 @@ public class NodeSystemTest extends JUnitSuite {
               + port
               + ": another program uses this port. End it, or choose another port.",
           refusal.getMessage());
+    }
+  }
+
+  @Test
+  public void aReplyToAnEarlierRunCanNotReachTheNextOne() throws Exception {
+    assertNotEquals(firstReplyAddress(), firstReplyAddress());
+  }
+
+  private static String firstReplyAddress() throws Exception {
+    ActorSystem<ActorRef<String>> system =
+        NodeSystem.start(
+            Behaviors.receiveMessage(
+                replyTo -> {
+                  replyTo.tell(replyTo.path().name());
+                  return Behaviors.same();
+                }),
+            Settings.of(Map.of()).config(),
+            new Remoting("127.0.0.1", 0, "127.0.0.1", 0),
+            List.of(),
+            Optional.empty());
+    try {
+      return AskPattern.<ActorRef<String>, String>ask(
+              system, replyTo -> replyTo, Duration.ofMinutes(1), system.scheduler())
+          .toCompletableFuture()
+          .get();
+    } finally {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().get();
     }
   }
 
