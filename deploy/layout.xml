@@ -77,7 +77,7 @@
     <javadoc destdir="${out}/apidocs" classpathref="maven.compile.classpath" encoding="UTF-8"
              additionalparam="-quiet -notimestamp -Xdoclint:none" failonerror="true">
       <fileset dir="../src/main/java/milena" includes="node/MilenaNode.java node/CannotStart.java
-               streams/*.java streams/javadsl/*.java testkit/*.java testkit/junit?/*.java"/>
+               streams/*.java streams/javadsl/*.java streams/testkit/**/*.java testkit/*.java testkit/junit?/*.java"/>
     </javadoc>
     <jar destfile="${out}/artifacts/milena-javadoc.jar" basedir="${out}/apidocs"
          modificationtime="${project.build.outputTimestamp}"/>

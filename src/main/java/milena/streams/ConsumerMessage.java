@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.streams.core.Position;
@@ -36,6 +37,11 @@ public final class ConsumerMessage {
 
     /** Commits immediately; a {@code Committer} is more efficient. */
     CompletionStage<Done> commitInternal();
+
+    /** The same as {@link #commitInternal}. */
+    default CompletionStage<Done> commitJavadsl() {
+      return commitInternal();
+    }
   }
 
   /** For internal use: commits offsets for the source that they come from. */
@@ -43,12 +49,25 @@ public final class ConsumerMessage {
   public interface OffsetKeeper {
     /** Completes when the offsets are committed, or their partitions belong to another member. */
     CompletionStage<Done> commit(Collection<Position> positions);
+
+    /** Whether the offset belongs to the present assignment of its partition. Thread-safe. */
+    default boolean isCurrent(Position position) {
+      return true;
+    }
+
+    /** Whether the source can no longer commit. Thread-safe. */
+    default boolean isClosed() {
+      return false;
+    }
   }
 
   /** For internal use: the offsets to commit, by the source that they come from. */
   public static Map<OffsetKeeper, List<Position>> positions(Committable committable) {
     if (committable instanceof CommittableOffset offset) {
       return Map.of(offset.keeper, List.of(offset.next));
+    }
+    if (committable instanceof PartitionOffset offset) {
+      return positions(offset.committable());
     }
     Map<OffsetKeeper, List<Position>> all = new HashMap<>();
     ((CommittableOffsetBatch) committable)
@@ -57,14 +76,91 @@ public final class ConsumerMessage {
     return all;
   }
 
-  /** A partition with the consumer group that reads it. */
-  public record GroupTopicPartition(String groupId, String topic, int partition) {}
+  /** For internal use: the last offset of each partition. */
+  public static List<CommittableOffset> lastOffsets(Committable committable) {
+    if (committable instanceof CommittableOffset offset) {
+      return List.of(offset);
+    }
+    if (committable instanceof PartitionOffset offset) {
+      return List.of(offset.committable());
+    }
+    List<CommittableOffset> all = new ArrayList<>();
+    ((CommittableOffsetBatch) committable).offsets.values().forEach(of -> all.addAll(of.values()));
+    return all;
+  }
 
-  /** A record's offset, with its partition and consumer group. */
-  public record PartitionOffset(GroupTopicPartition key, long offset) {}
+  /** A partition with the consumer group that reads it. */
+  public record GroupTopicPartition(String groupId, String topic, int partition) {
+    public TopicPartition topicPartition() {
+      return new TopicPartition(topic, partition);
+    }
+  }
+
+  /**
+   * A record's offset, with its partition and consumer group. One that comes from {@link
+   * CommittableOffset#partitionOffset} can be passed through to a transaction.
+   *
+   * @param origin the offset that this one describes, or null; not compared by {@link #equals}
+   */
+  public record PartitionOffset(GroupTopicPartition key, long offset, CommittableOffset origin)
+      implements Committable {
+    /** An offset that can't be committed, since it comes from no source. */
+    public PartitionOffset(GroupTopicPartition key, long offset) {
+      this(key, offset, null);
+    }
+
+    public PartitionOffsetMetadata withMetadata(String metadata) {
+      return new PartitionOffsetMetadata(key, offset, metadata);
+    }
+
+    private CommittableOffset committable() {
+      if (origin == null) {
+        throw new IllegalArgumentException(this + " can't be committed: it is not from a source");
+      }
+      return origin;
+    }
+
+    @Override
+    public long batchSize() {
+      return 1;
+    }
+
+    @Override
+    public CompletionStage<Done> commitInternal() {
+      return committable().commitInternal();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof PartitionOffset that
+          && Objects.equals(key, that.key)
+          && offset == that.offset;
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(key, offset);
+    }
+
+    @Override
+    public String toString() {
+      return "PartitionOffset[key=" + key + ", offset=" + offset + "]";
+    }
+  }
+
+  /** A record's offset with the metadata that is committed with it. */
+  public record PartitionOffsetMetadata(GroupTopicPartition key, long offset, String metadata) {}
+
+  /** An offset that is committed with metadata, as every {@link CommittableOffset} is. */
+  public sealed interface CommittableOffsetMetadata extends Committable {
+    PartitionOffset partitionOffset();
+
+    /** Empty unless the source adds metadata. */
+    String metadata();
+  }
 
   /** The offset of one record. */
-  public static final class CommittableOffset implements Committable {
+  public static final class CommittableOffset implements Committable, CommittableOffsetMetadata {
     private final GroupTopicPartition key;
     private final Position next;
     private final OffsetKeeper keeper;
@@ -76,9 +172,24 @@ public final class ConsumerMessage {
       this.keeper = keeper;
     }
 
+    public GroupTopicPartition key() {
+      return key;
+    }
+
     /** The record's own offset; the committed one is the next. */
+    public long offset() {
+      return next.offset() - 1;
+    }
+
+    /** The {@link #key} and the {@link #offset}. */
+    @Override
     public PartitionOffset partitionOffset() {
-      return new PartitionOffset(key, next.offset() - 1);
+      return new PartitionOffset(key, offset(), this);
+    }
+
+    @Override
+    public String metadata() {
+      return next.metadata();
     }
 
     @Override
@@ -127,9 +238,19 @@ public final class ConsumerMessage {
     public Map<GroupTopicPartition, Long> offsets() {
       Map<GroupTopicPartition, Long> all = new HashMap<>();
       for (Map<Reading, CommittableOffset> each : offsets.values()) {
-        each.values().forEach(last -> all.put(last.key, last.next.offset() - 1));
+        each.values().forEach(last -> all.put(last.key, last.offset()));
       }
       return all;
+    }
+
+    /**
+     * The same as {@link #offsets}.
+     *
+     * @param <T> {@code Long}, or {@code Object} as in Alpakka Kafka's signature
+     */
+    @SuppressWarnings("unchecked")
+    public <T> Map<GroupTopicPartition, T> getOffsets() {
+      return (Map<GroupTopicPartition, T>) offsets();
     }
 
     @Override
@@ -161,6 +282,11 @@ public final class ConsumerMessage {
     return new CommittableOffsetBatch(Map.of(), 0);
   }
 
+  /** A batch of one offset. */
+  public static CommittableOffsetBatch createCommittableOffsetBatch(CommittableOffset first) {
+    return createCommittableOffsetBatch(List.of(first));
+  }
+
   /** Combines offsets in their order. */
   public static CommittableOffsetBatch createCommittableOffsetBatch(
       Collection<? extends Committable> committables) {
@@ -168,14 +294,7 @@ public final class ConsumerMessage {
     long size = 0;
     for (Committable each : committables) {
       size += each.batchSize();
-      if (each instanceof CommittableOffset offset) {
-        add(all, offset);
-      } else {
-        for (Map<Reading, CommittableOffset> of :
-            ((CommittableOffsetBatch) each).offsets.values()) {
-          of.values().forEach(offset -> add(all, offset));
-        }
-      }
+      lastOffsets(each).forEach(offset -> add(all, offset));
     }
     return new CommittableOffsetBatch(all, size);
   }

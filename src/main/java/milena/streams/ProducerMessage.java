@@ -38,6 +38,10 @@ public final class ProducerMessage {
       records = List.copyOf(records);
     }
 
+    public MultiMessage(Collection<ProducerRecord<K, V>> records, P passThrough) {
+      this(List.copyOf(records), passThrough);
+    }
+
     @Override
     public <Q> MultiMessage<K, V, Q> withPassThrough(Q value) {
       return new MultiMessage<>(records, value);
@@ -76,7 +80,12 @@ public final class ProducerMessage {
 
   /** The offsets of a {@link MultiMessage}'s records. */
   public record MultiResult<K, V, P>(List<MultiResultPart<K, V>> parts, P passThrough)
-      implements Results<K, V, P> {}
+      implements Results<K, V, P> {
+    /** The same as {@link #parts}. */
+    public List<MultiResultPart<K, V>> getParts() {
+      return parts;
+    }
+  }
 
   /** The result for a {@link PassThroughMessage}. */
   public record PassThroughResult<K, V, P>(P passThrough) implements Results<K, V, P> {}
@@ -100,6 +109,11 @@ public final class ProducerMessage {
   public static <K, V, P> Envelope<K, V, P> multi(
       Collection<ProducerRecord<K, V>> records, P passThrough) {
     return new MultiMessage<>(List.copyOf(records), passThrough);
+  }
+
+  /** No record, for streams that have the passed value as their context. */
+  public static <K, V> Envelope<K, V, NotUsed> passThrough() {
+    return passThrough(NotUsed.getInstance());
   }
 
   /** No record, only a passed value. */

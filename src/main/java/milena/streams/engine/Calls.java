@@ -23,12 +23,18 @@ final class Calls {
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** The underlying cause as one of Kafka's exceptions. */
-  static RuntimeException cause(Throwable failure) {
+  /** The exception that has failed a future. */
+  static Throwable unwrapped(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
+    return cause;
+  }
+
+  /** The underlying cause as one of Kafka's exceptions. */
+  static RuntimeException cause(Throwable failure) {
+    Throwable cause = unwrapped(failure);
     if (cause instanceof java.util.concurrent.TimeoutException) {
       return new TimeoutException(cause);
     }

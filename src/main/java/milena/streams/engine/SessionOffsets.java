@@ -59,7 +59,8 @@ record SessionOffsets(
   }
 
   /** Whether the session is over. */
-  boolean isClosed() {
+  @Override
+  public boolean isClosed() {
     return closed.isDone();
   }
 }

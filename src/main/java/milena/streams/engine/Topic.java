@@ -2,14 +2,16 @@ package milena.streams.engine;
 
 import java.util.List;
 import milena.common.TopicIdPartition;
+import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Uuid;
 
 /**
  * A topic's metadata.
  *
  * @param leaders the leading broker of each partition, -1 if there is none
+ * @param cluster the brokers and this topic's partitions, in the form that Kafka's plugins take
  */
-record Topic(String name, Uuid id, List<Integer> leaders) {
+record Topic(String name, Uuid id, List<Integer> leaders, Cluster cluster) {
   Topic {
     leaders = List.copyOf(leaders);
   }

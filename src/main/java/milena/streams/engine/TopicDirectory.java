@@ -1,17 +1,25 @@
 package milena.streams.engine;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import milena.streams.link.BrokerLink;
+import org.apache.kafka.common.Cluster;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
@@ -71,7 +79,7 @@ final class TopicDirectory {
                         : error.exception());
                 return;
               }
-              Topic now = topicOf(found);
+              Topic now = topicOf(found, answer);
               known.put(topic, now);
               fresh.complete(now);
             });
@@ -98,11 +106,46 @@ final class TopicDirectory {
         .thenApply(answer -> (MetadataResponseData) answer);
   }
 
-  private static Topic topicOf(MetadataResponseTopic found) {
+  private static Topic topicOf(MetadataResponseTopic found, MetadataResponseData answer) {
     Integer[] leaders = new Integer[found.partitions().size()];
     for (MetadataResponsePartition each : found.partitions()) {
       leaders[each.partitionIndex()] = each.leaderId();
     }
-    return new Topic(found.name(), found.topicId(), List.of(leaders));
+    return new Topic(found.name(), found.topicId(), List.of(leaders), clusterOf(found, answer));
+  }
+
+  private static Cluster clusterOf(MetadataResponseTopic found, MetadataResponseData answer) {
+    Map<Integer, Node> nodes = new HashMap<>();
+    for (MetadataResponseBroker each : answer.brokers()) {
+      nodes.put(each.nodeId(), new Node(each.nodeId(), each.host(), each.port(), each.rack()));
+    }
+    List<PartitionInfo> partitions = new ArrayList<>();
+    for (MetadataResponsePartition each : found.partitions()) {
+      partitions.add(
+          new PartitionInfo(
+              found.name(),
+              each.partitionIndex(),
+              nodes.get(each.leaderId()),
+              nodesOf(each.replicaNodes(), nodes),
+              nodesOf(each.isrNodes(), nodes),
+              nodesOf(each.offlineReplicas(), nodes)));
+    }
+    partitions.sort(Comparator.comparingInt(PartitionInfo::partition));
+    return new Cluster(
+        answer.clusterId(),
+        nodes.values(),
+        partitions,
+        Set.of(),
+        Set.of(),
+        found.isInternal() ? Set.of(found.name()) : Set.of(),
+        nodes.get(answer.controllerId()),
+        Map.of(found.name(), found.topicId()));
+  }
+
+  /** A broker that is offline has no address. */
+  private static Node[] nodesOf(List<Integer> ids, Map<Integer, Node> online) {
+    return ids.stream()
+        .map(id -> online.getOrDefault(id, new Node(id, "", -1)))
+        .toArray(Node[]::new);
   }
 }

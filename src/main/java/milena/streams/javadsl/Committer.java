@@ -9,11 +9,15 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import java.util.concurrent.CompletionStage;
 import milena.streams.CommitterSettings;
-import milena.streams.ConsumerMessage;
 import milena.streams.ConsumerMessage.Committable;
 import milena.streams.ConsumerMessage.CommittableOffsetBatch;
+import milena.streams.engine.CommitterStage;
 
-/** Commits offsets in batches. A failed commit fails the stream. */
+/**
+ * Commits offsets in batches. An unfinished batch is also committed when the stream completes,
+ * fails or is cancelled, and before a rebalance. A failed commit fails the stream, unless its
+ * supervision strategy resumes.
+ */
 public final class Committer {
   private Committer() {}
 
@@ -25,10 +29,7 @@ public final class Committer {
   /** Commits and emits each committed batch. */
   public static <C extends Committable> Flow<C, CommittableOffsetBatch, NotUsed> batchFlow(
       CommitterSettings settings) {
-    return Flow.<C>create()
-        .groupedWithin(Math.toIntExact(settings.maxBatch()), settings.maxInterval())
-        .map(ConsumerMessage::createCommittableOffsetBatch)
-        .mapAsync(settings.parallelism(), batch -> batch.commitInternal().thenApply(done -> batch));
+    return Flow.fromGraph(new CommitterStage<>(settings));
   }
 
   /** Commits what the elements have as their context. */

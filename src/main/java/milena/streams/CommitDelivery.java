@@ -1,0 +1,18 @@
+package milena.streams;
+
+/** Whether a committer waits for the results of its commits. */
+public enum CommitDelivery {
+  /** A batch is emitted when it is committed, and slow commits backpressure the stream. */
+  WaitForAck,
+
+  /** A batch is emitted when its commit is requested, and failed commits are not reported. */
+  SendAndForget;
+
+  public static CommitDelivery waitForAck() {
+    return WaitForAck;
+  }
+
+  public static CommitDelivery sendAndForget() {
+    return SendAndForget;
+  }
+}

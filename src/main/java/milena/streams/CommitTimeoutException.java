@@ -1,0 +1,10 @@
+package milena.streams;
+
+import java.util.concurrent.TimeoutException;
+
+/** A commit did not finish within the source's commit timeout. It may still succeed. */
+public class CommitTimeoutException extends TimeoutException {
+  public CommitTimeoutException(String message) {
+    super(message);
+  }
+}

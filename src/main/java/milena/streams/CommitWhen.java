@@ -1,0 +1,21 @@
+package milena.streams;
+
+/** When a committer adds an offset to its batch. */
+public enum CommitWhen {
+  /** At once. */
+  OffsetFirstObserved,
+
+  /**
+   * When a higher offset of the same partition arrives. Use it if one record becomes several
+   * elements that all carry its offset. The last offset of each partition is not committed.
+   */
+  NextOffsetObserved;
+
+  public static CommitWhen offsetFirstObserved() {
+    return OffsetFirstObserved;
+  }
+
+  public static CommitWhen nextOffsetObserved() {
+    return NextOffsetObserved;
+  }
+}

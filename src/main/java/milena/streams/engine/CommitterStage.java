@@ -1,0 +1,158 @@
+package milena.streams.engine;
+
+import akka.stream.ActorAttributes;
+import akka.stream.Attributes;
+import akka.stream.FlowShape;
+import akka.stream.Inlet;
+import akka.stream.Outlet;
+import akka.stream.SubscriptionWithCancelException.NonFailureCancellation;
+import akka.stream.Supervision;
+import akka.stream.stage.AsyncCallback;
+import akka.stream.stage.GraphStage;
+import akka.stream.stage.GraphStageLogic;
+import akka.stream.stage.InHandler;
+import akka.stream.stage.OutHandler;
+import akka.stream.stage.TimerGraphStageLogic;
+import milena.streams.CommitterSettings;
+import milena.streams.ConsumerMessage.Committable;
+import milena.streams.ConsumerMessage.CommittableOffsetBatch;
+import milena.streams.engine.GatheredOffsets.Commit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Commits offsets in batches and emits the committed batches in order. An upstream failure is
+ * passed on after the gathered offsets are committed, so that a restarted stream continues behind
+ * them.
+ */
+public final class CommitterStage<C extends Committable>
+    extends GraphStage<FlowShape<C, CommittableOffsetBatch>> {
+  private static final Logger LOG = LoggerFactory.getLogger(CommitterStage.class);
+  private static final String INTERVAL = "interval";
+
+  private final CommitterSettings settings;
+  private final Inlet<C> in = Inlet.create("offsets");
+  private final Outlet<CommittableOffsetBatch> out = Outlet.create("batches");
+  private final FlowShape<C, CommittableOffsetBatch> shape = FlowShape.of(in, out);
+
+  public CommitterStage(CommitterSettings settings) {
+    this.settings = settings;
+  }
+
+  @Override
+  public FlowShape<C, CommittableOffsetBatch> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes inherited) {
+    return new Logic(inherited);
+  }
+
+  /** Whether a stage's supervision strategy continues after this failure. */
+  static boolean resumes(Attributes attributes, Throwable failure) {
+    return attributes
+        .getAttribute(ActorAttributes.SupervisionStrategy.class)
+        .filter(strategy -> strategy.decider().apply(failure) != Supervision.stop())
+        .isPresent();
+  }
+
+  private final class Logic extends TimerGraphStageLogic implements InHandler, OutHandler {
+    private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
+    private final GatheredOffsets offsets =
+        new GatheredOffsets(settings, () -> tasks.invoke(this::progress));
+    private final Attributes attributes;
+    private boolean hasFailed;
+
+    Logic(Attributes attributes) {
+      super(shape);
+      this.attributes = attributes;
+      setHandlers(in, out, this);
+    }
+
+    @Override
+    public void preStart() {
+      scheduleOnce(INTERVAL, settings.maxInterval());
+      pull(in);
+    }
+
+    @Override
+    public void onPush() {
+      if (offsets.add(grab(in))) {
+        commit();
+      }
+      progress();
+    }
+
+    @Override
+    public void onTimer(Object key) {
+      commit();
+    }
+
+    private void commit() {
+      offsets.commit();
+      scheduleOnce(INTERVAL, settings.maxInterval());
+    }
+
+    @Override
+    public void onPull() {
+      progress();
+    }
+
+    private void progress() {
+      for (Commit next = offsets.finished();
+          next != null && !hasFailed;
+          next = offsets.finished()) {
+        Throwable failure = next.result().handle((done, thrown) -> thrown).join();
+        if (failure != null) {
+          onCommitFailed(next, Calls.unwrapped(failure));
+        } else if (isAvailable(out)) {
+          push(out, next.batch());
+        } else {
+          break;
+        }
+        offsets.removeFinished();
+      }
+      if (hasFailed) {
+        return;
+      }
+      if (isClosed(in) && offsets.commits() == 0) {
+        completeStage();
+      } else if (offsets.commits() < settings.parallelism() && !hasBeenPulled(in)) {
+        tryPull(in);
+      }
+    }
+
+    private void onCommitFailed(Commit commit, Throwable cause) {
+      if (resumes(attributes, cause)) {
+        LOG.warn("Resuming after the failed commit of {}: {}", commit.batch(), cause.toString());
+      } else {
+        hasFailed = true;
+        failStage(cause);
+      }
+    }
+
+    @Override
+    public void onUpstreamFinish() {
+      offsets.commit();
+      progress();
+    }
+
+    @Override
+    public void onUpstreamFailure(Throwable cause) {
+      hasFailed = true;
+      offsets.commit().whenComplete((done, failure) -> tasks.invoke(() -> failStage(cause)));
+    }
+
+    @Override
+    public void onDownstreamFinish(Throwable cause) {
+      hasFailed |= !(cause instanceof NonFailureCancellation);
+      cancelStage(cause);
+    }
+
+    @Override
+    public void postStop() {
+      offsets.close(hasFailed);
+    }
+  }
+}
