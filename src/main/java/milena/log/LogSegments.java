@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import milena.common.Platform;
 import milena.log.compaction.Compaction;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
@@ -180,7 +181,13 @@ final class LogSegments {
     return gone;
   }
 
-  private DeletedSegments newDeletion() {
+  private DeletedSegments newDeletion() throws IOException {
+    if (Platform.current().locksOpenFiles()) {
+      // A compacted segment takes the name of its source, also when it is deleted in turn.
+      for (DeletedSegments earlier : unerased) {
+        earlier.erase();
+      }
+    }
     unerased.removeIf(DeletedSegments::isEmpty);
     DeletedSegments deletion = new DeletedSegments();
     unerased.add(deletion);

@@ -2,10 +2,14 @@ package milena.log;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicBoolean;
+import milena.common.Platform;
 import milena.log.segment.SegmentFile;
 
 /**
@@ -28,10 +32,9 @@ record SegmentSlice(
     return new SegmentSlice(null, null, 0, 0, nextOffset, null);
   }
 
-  /** Sends the pages to a device that discards them, so that nothing is copied. */
   @Override
   public void load() throws IOException {
-    try (FileChannel nowhere = FileChannel.open(NOWHERE, StandardOpenOption.WRITE)) {
+    try (WritableByteChannel nowhere = nowhere()) {
       int loaded = 0;
       while (loaded < sizeInBytes) {
         long n = channel.transferTo(position + loaded, sizeInBytes - loaded, nowhere);
@@ -41,6 +44,13 @@ record SegmentSlice(
         loaded += (int) n;
       }
     }
+  }
+
+  /** Linux sends pages to a device that discards them without a copy. Elsewhere they are read. */
+  private static WritableByteChannel nowhere() throws IOException {
+    return Platform.current().isLinux()
+        ? FileChannel.open(NOWHERE, StandardOpenOption.WRITE)
+        : Channels.newChannel(OutputStream.nullOutputStream());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package milena.node;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import milena.common.Platform;
 
 /**
  * Finds free ports for listeners whose addresses must be known in advance or survive a restart. Use
@@ -118,7 +120,9 @@ public final class FreePorts {
   }
 
   private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port)) {
+    // Only on Linux does the wildcard address conflict with listeners on every other address.
+    InetAddress address = Platform.current().isLinux() ? null : InetAddress.getLoopbackAddress();
+    try (ServerSocket socket = new ServerSocket(port, 0, address)) {
       return socket.isBound();
     } catch (IOException taken) {
       return false;

@@ -18,6 +18,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.Executor;
 import milena.broker.dispatch.LoopHost;
+import milena.common.Platform;
 
 /**
  * Creates event loops that also run actors (see {@link milena.broker.dispatch}), and names their
@@ -28,8 +29,7 @@ public final class EventLoops {
 
   /** A group of event loops, whose threads start when first used. */
   public static EventLoopGroup group(int loops, String threadName) {
-    IoHandlerFactory io =
-        Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    IoHandlerFactory io = hasEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     return new MultiThreadIoEventLoopGroup(loops, new DefaultThreadFactory(threadName), io) {
       @Override
       protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... args) {
@@ -40,12 +40,16 @@ public final class EventLoops {
 
   /** The type of channels that accept connections. */
   public static Class<? extends ServerChannel> serverChannel() {
-    return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    return hasEpoll() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
   /** The type of channels that connect. */
   public static Class<? extends SocketChannel> channel() {
-    return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
+    return hasEpoll() ? EpollSocketChannel.class : NioSocketChannel.class;
+  }
+
+  private static boolean hasEpoll() {
+    return Platform.current().isLinux() && Epoll.isAvailable();
   }
 
   private static final class ActorLoop extends SingleThreadIoEventLoop {

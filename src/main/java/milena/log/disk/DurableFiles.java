@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import milena.common.Platform;
 
 /** Replaces small files atomically: readers find the old or the new content, even after a crash. */
 public final class DurableFiles {
@@ -38,7 +39,7 @@ public final class DurableFiles {
         channel.force(true);
       }
     }
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    move(next, file);
     if (sync) {
       forceDirectory(file.getParent());
     }
@@ -62,8 +63,11 @@ public final class DurableFiles {
     }
   }
 
-  /** Forces a directory's entries to disk. */
+  /** Forces a directory's entries to disk, where the operating system can. */
   public static void forceDirectory(Path directory) throws IOException {
+    if (!Platform.current().canSyncDirectories()) {
+      return;
+    }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
@@ -80,7 +84,12 @@ public final class DurableFiles {
 
   public static void moveIfExists(Path from, Path to) throws IOException {
     if (Files.exists(from)) {
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      move(from, to);
     }
+  }
+
+  /** Renames a file or a directory atomically. A file of the new name is replaced. */
+  public static void move(Path from, Path to) throws IOException {
+    Platform.current().retryWhileInUse(() -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
   }
 }

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +21,7 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import milena.common.PartitionOrder;
+import milena.common.Platform;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -255,7 +255,7 @@ public final class LogDirectory implements Closeable {
 
   /** Renames a complete, closed copy to the partition's directory. */
   public void adopt(Path copy, TopicPartition name) throws IOException {
-    Files.move(copy, partitionPath(name), StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.move(copy, partitionPath(name));
     DurableFiles.forceDirectory(path);
   }
 
@@ -299,7 +299,7 @@ public final class LogDirectory implements Closeable {
     for (int i = 1; Files.exists(marked); i++) {
       marked = suffixed(name, id + i + mark);
     }
-    Files.move(directory, marked, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.move(directory, marked);
     return marked;
   }
 
@@ -324,7 +324,7 @@ public final class LogDirectory implements Closeable {
         erase(markedDirectory.resolve(name));
       }
     }
-    Files.deleteIfExists(markedDirectory);
+    Platform.current().retryWhileInUse(() -> Files.deleteIfExists(markedDirectory));
   }
 
   /** Reads a checkpoint; empty if it is missing or invalid. */

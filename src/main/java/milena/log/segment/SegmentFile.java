@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import milena.common.Platform;
 import milena.log.disk.DurableFiles;
 
 /**
@@ -88,10 +89,16 @@ public final class SegmentFile implements AutoCloseable {
     }
   }
 
-  /** Releases the log's reference. */
+  /**
+   * Releases the log's reference. Where an open file would block the deletion or truncation that
+   * follows, it is closed at once: its readers fail, and their clients fetch again.
+   */
   public synchronized void releaseByLog() {
     inLog = false;
     close();
+    if (Platform.current().locksOpenFiles()) {
+      closeChannel();
+    }
   }
 
   /**

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import milena.log.disk.DurableFiles;
 
@@ -58,7 +56,7 @@ public abstract class SparseIndex {
 
   /** Replaces this index's file by another index of the same segment. */
   final synchronized void replaceBy(SparseIndex sealed) throws IOException {
-    Files.move(sealed.path, path, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.move(sealed.path, path);
     loaded = new SoftReference<>(null);
   }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import milena.common.Outcome;
+import milena.common.Platform;
 import milena.common.config.ConfigRules;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
@@ -106,6 +107,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     if (image.topic(name) != null) {
       throw Errors.TOPIC_ALREADY_EXISTS.exception("Topic '" + name + "' already exists.");
     }
+    requireOwnDirectory(image, name, Platform.current());
     // Metrics can't tell dots from underscores.
     String unified = Topic.unifyCollisionChars(name);
     if (before.totals().unifiedNames().containsKey(unified)) {
@@ -116,6 +118,23 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
               .orElseThrow();
       throw Errors.INVALID_TOPIC_EXCEPTION.exception(
           "Topic '" + name + "' collides with existing topic: " + other);
+    }
+  }
+
+  /** Two topics in one directory would destroy each other's records. */
+  private static void requireOwnDirectory(ClusterImage image, String name, Platform platform) {
+    if (platform.isReservedFileName(name)) {
+      throw Errors.INVALID_TOPIC_EXCEPTION.exception(
+          "Topic '" + name + "' can't be stored: Windows reserves this name for a device.");
+    }
+    if (platform.ignoresCase()) {
+      for (String other : image.topicIds().keySet()) {
+        if (other.equalsIgnoreCase(name)) {
+          throw Errors.INVALID_TOPIC_EXCEPTION.exception(
+              "Topic '%s' collides with existing topic: %s. File names ignore case on this system."
+                  .formatted(name, other));
+        }
+      }
     }
   }
 

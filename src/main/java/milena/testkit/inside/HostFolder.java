@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import milena.log.disk.LogFiles;
 import milena.testkit.process.Folders;
 
 /**
@@ -45,7 +46,7 @@ record HostFolder(Path path, FileChannel lock) {
       }
       try (FileChannel lock = FileChannel.open(other.resolve(LOCK), StandardOpenOption.WRITE)) {
         if (lock.tryLock() != null) {
-          Folders.delete(other);
+          new HostFolder(other, lock).delete();
         }
       }
     } catch (IOException | UncheckedIOException e) {
@@ -53,7 +54,21 @@ record HostFolder(Path path, FileChannel lock) {
     }
   }
 
+  /**
+   * Deletes the lock last, so that the next process deletes what is left. On Windows, that is the
+   * native libraries which this process has loaded.
+   */
   void delete() {
-    Folders.delete(path);
+    try {
+      for (String name : LogFiles.namesIn(path)) {
+        if (!name.equals(LOCK)) {
+          Folders.delete(path.resolve(name));
+        }
+      }
+      lock.close();
+      Folders.delete(path);
+    } catch (IOException | UncheckedIOException e) {
+      // The next process tries again.
+    }
   }
 }

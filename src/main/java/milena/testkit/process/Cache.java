@@ -103,7 +103,8 @@ final class Cache {
     // Any user could have made a folder of this name, and put other programs into it.
     Path own = Files.createTempDirectory("milena-cache");
     UserPrincipal user = Files.getOwner(own);
-    Path shared = own.resolveSibling("milena-cache-" + user.getName());
+    // On Windows, the name has a backslash after the domain.
+    Path shared = own.resolveSibling("milena-cache-" + user.getName().replace('\\', '-'));
     if (Files.exists(shared, LinkOption.NOFOLLOW_LINKS)
         || !own.toFile().renameTo(shared.toFile())) {
       Files.delete(own);

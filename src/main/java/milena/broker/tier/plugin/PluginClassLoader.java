@@ -57,7 +57,7 @@ public final class PluginClassLoader extends URLClassLoader {
   }
 
   private static List<Path> files(String entry) throws IOException {
-    boolean isWildcard = entry.endsWith(File.separator + "*");
+    boolean isWildcard = entry.endsWith("/*") || entry.endsWith(File.separator + "*");
     Path path = Path.of(isWildcard ? entry.substring(0, entry.length() - 1) : entry);
     if (entry.isEmpty() || Files.notExists(path)) {
       return List.of();

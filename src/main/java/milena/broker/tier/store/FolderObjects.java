@@ -1,6 +1,5 @@
 package milena.broker.tier.store;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -101,7 +100,7 @@ public final class FolderObjects implements ObjectStore {
     for (int attempt = 1; ; attempt++) {
       try {
         createFolder(file.getParent());
-        Files.move(unfinished, file, ATOMIC_MOVE);
+        DurableFiles.move(unfinished, file);
         return;
       } catch (NoSuchFileException e) {
         if (attempt == MOVE_ATTEMPTS) {
