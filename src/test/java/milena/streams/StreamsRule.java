@@ -28,7 +28,7 @@ import org.junit.runner.Description;
 import org.junit.runners.model.Statement;
 
 /** A node and a program with streams in its JVM. */
-final class StreamsRule extends ExternalResource {
+public final class StreamsRule extends ExternalResource {
   private static final int PATIENCE_SECONDS = 180;
   private static final AtomicInteger NAMES = new AtomicInteger();
 
@@ -55,16 +55,16 @@ final class StreamsRule extends ExternalResource {
     TestKit.shutdownActorSystem(system);
   }
 
-  MilenaNode node() {
+  public MilenaNode node() {
     return broker.node();
   }
 
-  ActorSystem system() {
+  public ActorSystem system() {
     return system;
   }
 
   /** Creates a topic. */
-  String topic(int partitions) throws Exception {
+  public String topic(int partitions) throws Exception {
     String name = "streams-" + NAMES.incrementAndGet();
     try (Admin admin = admin()) {
       admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1))).all().get();
@@ -72,34 +72,34 @@ final class StreamsRule extends ExternalResource {
     return name;
   }
 
-  Admin admin() {
+  public Admin admin() {
     return Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()));
   }
 
-  ProducerSettings<String, String> producing() {
+  public ProducerSettings<String, String> producing() {
     return producing(node().brokers());
   }
 
-  ProducerSettings<String, String> producing(Brokers brokers) {
+  public ProducerSettings<String, String> producing(Brokers brokers) {
     return ProducerSettings.create(brokers, new StringSerializer(), new StringSerializer());
   }
 
   /** Consumer settings that start at the beginning if nothing is committed. */
-  ConsumerSettings<String, String> consuming() {
+  public ConsumerSettings<String, String> consuming() {
     return ConsumerSettings.create(
             node().brokers(), new StringDeserializer(), new StringDeserializer())
         .withProperty("auto.offset.reset", "earliest");
   }
 
   /** Creates records whose key is their value. */
-  CompletionStage<Done> write(String topic, List<String> values) {
+  public CompletionStage<Done> write(String topic, List<String> values) {
     return Source.from(values)
         .map(value -> new ProducerRecord<String, String>(topic, value, value))
         .runWith(Producer.plainSink(producing()), system);
   }
 
   /** The committed offsets of the group named like the topic with "-group". */
-  Map<TopicPartition, Long> committed(String topic) throws Exception {
+  public Map<TopicPartition, Long> committed(String topic) throws Exception {
     try (Admin admin = admin()) {
       Map<TopicPartition, Long> offsets = new HashMap<>();
       admin
@@ -111,11 +111,11 @@ final class StreamsRule extends ExternalResource {
     }
   }
 
-  static <T> T await(CompletionStage<T> stage) throws Exception {
+  public static <T> T await(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
-  static void until(String what, BooleanSupplier holds) throws InterruptedException {
+  public static void until(String what, BooleanSupplier holds) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (!holds.getAsBoolean()) {
       assertTrue("In time: " + what, System.nanoTime() < deadline);
