@@ -190,12 +190,24 @@ public class LayeringTest extends JUnitSuite {
         .that()
         .resideInAPackage("milena..")
         .and()
-        .resideOutsideOfPackages("milena.cli.client..", "milena.testkit..")
+        .resideOutsideOfPackages("milena.cli.client..", "milena.testkit..", "milena.streams.port")
         .should()
         .dependOnClassesThat(
             resideInAnyPackage("org.apache.kafka.clients..")
                 .and(DescribedPredicate.not(isWhatStreamsShareWithClients())))
         .because("kafka-clients is here for the wire format; its clients are for those outside")
+        .check(classes);
+  }
+
+  @Test
+  public void theKafkaPortLinkUsesOnlyTheNetworkLayer() {
+    noClasses()
+        .that()
+        .resideInAPackage("milena.streams.port")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("org.apache.kafka.clients.*..", "akka..", "milena.broker..")
+        .because("it is a link under the streams' own engine, in applications without a broker")
         .check(classes);
   }
 

@@ -6,15 +6,15 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Sends requests to a cluster's brokers from inside the cluster. Thread-safe; stages complete on
- * any thread.
+ * Sends requests to a cluster's brokers. Thread-safe; stages complete on any thread, which must not
+ * be blocked.
  *
  * <p>Metadata, groups and offsets use Kafka's own messages. Records are exchanged with the actor of
- * the partition's leader.
+ * the partition's leader, or over the Kafka port as parts of Fetch and Produce requests.
  *
  * <p>A stage fails with a {@link org.apache.kafka.common.errors.RetriableException} if there was no
- * response; the broker may have carried out the request. Requests of one thread for one partition
- * reach its leader in order.
+ * response; the broker may have carried out the request. Any other failure, such as rejected
+ * credentials, is final. Requests of one thread for one partition reach its leader in order.
  */
 public interface BrokerLink {
   /** Any reachable broker. */
@@ -22,7 +22,7 @@ public interface BrokerLink {
 
   /**
    * @param broker its id, or {@link #ANY}
-   * @param version of the message and its response
+   * @param version of the message and its response; an older broker may get an earlier one
    * @param timeout time limit of the response
    */
   CompletionStage<ApiMessage> call(int broker, ApiMessage request, short version, Duration timeout);

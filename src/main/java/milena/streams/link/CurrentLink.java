@@ -1,6 +1,7 @@
 package milena.streams.link;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +33,12 @@ public record CurrentLink(Supplier<Optional<BrokerLink>> present, BooleanSupplie
             () ->
                 CompletableFuture.failedFuture(
                     new DisconnectException("The link to the brokers is down at the moment")));
+  }
+
+  /** The present link is opened for each request, so it must hold nothing that needs closing. */
+  @Override
+  public BrokerLink open(Map<String, String> properties) {
+    return new CurrentLink(() -> present.get().map(link -> link.open(properties)), hasEnded);
   }
 
   @Override

@@ -3,6 +3,7 @@ package milena.streams.link;
 import akka.actor.typed.ActorRef;
 import akka.util.ByteString;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -23,6 +24,12 @@ public record MemberLink(
 
   private boolean isOwn(int broker) {
     return own != null && (broker == own.id() || broker == ANY);
+  }
+
+  @Override
+  public BrokerLink open(Map<String, String> properties) {
+    String id = properties.getOrDefault("client.id", "");
+    return id.isEmpty() ? this : new MemberLink(others, answers, own, id);
   }
 
   @Override

@@ -1,0 +1,36 @@
+package milena.streams.port;
+
+import java.util.List;
+
+/** Calls that share a connection. */
+final class CallLane implements Lane {
+  private final Connection connection;
+  private final CallQueue waiting = new CallQueue();
+
+  CallLane(Connection connection) {
+    this.connection = connection;
+  }
+
+  void add(Request call) {
+    waiting.add(call);
+  }
+
+  boolean isIdle() {
+    return waiting.isEmpty() && connection.isIdle();
+  }
+
+  @Override
+  public boolean send(long nowMs) {
+    return waiting.sendTo(connection, nowMs);
+  }
+
+  @Override
+  public void failWaiting(RuntimeException cause) {
+    waiting.fail(cause);
+  }
+
+  @Override
+  public List<Connection> connections() {
+    return List.of(connection);
+  }
+}

@@ -1,0 +1,138 @@
+package milena.streams.port;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.LongConsumer;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/** One connection to a broker, which is opened on demand, and its requests in flight. */
+final class Connection {
+  private record Sent(Request request, long dueMs) {}
+
+  private final NetworkClient client;
+  private final Node node;
+  private final LongConsumer onResponse;
+  private final Deque<Sent> inFlight = new ArrayDeque<>();
+  private boolean wasOpened;
+  private boolean isAwaited;
+
+  /**
+   * @param purpose distinguishes the connections to one broker, also in the log
+   * @param onResponse takes the time of each response
+   */
+  Connection(NetworkClient client, Node broker, String purpose, LongConsumer onResponse) {
+    String id = broker.id() + "/" + purpose;
+    this.client = client;
+    this.onResponse = onResponse;
+    this.node =
+        new Node(broker.id(), broker.host(), broker.port()) {
+          @Override
+          public String idString() {
+            return id;
+          }
+        };
+  }
+
+  /**
+   * Whether a request can be sent now. Starts to connect if necessary.
+   *
+   * @throws ApiException when connecting has failed, until the reconnect backoff is over
+   */
+  boolean isReady(long nowMs) {
+    wasOpened = true;
+    boolean hasJustFailed = isAwaited && client.connectionFailed(node);
+    boolean isReady = !hasJustFailed && client.ready(node, nowMs);
+    boolean hasFailed = !isReady && client.connectionFailed(node);
+    isAwaited = !isReady && !hasFailed;
+    if (hasFailed) {
+      throw failure();
+    }
+    return isReady;
+  }
+
+  /** Sends a request; the connection must be ready. */
+  void send(Request request, long nowMs) {
+    Sent sent = new Sent(request, nowMs + request.waitMs());
+    inFlight.add(sent);
+    client.send(
+        client.newClientRequest(
+            node.idString(),
+            request.builder(),
+            nowMs,
+            request.expectsResponse(),
+            (int) Math.min(request.deadlineMs() - nowMs, Integer.MAX_VALUE),
+            response -> complete(sent, response)),
+        nowMs);
+  }
+
+  private void complete(Sent sent, ClientResponse response) {
+    inFlight.removeIf(each -> each == sent);
+    Request request = sent.request();
+    if (response.versionMismatch() != null) {
+      request.response().completeExceptionally(tooOld(request, response.versionMismatch()));
+    } else if (response.wasDisconnected()) {
+      request
+          .response()
+          .completeExceptionally(response.wasTimedOut() ? timedOut(request) : failure());
+    } else {
+      onResponse.accept(response.receivedTimeMs());
+      request.response().complete(response.hasResponse() ? response.responseBody().data() : null);
+    }
+  }
+
+  private ApiException failure() {
+    AuthenticationException rejected = client.authenticationException(node);
+    return rejected != null
+        ? rejected
+        : new DisconnectException("The connection to " + address() + " has failed");
+  }
+
+  private TimeoutException timedOut(Request request) {
+    return new TimeoutException(address() + " did not respond to " + request.api() + " in time");
+  }
+
+  private UnsupportedVersionException tooOld(Request request, UnsupportedVersionException cause) {
+    return new UnsupportedVersionException(
+        "The broker at "
+            + address()
+            + " has no version of "
+            + request.api().name
+            + " that this stream can use. Streams need Kafka 3.0, and 4.0 for transactions. "
+            + cause.getMessage());
+  }
+
+  private String address() {
+    return node.host() + ":" + node.port();
+  }
+
+  boolean isIdle() {
+    return inFlight.isEmpty();
+  }
+
+  /** When the next response is expected; Long.MAX_VALUE if none is. */
+  long dueMs() {
+    return inFlight.isEmpty() ? Long.MAX_VALUE : inFlight.peek().dueMs();
+  }
+
+  void disconnect() {
+    if (wasOpened) {
+      client.close(node.idString());
+    }
+    wasOpened = false;
+    isAwaited = false;
+  }
+
+  /** Fails the requests in flight. */
+  void abandon(RuntimeException cause) {
+    while (!inFlight.isEmpty()) {
+      inFlight.poll().request().response().completeExceptionally(cause);
+    }
+  }
+}

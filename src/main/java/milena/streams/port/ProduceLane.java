@@ -1,0 +1,140 @@
+package milena.streams.port;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import milena.common.Keyed;
+import milena.common.TopicIdPartition;
+import milena.streams.link.WriteAnswer;
+import milena.streams.link.WriteRequest;
+import milena.streams.port.ProduceQueue.Write;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/** Turns the writes for one broker into Produce requests on one connection. */
+final class ProduceLane implements Lane {
+  private static final short LATEST_VERSION = 13;
+
+  /** The first version with which the broker adds the partition to the transaction (KIP-890). */
+  private static final short TRANSACTIONS_V2_VERSION = 12;
+
+  private final Connection connection;
+  private final KnownTopics topics;
+  private final ProduceQueue waiting;
+
+  ProduceLane(Connection connection, KnownTopics topics, PortConfig config) {
+    this.connection = connection;
+    this.topics = topics;
+    this.waiting = new ProduceQueue(config.getInt("max.request.size"));
+  }
+
+  void add(Write write) {
+    waiting.add(write);
+  }
+
+  @Override
+  public boolean send(long nowMs) {
+    while (!waiting.isEmpty() && connection.isReady(nowMs)) {
+      send(waiting.take(), nowMs);
+    }
+    return waiting.isEmpty();
+  }
+
+  private void send(Map<TopicIdPartition, Write> writes, long nowMs) {
+    ProduceRequestData message = message(writes);
+    Request request =
+        new Request(
+            message,
+            message.transactionalId() == null
+                ? ApiKeys.PRODUCE.oldestVersion()
+                : TRANSACTIONS_V2_VERSION,
+            LATEST_VERSION,
+            0,
+            nowMs + message.timeoutMs(),
+            new CompletableFuture<>());
+    request
+        .response()
+        .thenAccept(response -> answer(writes, (ProduceResponseData) response))
+        .exceptionally(
+            failure -> {
+              writes.values().forEach(write -> write.answer().completeExceptionally(failure));
+              // On a new connection, they would overtake the retries of the lost writes.
+              failWaiting(new DisconnectException("An earlier write to this broker has failed"));
+              return null;
+            });
+    connection.send(request, nowMs);
+  }
+
+  private ProduceRequestData message(Map<TopicIdPartition, Write> writes) {
+    Map<Uuid, TopicProduceData> byTopic = new LinkedHashMap<>();
+    writes.forEach(
+        (partition, write) ->
+            byTopic
+                .computeIfAbsent(
+                    partition.topicId(),
+                    id -> new TopicProduceData().setTopicId(id).setName(topics.name(id)))
+                .partitionData()
+                .add(
+                    new PartitionProduceData()
+                        .setIndex(partition.partition())
+                        .setRecords(
+                            MemoryRecords.readableRecords(write.request().batch().slice()))));
+    WriteRequest first = writes.values().iterator().next().request();
+    ProduceRequestData message =
+        new ProduceRequestData()
+            .setTransactionalId(first.transactionalId())
+            .setAcks(first.acks())
+            .setTimeoutMs(first.timeoutMs());
+    byTopic.values().forEach(topic -> Keyed.add(message.topicData(), topic));
+    return message;
+  }
+
+  /**
+   * @param response null with acks=0
+   */
+  private void answer(Map<TopicIdPartition, Write> writes, ProduceResponseData response) {
+    if (response != null) {
+      Iterable<TopicProduceResponse> responses = response.responses();
+      for (TopicProduceResponse topic : responses) {
+        Uuid id = topics.id(topic.topicId(), topic.name());
+        for (PartitionProduceResponse each : topic.partitionResponses()) {
+          Write write = writes.get(new TopicIdPartition(id, each.index()));
+          if (write != null) {
+            write.answer().complete(answer(each));
+          }
+        }
+      }
+    }
+    WriteAnswer unnamed =
+        new WriteAnswer(response == null ? Errors.NONE : Errors.NETWORK_EXCEPTION, null, -1, -1);
+    writes.values().forEach(write -> write.answer().complete(unnamed));
+  }
+
+  private static WriteAnswer answer(PartitionProduceResponse response) {
+    return new WriteAnswer(
+        Errors.forCode(response.errorCode()),
+        response.errorMessage(),
+        response.baseOffset(),
+        response.logAppendTimeMs());
+  }
+
+  @Override
+  public void failWaiting(RuntimeException cause) {
+    waiting.takeAll().forEach(write -> write.answer().completeExceptionally(cause));
+  }
+
+  @Override
+  public List<Connection> connections() {
+    return List.of(connection);
+  }
+}
