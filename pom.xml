@@ -311,6 +311,16 @@
       <version>6.2.19</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.kafka</groupId>
+      <artifactId>spring-kafka-test</artifactId>
+      <version>3.3.16</version>
+      <scope>provided</scope>
+      <exclusions>
+        <!-- It would bring Kafka's broker. -->
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
 
     <!-- Tests -->
     <dependency>

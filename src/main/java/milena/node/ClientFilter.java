@@ -1,5 +1,6 @@
 package milena.node;
 
+import java.util.Map;
 import milena.kafka.api.ApiRegistry;
 import milena.node.actors.BrokerParts;
 
@@ -12,6 +13,11 @@ public interface ClientFilter {
 
   /** What the listeners serve. Called once in each run of a broker, before it serves clients. */
   ApiRegistry around(ApiRegistry handlers, BrokerParts broker);
+
+  /** What clients need besides the address, if the test kit has set up TLS or SASL. */
+  default Map<String, String> clientProperties() {
+    return Map.of();
+  }
 
   /** Starts a node with this filter; see {@link MilenaNode.Builder#start}. */
   default MilenaNode start(MilenaNode.Builder node) {

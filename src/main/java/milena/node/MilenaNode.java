@@ -8,6 +8,7 @@ import java.util.Optional;
 import milena.node.logging.LogbackLevels;
 import milena.node.network.NodeSystem;
 import milena.node.network.StartupThread;
+import milena.node.settings.ListenerList;
 import milena.node.settings.Settings;
 import milena.streams.Brokers;
 
@@ -70,6 +71,16 @@ public final class MilenaNode implements NodeHandle {
   @Override
   public String bootstrapServers(String listener) {
     return node.bootstrapServers(listener);
+  }
+
+  /**
+   * A new map with the properties that a Kafka client needs for this node: {@code
+   * bootstrap.servers}, and those for the test kit's {@code tls()} and {@code sasl(user,
+   * password)}.
+   */
+  @Override
+  public Map<String, Object> clientProperties() {
+    return node.clientProperties();
   }
 
   /** The node's HTTP port; empty unless {@code milena.http.listener} is set. */
@@ -148,7 +159,10 @@ public final class MilenaNode implements NodeHandle {
 
     private Builder() {}
 
-    /** Sets one setting, overriding the file. */
+    /**
+     * Sets one setting, overriding the file. If the node is a cluster of its own and {@code
+     * listeners} has no controller listener, it gets one on a free port of 127.0.0.1.
+     */
     public Builder config(String name, String value) {
       settings.put(name, value);
       return this;
@@ -230,7 +244,18 @@ public final class MilenaNode implements NodeHandle {
       alone.put("share.coordinator.state.topic.min.isr", "1");
       alone.put("group.initial.rebalance.delay.ms", "0");
       alone.putAll(settings);
+      if (isOnlyController()) {
+        ListenerList listeners = new ListenerList(alone);
+        listeners.ensure(listeners.loopbackController());
+      }
       return Settings.of(alone);
+    }
+
+    /** Other controllers would have to know the port of this one's listener. */
+    private boolean isOnlyController() {
+      return settings.getOrDefault("process.roles", "controller").contains("controller")
+          && !settings.containsKey("controller.quorum.bootstrap.servers")
+          && settings.getOrDefault("controller.quorum.voters", ":0").strip().endsWith(":0");
     }
   }
 }

@@ -1,6 +1,7 @@
 package milena.node;
 
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Optional;
 import milena.streams.Brokers;
 
@@ -12,6 +13,8 @@ public interface NodeHandle extends AutoCloseable {
   String bootstrapServers();
 
   String bootstrapServers(String listener);
+
+  Map<String, Object> clientProperties();
 
   Optional<InetSocketAddress> httpAddress();
 
@@ -34,7 +37,8 @@ public interface NodeHandle extends AutoCloseable {
   @Override
   void close();
 
-  private static UnsupportedOperationException outside() {
+  /** The failure of a call that needs the node in this JVM. */
+  static UnsupportedOperationException outside() {
     return new UnsupportedOperationException(
         "The node runs in another process. For one in this JVM, depend on milena instead of milena-test.");
   }

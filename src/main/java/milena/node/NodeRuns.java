@@ -1,6 +1,7 @@
 package milena.node;
 
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +72,13 @@ final class NodeRuns implements NodeHandle {
           "The node has no listener " + listener + " for clients, only " + all.keySet());
     }
     return KafkaListeners.bootstrapServers(Map.of(listener, endpoint));
+  }
+
+  @Override
+  public Map<String, Object> clientProperties() {
+    Map<String, Object> properties = new HashMap<>(filter.clientProperties());
+    properties.put("bootstrap.servers", bootstrapServers());
+    return properties;
   }
 
   @Override

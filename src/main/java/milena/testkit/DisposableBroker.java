@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import milena.node.MilenaNode;
+import milena.streams.Brokers;
 
 /**
  * A broker on a free port. Its temporary directory is deleted when it is closed. The JUnit rule and
@@ -19,11 +20,13 @@ import milena.node.MilenaNode;
 public final class DisposableBroker implements AutoCloseable {
   private final Nodes nodes;
   private final MilenaNode node;
+  private final MilenaCluster cluster;
   private final String bootstrapServers;
 
   private DisposableBroker(Nodes nodes) {
     this.nodes = nodes;
     this.node = MilenaNode.of(nodes.node(1));
+    this.cluster = new MilenaCluster(nodes);
     this.bootstrapServers = nodes.bootstrapServers();
   }
 
@@ -44,14 +47,24 @@ public final class DisposableBroker implements AutoCloseable {
     return node.bootstrapServers(listener);
   }
 
-  /** The first node, until it ends; for streams inside the JVM ({@link MilenaNode#brokers}). */
+  /** A new map with the properties for Kafka clients: the address, TLS and SASL. */
+  public Map<String, Object> clientProperties() {
+    return cluster.clientProperties();
+  }
+
+  /** The brokers for streams inside the JVM; see {@link MilenaCluster#brokers}. */
+  public Brokers brokers() {
+    return cluster.brokers();
+  }
+
+  /** The first node, until it ends. */
   public MilenaNode node() {
     return node;
   }
 
   /** The same nodes as a cluster, to kill, restart, pause or cut them off. */
   public MilenaCluster cluster() {
-    return new MilenaCluster(nodes);
+    return cluster;
   }
 
   /** Makes the broker fail on purpose. */
@@ -84,6 +97,7 @@ public final class DisposableBroker implements AutoCloseable {
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final List<Nodes.Topic> topics = new ArrayList<>();
     private Nodes.Roles roles;
+    private ClientAccess access = ClientAccess.OPEN;
 
     private Plan() {
       settings.put("offsets.topic.num.partitions", "1");
@@ -99,6 +113,38 @@ public final class DisposableBroker implements AutoCloseable {
         throw new IllegalArgumentException("A test needs at least one node, not " + count);
       }
       roles = count == 1 ? null : new Nodes.Roles(count, 0, 0);
+      return this;
+    }
+
+    /**
+     * Sets the port for clients on 127.0.0.1. Further brokers take the following ports. With 0, the
+     * default, each broker takes a free port.
+     */
+    public Plan port(int port) {
+      return ports(port);
+    }
+
+    /** Sets the port of each broker; 0 for a free port. */
+    public Plan ports(int... ports) {
+      access = access.withPorts(ports);
+      return this;
+    }
+
+    /**
+     * Makes clients use TLS, with a new certificate for localhost and 127.0.0.1. {@link
+     * DisposableBroker#clientProperties} has the truststore.
+     */
+    public Plan tls() {
+      access = access.withTls();
+      return this;
+    }
+
+    /**
+     * Makes clients authenticate with SASL/PLAIN. Each call adds a user; {@link
+     * DisposableBroker#clientProperties} has the credentials of the first.
+     */
+    public Plan sasl(String user, String password) {
+      access = access.withUser(user, password);
       return this;
     }
 
@@ -122,7 +168,7 @@ public final class DisposableBroker implements AutoCloseable {
     /** Starts a broker and creates its topics. */
     public DisposableBroker start() {
       return new DisposableBroker(
-          Hosts.start(new Nodes.Plan(roles, settings, Map.of(), topics, null)));
+          Hosts.start(new Nodes.Plan(roles, settings, Map.of(), topics, null, access)));
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import milena.node.MilenaNode;
+import milena.streams.Brokers;
 
 /**
  * A cluster whose nodes have the ids 1, 2, 3 ... By default, each is broker and controller.
@@ -24,9 +25,13 @@ import milena.node.MilenaNode;
  */
 public final class MilenaCluster implements AutoCloseable {
   private final Nodes nodes;
+  private final Map<String, Object> clientProperties;
 
+  /** All nodes must be running. */
   MilenaCluster(Nodes nodes) {
     this.nodes = nodes;
+    this.clientProperties = nodes.node(1).clientProperties();
+    clientProperties.put("bootstrap.servers", nodes.bootstrapServers());
   }
 
   public static Builder builder() {
@@ -36,6 +41,22 @@ public final class MilenaCluster implements AutoCloseable {
   /** The addresses of all brokers, running or not, for Kafka clients. */
   public String bootstrapServers() {
     return nodes.bootstrapServers();
+  }
+
+  /** A new map with the properties for Kafka clients: the addresses, TLS and SASL. */
+  public Map<String, Object> clientProperties() {
+    return new LinkedHashMap<>(clientProperties);
+  }
+
+  /**
+   * The brokers for streams inside the JVM. Unlike a node's, they outlive each node: streams go on
+   * through any broker that is reachable, and retry while there is none. They fail when the cluster
+   * is closed.
+   *
+   * @throws UnsupportedOperationException with {@code milena-test}, whose nodes are in another JVM
+   */
+  public Brokers brokers() {
+    return nodes.brokers();
   }
 
   /** The addresses of all controllers, running or not, for {@code MilenaClient}. */
@@ -149,6 +170,7 @@ public final class MilenaCluster implements AutoCloseable {
     private int controllers;
     private int brokers;
     private Path directory;
+    private ClientAccess access = ClientAccess.OPEN;
 
     private Builder() {}
 
@@ -167,6 +189,24 @@ public final class MilenaCluster implements AutoCloseable {
     /** Sets the number of broker-only nodes, which have the last ids. */
     public Builder brokers(int count) {
       this.brokers = count;
+      return this;
+    }
+
+    /** Sets the port of the first broker; see {@link DisposableBroker.Plan#port}. */
+    public Builder port(int port) {
+      access = access.withPorts(port);
+      return this;
+    }
+
+    /** Makes clients use TLS; see {@link DisposableBroker.Plan#tls}. */
+    public Builder tls() {
+      access = access.withTls();
+      return this;
+    }
+
+    /** Makes clients authenticate; see {@link DisposableBroker.Plan#sasl}. */
+    public Builder sasl(String user, String password) {
+      access = access.withUser(user, password);
       return this;
     }
 
@@ -214,7 +254,8 @@ public final class MilenaCluster implements AutoCloseable {
                   settings,
                   settingsOfNodes,
                   topics,
-                  directory == null ? null : directory.toAbsolutePath().toString())));
+                  directory == null ? null : directory.toAbsolutePath().toString(),
+                  access)));
     }
   }
 }

@@ -1,9 +1,11 @@
 package milena.testkit;
 
 import java.io.Serializable;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import milena.node.NodeHandle;
+import milena.streams.Brokers;
 
 /**
  * For internal use: the nodes of a {@link DisposableBroker} or a {@link MilenaCluster}, in this JVM
@@ -28,8 +30,25 @@ public interface Nodes extends AutoCloseable {
       Map<String, String> settings,
       Map<Integer, Map<String, String>> settingsOfNodes,
       List<Topic> topics,
-      String directory)
-      implements Serializable {}
+      String directory,
+      ClientAccess access)
+      implements Serializable {
+    public Plan(
+        Roles roles,
+        Map<String, String> settings,
+        Map<Integer, Map<String, String>> settingsOfNodes,
+        List<Topic> topics,
+        String directory) {
+      this(roles, settings, settingsOfNodes, topics, directory, ClientAccess.OPEN);
+    }
+
+    /** A new map with the test's settings for one node. */
+    public Map<String, String> settingsOf(int id) {
+      Map<String, String> all = new LinkedHashMap<>(settings);
+      all.putAll(settingsOfNodes.getOrDefault(id, Map.of()));
+      return all;
+    }
+  }
 
   /** How many nodes are broker and controller, only controller, and only broker. */
   record Roles(int both, int controllers, int brokers) implements Serializable {}
@@ -44,6 +63,11 @@ public interface Nodes extends AutoCloseable {
   List<Integer> nodeIds();
 
   NodeHandle node(int id);
+
+  /** Runs in the test's JVM, so that it fails if the nodes are in another. */
+  default Brokers brokers() {
+    throw NodeHandle.outside();
+  }
 
   int controllerId();
 

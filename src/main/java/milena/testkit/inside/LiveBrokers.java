@@ -52,6 +52,11 @@ final class LiveBrokers {
     latestRuns.put(run.core().config().nodeId(), run);
   }
 
+  /** Whether the node has run as a broker. */
+  boolean isBroker(int id) {
+    return latestRuns.containsKey(id);
+  }
+
   /** Lets go of the ended brokers, since a test may keep its closed cluster. */
   void clear() {
     latestRuns.clear();

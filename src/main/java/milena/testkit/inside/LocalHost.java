@@ -28,11 +28,14 @@ public final class LocalHost implements Nodes.Host {
 
   @Override
   public Nodes start(Nodes.Plan plan) {
+    ListenerRules.check(plan);
+    ClusterLayout layout = plan.roles() == null ? null : new ClusterLayout(plan);
     boolean isKept = plan.directory() != null;
     Path directory = isKept ? Path.of(plan.directory()) : newFolder(plan);
     LocalNodes nodes =
         new LocalNodes(
             plan,
+            layout,
             directory,
             closed -> {
               open.remove(closed);

@@ -7,8 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import milena.kafka.api.ApiRegistry;
 import milena.node.ClientFilter;
 import milena.node.MilenaNode;
+import milena.node.actors.BrokerParts;
+import milena.streams.Brokers;
 import milena.testkit.Contents;
 import milena.testkit.Faults;
 import milena.testkit.Nodes;
@@ -22,10 +25,12 @@ final class LocalNodes implements Nodes {
   private final ClusterLayout layout;
 
   private final Path directory;
+  private final ClientSecurity security;
   private final Consumer<LocalNodes> onClose;
   private final Map<Integer, MilenaNode> running = new TreeMap<>();
   private final Map<Integer, Standstill> disturbed = new HashMap<>();
   private final LiveBrokers brokers = new LiveBrokers(this::reachable);
+  private final AnyNodeLink streams = new AnyNodeLink();
   private final Transactions transactions = new Transactions(brokers);
   private final FaultFilter filter = new FaultFilter();
   private final Faults faults = new LocalFaults(brokers, transactions, filter);
@@ -36,17 +41,20 @@ final class LocalNodes implements Nodes {
   private volatile TakenPorts single;
 
   /**
+   * @param layout null for a single broker
    * @param onClose called when all nodes have ended
    */
-  LocalNodes(Plan plan, Path directory, Consumer<LocalNodes> onClose) {
+  LocalNodes(Plan plan, ClusterLayout layout, Path directory, Consumer<LocalNodes> onClose) {
     this.plan = plan;
-    this.layout = plan.roles() == null ? null : new ClusterLayout(plan.roles());
+    this.layout = layout;
     this.directory = directory;
+    this.security = new ClientSecurity(plan.access(), directory);
     this.onClose = onClose;
   }
 
   /** Starts all nodes and creates the topics. */
   void start() {
+    security.createCertificate();
     startNodes(nodeIds());
     createMissingTopics();
   }
@@ -87,6 +95,11 @@ final class LocalNodes implements Nodes {
   }
 
   @Override
+  public Brokers brokers() {
+    return streams.brokers();
+  }
+
+  @Override
   public synchronized int controllerId() {
     return running.entrySet().stream()
         .filter(each -> !disturbed.containsKey(each.getKey()))
@@ -123,11 +136,13 @@ final class LocalNodes implements Nodes {
   @Override
   public synchronized void pauseNode(int id) {
     disturbed.put(id, Standstill.pause(undisturbed(id)));
+    streams.remove(id);
   }
 
   @Override
   public synchronized void cutNode(int id) {
     disturbed.put(id, Standstill.cut(undisturbed(id)));
+    streams.remove(id);
   }
 
   @Override
@@ -135,6 +150,7 @@ final class LocalNodes implements Nodes {
     Standstill standstill = disturbed.remove(id);
     if (standstill != null) {
       standstill.end();
+      serveStreams(id);
     }
   }
 
@@ -177,46 +193,72 @@ final class LocalNodes implements Nodes {
     MilenaNode node = node(id);
     healNode(id);
     running.remove(id);
+    streams.remove(id);
     return node;
   }
 
   /** Starts nodes in parallel: they wait for a majority, and in a new cluster for all. */
   private void startNodes(List<Integer> ids) {
-    ClientFilter joining =
-        (handlers, broker) -> {
-          brokers.add(broker);
-          transactions.follow(broker);
-          return filter.around(handlers, broker);
-        };
     NodeStarts.run(
         ids,
         id -> {
-          MilenaNode node = joining.start(builderOf(id));
+          MilenaNode node = new Joining(id).start(builderOf(id));
           if (layout == null && single == null) {
-            single = TakenPorts.of(node, plan.settings().get("listeners"));
+            single = TakenPorts.of(node, singleListeners());
           }
           synchronized (this) {
             running.put(id, node);
+            serveStreams(id);
           }
         });
   }
 
   private MilenaNode.Builder builderOf(int id) {
-    Map<String, String> settings = new LinkedHashMap<>();
-    if (layout != null) {
-      settings.putAll(layout.settingsOf(id));
-      settings.putAll(Standstill.SETTINGS);
+    Map<String, String> settings = plan.settingsOf(id);
+    security.addTo(settings);
+    if (layout == null) {
+      settings.put("listeners", single == null ? singleListeners() : single.listeners());
+    } else {
+      Standstill.SETTINGS.forEach(settings::putIfAbsent);
+      settings = layout.settingsOf(id, settings);
     }
-    settings.putAll(plan.settings());
-    settings.putAll(plan.settingsOfNodes().getOrDefault(id, Map.of()));
     MilenaNode.Builder builder =
-        MilenaNode.builder()
-            .dataDir(layout == null ? directory : directory.resolve(Integer.toString(id)));
+        MilenaNode.builder().dataDir(directory.resolve(Integer.toString(id)));
     settings.forEach(builder::config);
-    if (single != null) {
-      single.giveTo(builder);
-    }
     return builder;
+  }
+
+  /** The listeners of a single broker at its first start. It adds the controller's itself. */
+  private String singleListeners() {
+    String usual = plan.access().protocol() + "://127.0.0.1:" + plan.access().portsOf(1)[0];
+    return plan.settings().getOrDefault("listeners", usual);
+  }
+
+  private void serveStreams(int id) {
+    if (brokers.isBroker(id)) {
+      streams.add(id, running.get(id).brokers().link());
+    }
+  }
+
+  /** Connects each run of a node to the test's faults, assertions and credentials. */
+  private final class Joining implements ClientFilter {
+    private final int id;
+
+    Joining(int id) {
+      this.id = id;
+    }
+
+    @Override
+    public ApiRegistry around(ApiRegistry handlers, BrokerParts broker) {
+      brokers.add(broker);
+      transactions.follow(broker);
+      return filter.around(handlers, broker);
+    }
+
+    @Override
+    public Map<String, String> clientProperties() {
+      return security.clientProperties(plan.settingsOf(id));
+    }
   }
 
   /**
@@ -229,6 +271,8 @@ final class LocalNodes implements Nodes {
     synchronized (this) {
       isClosed = true;
       List.copyOf(disturbed.keySet()).forEach(this::healNode);
+      streams.close();
+      running.keySet().forEach(streams::remove);
       rest = List.copyOf(running.values());
       running.clear();
     }

@@ -2,6 +2,7 @@ package milena.testkit.junit4;
 
 import java.util.Map;
 import milena.node.MilenaNode;
+import milena.streams.Brokers;
 import milena.testkit.Contents;
 import milena.testkit.DisposableBroker;
 import milena.testkit.Faults;
@@ -34,6 +35,24 @@ public final class MilenaRule extends ExternalResource {
     return this;
   }
 
+  /** Sets the port for clients; see {@link DisposableBroker.Plan#port}. */
+  public MilenaRule port(int port) {
+    plan.port(port);
+    return this;
+  }
+
+  /** Makes clients use TLS; see {@link DisposableBroker.Plan#tls}. */
+  public MilenaRule tls() {
+    plan.tls();
+    return this;
+  }
+
+  /** Makes clients authenticate; see {@link DisposableBroker.Plan#sasl}. */
+  public MilenaRule sasl(String user, String password) {
+    plan.sasl(user, password);
+    return this;
+  }
+
   /** Sets a broker setting, by Kafka's name. */
   public MilenaRule config(String name, String value) {
     plan.config(name, value);
@@ -55,6 +74,16 @@ public final class MilenaRule extends ExternalResource {
   /** The address for Kafka clients, while a test runs. */
   public String bootstrapServers() {
     return running().bootstrapServers();
+  }
+
+  /** A new map with the properties for Kafka clients: the address, TLS and SASL. */
+  public Map<String, Object> clientProperties() {
+    return running().clientProperties();
+  }
+
+  /** The brokers for streams inside the JVM; see {@link MilenaCluster#brokers}. */
+  public Brokers brokers() {
+    return running().brokers();
   }
 
   /** The first node, while a test runs. */

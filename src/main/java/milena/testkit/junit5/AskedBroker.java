@@ -1,48 +1,134 @@
 package milena.testkit.junit5;
 
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Function;
-import milena.node.MilenaNode;
-import milena.testkit.Contents;
+import java.util.Properties;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import milena.testkit.DisposableBroker;
-import milena.testkit.Faults;
-import milena.testkit.MilenaCluster;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
 
-/** The broker that a {@link MilenaTest} asks for. It needs neither JUnit nor Spring. */
-final class AskedBroker {
-  /** What a test can get of its broker, as a parameter or as a bean. */
-  static final Map<Class<?>, Function<DisposableBroker, Object>> PARTS =
-      Map.of(
-          DisposableBroker.class, broker -> broker,
-          MilenaNode.class, DisposableBroker::node,
-          MilenaCluster.class, DisposableBroker::cluster,
-          Faults.class, DisposableBroker::faults,
-          Contents.class, DisposableBroker::contents);
-
-  private AskedBroker() {}
+/**
+ * The broker that a {@link MilenaTest} asks for. It needs no JUnit, and Spring only for {@code
+ * brokerPropertiesLocation}. Its methods throw an IllegalArgumentException for a mistake in the
+ * annotation.
+ *
+ * @param placeholders resolves {@code ${name:default}} in a text
+ */
+record AskedBroker(MilenaTest asked, UnaryOperator<String> placeholders) {
 
   /**
-   * @throws IllegalArgumentException when the annotation has a mistake
+   * @param tests the class with the annotation
+   * @param hasContext whether the broker belongs to a Spring context
    */
-  static DisposableBroker start(MilenaTest asked) {
-    DisposableBroker.Plan plan = DisposableBroker.with().nodes(asked.nodes());
+  OfferedBroker start(Class<?> tests, boolean hasContext) {
+    DisposableBroker.Plan plan = DisposableBroker.with().nodes(nodes()).ports(ports());
+    if (asked.tls()) {
+      plan.tls();
+    }
+    for (String user : asked.sasl()) {
+      String[] parts = user.split(":", 2);
+      if (parts.length < 2) {
+        throw new IllegalArgumentException("Each entry of sasl must be USER:PASSWORD.");
+      }
+      plan.sasl(parts[0], parts[1]);
+    }
+    settings().forEach(plan::config);
+    Map<String, Integer> topics = topics();
+    topics.forEach(plan::topic);
+    OfferedBroker offered = new OfferedBroker(plan.start());
+    if (OfferedBroker.hasEmbedded(tests)) {
+      offered.addEmbedded(topics.keySet(), asked.partitions(), asked.adminTimeout());
+      String address = offered.broker().bootstrapServers();
+      offered.setGlobals(
+          hasContext
+              ? SpringKafkaGlobals.withContext(address)
+              : SpringKafkaGlobals.withoutContext(
+                  address, asked.bootstrapServersProperty(), offered.embedded()));
+    }
+    return offered;
+  }
+
+  private int nodes() {
+    int[] given =
+        IntStream.of(asked.nodes(), asked.count(), asked.value())
+            .filter(count -> count != 1)
+            .distinct()
+            .toArray();
+    if (given.length > 1) {
+      throw new IllegalArgumentException(
+          "nodes, count and value mean the same, but differ: " + Arrays.toString(given));
+    }
+    return given.length == 0 ? 1 : given[0];
+  }
+
+  private int[] ports() {
+    if (asked.port() == 0) {
+      return asked.ports();
+    } else if (Arrays.stream(asked.ports()).anyMatch(port -> port != 0)) {
+      throw new IllegalArgumentException("Set either port or ports, not both.");
+    }
+    return new int[] {asked.port()};
+  }
+
+  /** {@code config} keeps its placeholders, which are those of Kafka's config providers. */
+  private Map<String, String> settings() {
+    Map<String, String> settings = new LinkedHashMap<>();
+    if (asked.partitions() != 1) {
+      settings.put("num.partitions", Integer.toString(asked.partitions()));
+    }
+    Properties properties = new Properties();
+    try {
+      if (!asked.brokerPropertiesLocation().isBlank()) {
+        SpringResource.load(placeholders.apply(asked.brokerPropertiesLocation()), properties);
+        properties.replaceAll((name, value) -> placeholders.apply((String) value));
+      }
+      for (String line : asked.brokerProperties()) {
+        properties.load(new StringReader(placeholders.apply(line)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("Can't read brokerPropertiesLocation: " + e.getMessage(), e);
+    }
+    properties.forEach((name, value) -> settings.put((String) name, (String) value));
     for (String setting : asked.config()) {
       int equals = setting.indexOf('=');
       if (equals < 1) {
         throw new IllegalArgumentException("'" + setting + "' is not NAME=VALUE.");
       }
-      plan.config(setting.substring(0, equals), setting.substring(equals + 1));
+      settings.put(setting.substring(0, equals), setting.substring(equals + 1));
     }
-    for (String topic : asked.topics()) {
-      int colon = topic.indexOf(':');
+    return settings;
+  }
+
+  /** The partitions of each topic. */
+  private Map<String, Integer> topics() {
+    Map<String, Integer> topics = new LinkedHashMap<>();
+    for (String written : asked.topics()) {
+      String topic = placeholders.apply(written);
+      if (topic.contains("${")) {
+        throw new IllegalArgumentException(
+            "Can't resolve '" + topic + "': it needs a Spring context with that property.");
+      }
+      String[] parts = topic.split(":", 2);
       try {
-        plan.topic(
-            colon < 0 ? topic : topic.substring(0, colon),
-            colon < 0 ? 1 : Integer.parseInt(topic.substring(colon + 1)));
+        topics.putIfAbsent(
+            parts[0], parts.length < 2 ? asked.partitions() : Integer.parseInt(parts[1]));
       } catch (NumberFormatException e) {
         throw new IllegalArgumentException("'" + topic + "' is not NAME:PARTITIONS.", e);
       }
     }
-    return plan.start();
+    return topics;
+  }
+
+  /** A class of its own, so that Spring is loaded only when it is needed. */
+  private static final class SpringResource {
+    static void load(String location, Properties into) throws IOException {
+      PropertiesLoaderUtils.fillProperties(into, new DefaultResourceLoader().getResource(location));
+    }
   }
 }

@@ -3,12 +3,16 @@ package milena.testkit.junit5;
 import static org.junit.platform.commons.support.AnnotationSupport.findAnnotatedFieldValues;
 
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import milena.node.MilenaNode;
+import milena.streams.Brokers;
 import milena.testkit.Contents;
 import milena.testkit.DisposableBroker;
 import milena.testkit.Faults;
@@ -44,13 +48,34 @@ public final class MilenaExtension
   private static final String DIRTIES_CONTEXT =
       "org.springframework.test.annotation.DirtiesContext";
 
+  static final int ADMIN_TIMEOUT_SECONDS = 10;
+
   private final Namespace namespace = Namespace.create(this);
   private final DisposableBroker.Plan plan = DisposableBroker.with();
-  private volatile DisposableBroker latest;
+  private final Set<String> topics = new HashSet<>();
+  private volatile OfferedBroker latest;
 
   /** Starts so many nodes instead of one; see {@link DisposableBroker.Plan#nodes}. */
   public MilenaExtension nodes(int count) {
     plan.nodes(count);
+    return this;
+  }
+
+  /** Sets the port for clients; see {@link DisposableBroker.Plan#port}. */
+  public MilenaExtension port(int port) {
+    plan.port(port);
+    return this;
+  }
+
+  /** Makes clients use TLS; see {@link DisposableBroker.Plan#tls}. */
+  public MilenaExtension tls() {
+    plan.tls();
+    return this;
+  }
+
+  /** Makes clients authenticate; see {@link DisposableBroker.Plan#sasl}. */
+  public MilenaExtension sasl(String user, String password) {
+    plan.sasl(user, password);
     return this;
   }
 
@@ -62,19 +87,29 @@ public final class MilenaExtension
 
   /** Creates the topic before the test. */
   public MilenaExtension topic(String name, int partitions) {
-    plan.topic(name, partitions);
-    return this;
+    return topic(name, partitions, Map.of());
   }
 
   /** Creates the topic with these settings before the test. */
   public MilenaExtension topic(String name, int partitions, Map<String, String> configs) {
     plan.topic(name, partitions, configs);
+    topics.add(name);
     return this;
   }
 
   /** The address for Kafka clients, once the broker has started. */
   public String bootstrapServers() {
     return running().bootstrapServers();
+  }
+
+  /** A new map with the properties for Kafka clients: the address, TLS and SASL. */
+  public Map<String, Object> clientProperties() {
+    return running().clientProperties();
+  }
+
+  /** The brokers for streams inside the JVM; see {@link MilenaCluster#brokers}. */
+  public Brokers brokers() {
+    return running().brokers();
   }
 
   /** The first node, while a test runs. */
@@ -106,7 +141,7 @@ public final class MilenaExtension
     if (latest == null) {
       throw new IllegalStateException("The broker runs only during tests.");
     }
-    return latest;
+    return latest.broker();
   }
 
   @Override
@@ -120,11 +155,12 @@ public final class MilenaExtension
   @Override
   public void beforeEach(ExtensionContext context) {
     latest = broker(context).orElseThrow();
+    latest.publish();
   }
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    if (!AskedBroker.PARTS.containsKey(parameter.getParameter().getType())) {
+    if (!OfferedBroker.offers(parameter.getParameter().getType(), context.getRequiredTestClass())) {
       return false;
     }
     // JUnit lets only one extension offer a parameter.
@@ -144,24 +180,33 @@ public final class MilenaExtension
                     new ExtensionConfigurationException(
                         "Each method has its own broker, and no method is running. Make the broker"
                             + " a parameter of the test method or of a @BeforeEach method."));
-    return AskedBroker.PARTS.get(parameter.getParameter().getType()).apply(latest);
+    return latest.part(parameter.getParameter().getType());
   }
 
   /** The broker of this class or method, started by the first call. */
-  private Optional<DisposableBroker> broker(ExtensionContext context) {
+  private Optional<OfferedBroker> broker(ExtensionContext context) {
     ExtensionContext at = annotated(context).orElse(null);
     if (at == null) {
       // A store sees what its parents keep, so methods and nested classes find their class's
       // broker.
       boolean outlivesClass = context.getTestMethod().isEmpty() && isInheritedWithContext(context);
-      return Optional.of(kept(outlivesClass ? context.getRoot() : context, "field", plan::start));
+      ExtensionContext owner = outlivesClass ? context.getRoot() : context;
+      return Optional.of(kept(owner, "field", () -> startPlan(context.getRequiredTestClass())));
     }
     return hasSpring(context)
         ? SpringBrokers.of(context).or(() -> asked(at, context))
         : asked(at, context);
   }
 
-  private Optional<DisposableBroker> asked(ExtensionContext at, ExtensionContext context) {
+  private OfferedBroker startPlan(Class<?> tests) {
+    OfferedBroker offered = new OfferedBroker(plan.start());
+    if (OfferedBroker.hasEmbedded(tests)) {
+      offered.addEmbedded(topics, 1, ADMIN_TIMEOUT_SECONDS);
+    }
+    return offered;
+  }
+
+  private Optional<OfferedBroker> asked(ExtensionContext at, ExtensionContext context) {
     MilenaTest asked =
         AnnotationSupport.findAnnotation(at.getElement(), MilenaTest.class).orElseThrow();
     boolean isPerMethod = asked.per() == MilenaTest.Per.METHOD;
@@ -169,12 +214,15 @@ public final class MilenaExtension
       return Optional.empty();
     }
     ExtensionContext owner = isPerMethod ? context : at;
-    return Optional.of(kept(owner, owner.getUniqueId(), () -> AskedBroker.start(asked)));
+    Supplier<OfferedBroker> start =
+        () ->
+            new AskedBroker(asked, UnaryOperator.identity())
+                .start(at.getRequiredTestClass(), false);
+    return Optional.of(kept(owner, owner.getUniqueId(), start));
   }
 
   /** JUnit closes the broker when its owner ends. */
-  private DisposableBroker kept(
-      ExtensionContext owner, String key, Supplier<DisposableBroker> start) {
+  private OfferedBroker kept(ExtensionContext owner, String key, Supplier<OfferedBroker> start) {
     return owner
         .getStore(namespace)
         .getOrComputeIfAbsent(key, none -> new Running(start.get()), Running.class)
@@ -229,7 +277,7 @@ public final class MilenaExtension
   }
 
   @SuppressWarnings("deprecation") // the successor needs JUnit 5.13
-  private record Running(DisposableBroker broker)
+  private record Running(OfferedBroker broker)
       implements ExtensionContext.Store.CloseableResource, AutoCloseable {
     @Override
     public void close() {

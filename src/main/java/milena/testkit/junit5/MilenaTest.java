@@ -29,6 +29,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * spring.kafka.bootstrap-servers} points to it, and those four types are beans. Classes share a
  * context only if their annotations are equal.
  *
+ * <p>It replaces spring-kafka-test's {@code @EmbeddedKafka}, and has its attributes. With that
+ * library, {@code EmbeddedKafkaBroker} is a further type of parameter and bean.
+ *
  * <p>For other frameworks that need the address before a method runs, put a {@link MilenaExtension}
  * into a static field instead.
  */
@@ -37,7 +40,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Inherited
 @ExtendWith(MilenaExtension.class)
 public @interface MilenaTest {
-  /** Topics to create before the tests: {@code name} or {@code name:partitions}. */
+  /**
+   * Topics to create before the tests: {@code name} or {@code name:partitions}. A Spring context
+   * resolves placeholders.
+   */
   String[] topics() default {};
 
   /** The count of nodes. Topics have a replica on each, but three at most. */
@@ -48,6 +54,54 @@ public @interface MilenaTest {
 
   /** Which tests share a broker. */
   Per per() default Per.CLASS;
+
+  /** The port of the first broker; further brokers take the following ports. 0 for free ports. */
+  int port() default 0;
+
+  /** Whether clients must use TLS. {@code clientProperties()} has the truststore. */
+  boolean tls() default false;
+
+  /**
+   * Users who may authenticate with SASL/PLAIN: {@code user:password}. {@code clientProperties()}
+   * has the credentials of the first.
+   */
+  String[] sasl() default {};
+
+  /** The partitions of topics that name no number, also of auto-created topics. */
+  int partitions() default 1;
+
+  /** The same as {@link #nodes}. */
+  int count() default 1;
+
+  /** The same as {@link #nodes}. */
+  int value() default 1;
+
+  /** The port of each broker, instead of {@link #port}. */
+  int[] ports() default {0};
+
+  /**
+   * Broker settings as lines of a properties file. A Spring context resolves placeholders. {@link
+   * #config} takes precedence.
+   */
+  String[] brokerProperties() default {};
+
+  /**
+   * A Spring resource with broker settings, such as {@code classpath:broker.properties}. {@link
+   * #brokerProperties} takes precedence.
+   */
+  String brokerPropertiesLocation() default "";
+
+  /** A further Spring property that gets the brokers' addresses. */
+  String bootstrapServersProperty() default "spring.kafka.bootstrap-servers";
+
+  /** The timeout of {@code EmbeddedKafkaBroker.addTopics}, in seconds. */
+  int adminTimeout() default MilenaExtension.ADMIN_TIMEOUT_SECONDS;
+
+  /** Has no effect: {@code stopNode} is always a controlled shutdown, {@code killNode} never. */
+  boolean controlledShutdown() default false;
+
+  /** Has no effect: there is no ZooKeeper. */
+  boolean kraft() default true;
 
   /** Which tests share a broker. */
   enum Per {

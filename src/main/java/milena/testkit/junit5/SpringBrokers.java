@@ -1,7 +1,6 @@
 package milena.testkit.junit5;
 
 import java.util.Optional;
-import milena.testkit.DisposableBroker;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
@@ -11,7 +10,7 @@ final class SpringBrokers {
   private SpringBrokers() {}
 
   /** The broker of the test's context; empty if a nested class has declined to inherit it. */
-  static Optional<DisposableBroker> of(ExtensionContext context) {
+  static Optional<OfferedBroker> of(ExtensionContext context) {
     return SpringCustomizer.brokerOf(SpringExtension.getApplicationContext(context));
   }
 

@@ -1,5 +1,6 @@
 package milena.testkit.junit5;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,35 +24,52 @@ import org.springframework.test.context.support.AbstractDirtiesContextTestExecut
  * finds the two nested classes in {@code META-INF/spring.factories}.
  */
 record SpringCustomizer(MilenaTest asked) implements ContextCustomizer {
-  private static final String PROPERTY = "spring.kafka.bootstrap-servers";
-  private static final String BROKER_BEAN = DisposableBroker.class.getName();
+  private static final String BOOT_PROPERTY = "spring.kafka.bootstrap-servers";
+  private static final String BROKER_BEAN = OfferedBroker.class.getName();
 
   @Override
   public void customizeContext(
       ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+    Class<?> tests = configuration.getTestClass();
     // The contexts of a hierarchy share the broker of the topmost.
-    DisposableBroker broker =
+    OfferedBroker offered =
         Optional.ofNullable(configuration.getParentApplicationContext())
             .flatMap(SpringCustomizer::brokerOf)
-            .orElseGet(() -> start((DefaultSingletonBeanRegistry) context.getBeanFactory()));
+            .orElseGet(() -> start(context, tests));
     context
         .getEnvironment()
         .getPropertySources()
-        .addFirst(new MapPropertySource("milena", Map.of(PROPERTY, broker.bootstrapServers())));
+        .addFirst(new MapPropertySource("milena", properties(offered.broker(), tests)));
   }
 
-  private DisposableBroker start(DefaultSingletonBeanRegistry beans) {
-    DisposableBroker broker = AskedBroker.start(asked);
+  private OfferedBroker start(ConfigurableApplicationContext context, Class<?> tests) {
+    OfferedBroker offered =
+        new AskedBroker(asked, context.getEnvironment()::resolvePlaceholders).start(tests, true);
+    DefaultSingletonBeanRegistry beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
     // Spring destroys the first bean last, so the program's clients can finish their work.
-    beans.registerDisposableBean(BROKER_BEAN, broker::close);
-    AskedBroker.PARTS.forEach(
-        (type, part) -> beans.registerSingleton(type.getName(), part.apply(broker)));
-    return broker;
+    beans.registerDisposableBean(BROKER_BEAN, offered::close);
+    beans.registerSingleton(BROKER_BEAN, offered);
+    offered.beans().forEach(beans::registerSingleton);
+    return offered;
   }
 
-  static Optional<DisposableBroker> brokerOf(ApplicationContext context) {
+  private Map<String, Object> properties(DisposableBroker broker, Class<?> tests) {
+    Map<String, Object> client = broker.clientProperties();
+    Object address = client.remove("bootstrap.servers");
+    Map<String, Object> properties = new HashMap<>();
+    client.forEach((name, value) -> properties.put("spring.kafka.properties." + name, value));
+    properties.put(BOOT_PROPERTY, address);
+    properties.put(asked.bootstrapServersProperty(), address);
+    properties.remove("");
+    if (!OfferedBroker.isBesideEmbeddedKafka(tests)) {
+      properties.put(SpringKafkaGlobals.BROKERS_PROPERTY, address);
+    }
+    return properties;
+  }
+
+  static Optional<OfferedBroker> brokerOf(ApplicationContext context) {
     return context.containsBean(BROKER_BEAN)
-        ? Optional.of(context.getBean(BROKER_BEAN, DisposableBroker.class))
+        ? Optional.of(context.getBean(BROKER_BEAN, OfferedBroker.class))
         : Optional.empty();
   }
 

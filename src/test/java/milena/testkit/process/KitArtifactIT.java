@@ -124,7 +124,11 @@ public class KitArtifactIT extends JUnitSuite {
               .filter(
                   needed -> {
                     String name = needed.getTargetClass().getBaseComponentType().getName();
+                    // It is loaded only with spring-kafka-test, which brings kafka-clients.
+                    boolean hasClients =
+                        needed.getOriginClass().getName().contains(".SpringEmbeddedBroker");
                     return !shipped.contain(name)
+                        && !(hasClients && name.startsWith("org.apache.kafka."))
                         && !name.matches("\\w+|(java|org\\.junit|org\\.springframework)\\..*");
                   })
               .map(needed -> needed.getDescription())
