@@ -16,7 +16,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -39,9 +38,6 @@ final class ChangelogClients {
           "log.retention.check.interval.ms", "1000",
           "log.cleaner.backoff.ms", "500",
           "log.cleaner.io.max.bytes.per.second", "2000000");
-
-  /** The default delivery timeout, less the time by which a batch may be older than its record. */
-  private static final Duration EXPIRES_AFTER = Duration.ofSeconds(60);
 
   private static final int RECORDS_PER_SECOND = 40;
   private static final int VALUE_BYTES = 8_000;
@@ -102,17 +98,10 @@ final class ChangelogClients {
         (sent, problem) -> {
           if (problem == null) {
             changelog.acknowledged(new Entry(sent.offset(), key, number, sent.timestamp()));
-          } else if (!hasExpired(problem, sentNanos)) {
+          } else if (!Clients.hasExpired(problem, sentNanos)) {
             history.found(Kind.CLIENT_ERROR, "the changelog's producer is told " + problem);
           }
         });
-  }
-
-  /** A batch that is in flight at its delivery timeout fails with its last retriable error. */
-  private static boolean hasExpired(Exception problem, long sentNanos) {
-    return problem instanceof TimeoutException
-        || problem instanceof RetriableException
-            && System.nanoTime() - sentNanos > EXPIRES_AFTER.toNanos();
   }
 
   private void read() {

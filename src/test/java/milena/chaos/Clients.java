@@ -34,6 +34,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * the history all they are told.
  */
 final class Clients {
+  /** The default delivery timeout, less the time by which a batch may be older than its record. */
+  private static final Duration EXPIRES_AFTER = Duration.ofSeconds(60);
+
   private static final List<String> CODECS = List.of("none", "lz4", "none", "zstd", "snappy");
   private static final List<String> ASSIGNORS =
       List.of(
@@ -116,11 +119,14 @@ final class Clients {
       long value = History.value(number, n);
       TopicPartition to = partitions.get(random.nextInt(partitions.size()));
       byte[] bytes = EncryptedTopics.value(value, to.topic(), random.nextInt(400));
+      long sentNanos = System.nanoTime();
       producer.send(
           new ProducerRecord<>(to.topic(), to.partition(), null, bytes),
           (sent, problem) -> {
             if (problem == null) {
               history.acknowledged(to, sent.offset(), value);
+            } else if (hasExpired(problem, sentNanos)) {
+              count(PRODUCER, problem);
             } else {
               fatal[0] |= !(problem instanceof RetriableException);
               failed(PRODUCER, problem);
@@ -129,6 +135,13 @@ final class Clients {
       LockSupport.parkNanos(1_000_000_000L / perSecond);
     }
     producer.flush();
+  }
+
+  /** A batch that is in flight at its delivery timeout fails with its last retriable error. */
+  static boolean hasExpired(Exception problem, long sentNanos) {
+    return problem instanceof TimeoutException
+        || problem instanceof RetriableException
+            && System.nanoTime() - sentNanos > EXPIRES_AFTER.toNanos();
   }
 
   /** A time-out is what a fault may do to a client; of anything else the history hears. */
