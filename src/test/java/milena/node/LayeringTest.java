@@ -257,7 +257,8 @@ public class LayeringTest extends JUnitSuite {
                 .getName()
                 .matches(
                     "org\\.apache\\.kafka\\.clients\\."
-                        + "(producer\\.(ProducerRecord|RecordMetadata)"
+                        + "(producer\\.(ProducerRecord|RecordMetadata"
+                        + "|Partitioner|ProducerInterceptor|BufferExhaustedException)"
                         + "|consumer\\.(ConsumerRecord|ConsumerGroupMetadata"
                         + "|ConsumerPartitionAssignor.*|internals\\.ConsumerProtocol"
                         + "|[A-Za-z]*Exception))"));

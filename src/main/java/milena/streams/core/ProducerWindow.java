@@ -14,15 +14,15 @@ import org.apache.kafka.common.protocol.Errors;
  * numbers, and a few are in flight at a time.
  *
  * <pre>
- *   FLOWING    --a retriable error--> SETTLING
+ *   FLOWING    --an error--> SETTLING
  *   SETTLING   --all batches in flight are answered--> RESTING: (pause, look up the leader)
  *   RESTING    --rested--> FLOWING: unacknowledged batches are sent again, oldest first
  * </pre>
  *
  * Batches are never reordered: none is sent after one with an unknown result. The leader detects
- * duplicates among the last five batches, so at most five may be in flight. A transaction's first
- * batch goes alone: the leader adds the partition to the transaction before it appends the batch,
- * and would refuse those behind it meanwhile.
+ * duplicates among the last five batches, so at most five may be in flight. The first batch with a
+ * producer id goes alone: a leader that doesn't know the producer yet may accept any sequence
+ * number, and it adds the partition to a transaction before it appends the batch.
  *
  * @param <B> the owner's type of batch
  */
@@ -75,7 +75,7 @@ public final class ProducerWindow<B> {
     SETTLING,
     /** No batch is in flight: pause, then call {@link #rested}. */
     REST,
-    /** The batch can't be written: the producer fails. */
+    /** Sending the batch again is useless. The window settles and rests as after other errors. */
     FATAL
   }
 
@@ -88,11 +88,11 @@ public final class ProducerWindow<B> {
   private State state = State.FLOWING;
 
   /**
-   * @param isTransactional whether the batches belong to one transaction
+   * @param hasProducerId whether the batches have sequence numbers
    */
-  public ProducerWindow(int inFlightMax, boolean isTransactional) {
+  public ProducerWindow(int inFlightMax, boolean hasProducerId) {
     this.inFlightMax = Math.min(inFlightMax, IN_FLIGHT_MAX);
-    this.isFirstAlone = isTransactional;
+    this.isFirstAlone = hasProducerId;
   }
 
   /** Adds a batch at the end. */
@@ -144,11 +144,23 @@ public final class ProducerWindow<B> {
     }
     boolean behindAFailed =
         error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && entry != inFlight.peek();
-    if (!behindAFailed && !(error.exception() instanceof RetriableException)) {
-      return Verdict.FATAL;
-    }
     state = State.SETTLING;
-    return unanswered == 0 ? settled() : Verdict.SETTLING;
+    Verdict verdict = unanswered == 0 ? settled() : Verdict.SETTLING;
+    return behindAFailed || error.exception() instanceof RetriableException
+        ? verdict
+        : Verdict.FATAL;
+  }
+
+  /** Whether no batch is in flight after an error, so that {@link #rested} must follow. */
+  public boolean isResting() {
+    return state == State.RESTING;
+  }
+
+  /** Removes the batches that wait to be sent, so that the owner can replace some of them. */
+  public Deque<Entry<B>> takeWaiting() {
+    Deque<Entry<B>> all = new ArrayDeque<>(waiting);
+    waiting.clear();
+    return all;
   }
 
   /** Whether the leader has the batch. */

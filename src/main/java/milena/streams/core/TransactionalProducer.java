@@ -2,7 +2,7 @@ package milena.streams.core;
 
 import java.util.List;
 import milena.common.ProducerIdAndEpoch;
-import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
@@ -232,7 +232,7 @@ public final class TransactionalProducer {
     if (state == State.FAILED) {
       return List.of();
     }
-    boolean mayRetry = cause instanceof RetriableException || !(cause instanceof ApiException);
+    boolean mayRetry = cause instanceof RetriableException || !(cause instanceof KafkaException);
     if (mayRetry && nowMs < deadlineMs) {
       Wait pause = new Wait(self.backoffMs());
       return hasMoved ? List.of(new ForgetCoordinator(), pause) : List.of(pause);

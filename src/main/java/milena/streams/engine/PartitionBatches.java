@@ -1,8 +1,12 @@
 package milena.streams.engine;
 
+import java.nio.ByteBuffer;
+import java.util.Deque;
+import java.util.function.Function;
 import milena.common.ProducerIdAndEpoch;
 import milena.streams.core.ProducerWindow;
 import milena.streams.core.ProducerWindow.Entry;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
@@ -16,8 +20,8 @@ final class PartitionBatches {
   private final int batchBytes;
   private final Compression compression;
   private final ProducerWindow<ProducerBatch> window;
-  private final ProducerIdAndEpoch producer;
   private final boolean isTransactional;
+  private ProducerIdAndEpoch producer;
   private ProducerBatch open;
   private int nextSequence;
   private int closedBatches;
@@ -32,7 +36,7 @@ final class PartitionBatches {
     this.partition = partition;
     this.batchBytes = batchBytes;
     this.compression = compression;
-    this.window = new ProducerWindow<>(inFlightMax, isTransactional);
+    this.window = new ProducerWindow<>(inFlightMax, producer.producerId() >= 0);
     this.producer = producer;
     this.isTransactional = isTransactional;
   }
@@ -67,7 +71,7 @@ final class PartitionBatches {
       close();
     }
     if (open == null) {
-      open = new ProducerBatch(compression, Math.max(batchBytes, about + 64));
+      open = new ProducerBatch(compression, Math.max(batchBytes, about + 64), System.nanoTime());
     }
     int before = open.recordCount() == 0 ? 0 : open.plainBytes();
     open.append(timestampMs, key, value, headers, pending, index);
@@ -109,11 +113,77 @@ final class PartitionBatches {
   }
 
   private void close() {
-    window.add(open, open.close(producer, nextSequence, isTransactional));
-    int after = nextSequence + open.recordCount();
-    // Sequence numbers wrap to 0.
-    nextSequence = after < 0 ? after - Integer.MAX_VALUE - 1 : after;
+    number(open);
+    window.add(open, open.close(isTransactional));
     open = null;
     closedBatches++;
+  }
+
+  private void number(ProducerBatch batch) {
+    batch.number(producer, nextSequence);
+    int after = nextSequence + batch.recordCount();
+    // Sequence numbers wrap to 0.
+    nextSequence = after < 0 ? after - Integer.MAX_VALUE - 1 : after;
+  }
+
+  /**
+   * Ends the window's rest. If the oldest batch was rejected for its content, it is split, until
+   * only the offending records fail. If it can't be written for another reason, it fails whole. The
+   * batches behind it get new sequence numbers, since the leader accepts no gap.
+   *
+   * @param expiry the failure of a batch that is out of time or retries; null for others
+   * @return by how many bytes the unacknowledged batches have shrunk
+   */
+  int resume(Function<ProducerBatch, RuntimeException> expiry) {
+    window.rested();
+    ProducerBatch oldest = window.oldest();
+    RuntimeException cause = oldest.isRejected() ? oldest.lastError() : expiry.apply(oldest);
+    if (cause == null) {
+      return 0;
+    }
+    Deque<Entry<ProducerBatch>> behind = window.takeWaiting();
+    ByteBuffer bytes = behind.remove().bytes();
+    boolean isContent = oldest.isRejectedForContent();
+    restartNumbers(oldest, !isContent || oldest.failedAttempts() > 0);
+    int freedBytes = oldest.plainBytes();
+    if (isContent && oldest.recordCount() > 1) {
+      for (ProducerBatch half : oldest.halves(bytes)) {
+        number(half);
+        window.add(half, half.close(isTransactional));
+        freedBytes -= half.plainBytes();
+      }
+    } else {
+      oldest.failed(partition, cause);
+    }
+    for (Entry<ProducerBatch> each : behind) {
+      ProducerBatch batch = each.batch();
+      // With a new number, a batch that the leader may have already would be a duplicate.
+      if (!isContent && (batch.failedAttempts() > 0 || expiry.apply(batch) != null)) {
+        batch.failed(partition, cause);
+        freedBytes += batch.plainBytes();
+      } else {
+        number(batch);
+        window.add(batch, each.bytes());
+      }
+    }
+    return freedBytes;
+  }
+
+  /**
+   * Continues at the sequence number of a batch that is given up. If the leader may have seen that
+   * number, it would take other records for duplicates, so a new epoch starts at 0 (KIP-360). A
+   * transaction has one epoch, and is aborted when a record fails.
+   */
+  private void restartNumbers(ProducerBatch givenUp, boolean mayBeUsed) {
+    nextSequence = givenUp.sequence();
+    if (mayBeUsed && producer.producerId() >= 0 && !isTransactional) {
+      if (producer.producerEpoch() == Short.MAX_VALUE) {
+        throw new KafkaException(
+            "Too many batches for " + partition + " have failed", givenUp.lastError());
+      }
+      producer =
+          new ProducerIdAndEpoch(producer.producerId(), (short) (producer.producerEpoch() + 1));
+      nextSequence = 0;
+    }
   }
 }

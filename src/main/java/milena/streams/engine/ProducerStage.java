@@ -4,47 +4,93 @@ import akka.stream.Attributes;
 import akka.stream.stage.GraphStageLogic;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import milena.common.ProducerIdAndEpoch;
+import milena.streams.ProducerMessage.Envelope;
+import milena.streams.ProducerMessage.Results;
 import milena.streams.ProducerSettings;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes records and emits the results in the order of the input.
  *
  * <p>The stage stops pulling while {@code buffer.memory} bytes or {@code parallelism} elements are
- * unacknowledged. It fails if a batch can't be written within {@code delivery.timeout.ms}.
+ * unacknowledged. The supervision strategy decides whether a record that can't be written fails the
+ * stage, or only loses its envelope's result. A failure is passed on after the results before it,
+ * so that a committer can still commit their offsets.
  */
 public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerStage.class);
   private static final short IDENTIFY_VERSION = 4;
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(10);
   private static final int ANY_TRANSACTION_TIMEOUT_MS = 60_000;
+
+  /** How long a failure waits for demand for the results before it. */
+  private static final Duration DEMAND_TIMEOUT = Duration.ofSeconds(1);
+
+  /** The passed value of a {@link #tracked} envelope. */
+  private record Receipt<K, V, Q>(
+      Envelope<K, V, Q> envelope, CompletableFuture<Results<K, V, Q>> result) {
+    @SuppressWarnings("unchecked")
+    void complete(PendingEnvelope<?, ?, ?> pending) {
+      if (pending.failure() == null) {
+        result.complete(((PendingEnvelope<K, V, ?>) pending).resultFor(envelope));
+      } else {
+        result.completeExceptionally(pending.failure());
+      }
+    }
+  }
 
   public ProducerStage(ProducerSettings<K, V> settings) {
     super(settings);
   }
 
+  /**
+   * Returns an envelope with the same records, for which the stage completes this future as soon as
+   * they are acknowledged or have failed, without waiting for earlier envelopes.
+   */
+  public static <K, V, Q> Envelope<K, V, Object> tracked(
+      Envelope<K, V, Q> envelope, CompletableFuture<Results<K, V, Q>> result) {
+    return envelope.withPassThrough(new Receipt<>(envelope, result));
+  }
+
   @Override
   public GraphStageLogic createLogic(Attributes inherited) {
-    return new Logic();
+    return new Logic(inherited);
   }
 
   private final class Logic extends WriterLogic {
 
     private final ArrayDeque<PendingEnvelope<K, V, P>> pendings = new ArrayDeque<>();
+    private final Attributes attributes;
     private boolean isIdentified;
 
-    Logic() {
+    /** What the stage will fail with, or null. */
+    private Throwable failure;
+
+    private final Runnable fail = () -> failStage(failure);
+
+    /** The envelopes whose failure supervision doesn't resume after. */
+    private final Set<PendingEnvelope<K, V, P>> fatal = new HashSet<>();
+
+    Logic(Attributes attributes) {
       super(null);
+      this.attributes = attributes;
     }
 
     @Override
     public void preStart() {
+      setKeepGoing(true);
       writer.renewTopics();
-      if (settings.isIdempotent()) {
+      if (config.isIdempotent()) {
         identify(System.nanoTime());
       } else {
         begin(ProducerIdAndEpoch.NONE);
@@ -53,7 +99,7 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
 
     @Override
     public void postStop() {
-      writer.abandon();
+      release(CompletableFuture.completedFuture(null));
     }
 
     /** Requests a producer id, with which leaders detect duplicates. */
@@ -62,15 +108,9 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
           new InitProducerIdRequestData()
               .setTransactionalId(null)
               .setTransactionTimeoutMs(ANY_TRANSACTION_TIMEOUT_MS);
-      Calls.call(
-              settings.brokers().link(),
-              BrokerLink.ANY,
-              request,
-              IDENTIFY_VERSION,
-              IDENTIFY_TIMEOUT)
+      Calls.call(link, BrokerLink.ANY, request, IDENTIFY_VERSION, IDENTIFY_TIMEOUT)
           .thenApply(Logic::identity)
-          .whenComplete(
-              (producer, failure) -> then(() -> onIdentified(producer, failure, sinceNanos)));
+          .whenComplete((producer, cause) -> then(() -> onIdentified(producer, cause, sinceNanos)));
     }
 
     private static ProducerIdAndEpoch identity(ApiMessage answer) {
@@ -79,13 +119,13 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
       return new ProducerIdAndEpoch(got.producerId(), got.producerEpoch());
     }
 
-    private void onIdentified(ProducerIdAndEpoch producer, Throwable failure, long sinceNanos) {
-      if (failure == null) {
+    private void onIdentified(ProducerIdAndEpoch producer, Throwable cause, long sinceNanos) {
+      if (cause == null) {
         begin(producer);
-      } else if (writer.mayRetry(failure, sinceNanos)) {
-        later(Duration.ofMillis(settings.number("retry.backoff.ms")), () -> identify(sinceNanos));
+      } else if (writer.mayRetry(cause, sinceNanos)) {
+        later(Duration.ofMillis(config.getLong("retry.backoff.ms")), () -> identify(sinceNanos));
       } else {
-        failStage(Calls.cause(failure));
+        failStage(Calls.cause(cause));
       }
     }
 
@@ -98,18 +138,51 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
     @Override
     public boolean mayTakeMore() {
       return !isClosed(in)
+          && !isClosed(out)
+          && failure == null
           && isIdentified
           && !writer.isBlocked()
           && writer.unacknowledgedBytes() < bufferBytes
-          && pendings.size() < settings.parallelism();
+          && pendings.size() < parallelism;
     }
 
     @Override
     public void onPush() {
-      PendingEnvelope<K, V, P> pending = new PendingEnvelope<>(grab(in));
+      if (failure != null) {
+        return; // The element was requested before the failure.
+      }
+      PendingEnvelope<K, V, P> pending = new PendingEnvelope<>(grab(in), plugins, this);
       pendings.add(pending);
-      writer.write(pending);
+      if (pending.hasNext()) {
+        writer.write(pending);
+      } else {
+        done(pending);
+      }
       progressed();
+    }
+
+    @Override
+    public void recordFailed(PendingEnvelope<K, V, P> pending, RuntimeException cause) {
+      if (!CommitterStage.resumes(attributes, cause)) {
+        fatal.add(pending);
+        failAfterResults(cause);
+      } else if (!(pending.passThrough() instanceof Receipt)) {
+        LOG.warn("Resuming after a record that can't be written: {}", cause.toString());
+      }
+    }
+
+    @Override
+    public void done(PendingEnvelope<K, V, P> pending) {
+      if (pending.passThrough() instanceof Receipt<?, ?, ?> receipt) {
+        receipt.complete(pending);
+      }
+    }
+
+    private void failAfterResults(Throwable cause) {
+      if (failure == null) {
+        failure = cause;
+        then(writer::flush);
+      }
     }
 
     @Override
@@ -124,17 +197,26 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
     }
 
     private void emit() {
-      PendingEnvelope<K, V, P> first = pendings.peek();
-      if (first != null && first.isDone() && isAvailable(out)) {
-        pendings.poll();
-        push(out, first.result());
+      for (var first = pendings.peek(); first != null && first.isDone(); first = pendings.peek()) {
+        if (first.failure() == null && !isClosed(out)) {
+          if (!isAvailable(out)) {
+            break;
+          }
+          push(out, first.result());
+        } else if (fatal.contains(first)) {
+          fail.run();
+          return;
+        }
+        pendings.remove();
       }
-      endWhenDone();
-    }
-
-    private void endWhenDone() {
-      if (isClosed(in) && pendings.isEmpty()) {
-        completeStage();
+      if (failure == null) {
+        if (isClosed(in) && pendings.isEmpty()) {
+          completeStage();
+        }
+      } else if (pendings.isEmpty()) {
+        fail.run();
+      } else if (writer.isIdle() && !isTimerActive(fail)) {
+        later(DEMAND_TIMEOUT, fail);
       }
     }
 
@@ -146,7 +228,21 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
     @Override
     public void onUpstreamFinish() {
       writer.flush();
-      endWhenDone();
+      emit();
+    }
+
+    @Override
+    public void onUpstreamFailure(Throwable cause) {
+      failAfterResults(cause);
+      emit();
+    }
+
+    /** Still writes the records that it has taken, as a producer does when it is closed. */
+    @Override
+    public void onDownstreamFinish(Throwable cause) {
+      cancel(in, cause);
+      later(settings.closeTimeout(), this::completeStage);
+      onUpstreamFinish();
     }
   }
 }

@@ -9,13 +9,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import milena.common.ProducerIdAndEpoch;
-import milena.streams.ProducerSettings;
 import milena.streams.core.ProducerWindow.Entry;
+import milena.streams.core.SinkConfig;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -31,9 +32,24 @@ final class RecordAccumulator {
    * The response to a batch.
    *
    * @param attempt the entry's attempt when it was sent
+   * @param failure of the link if there was no response, otherwise null
    */
   record Answered(
-      PartitionBatches from, Entry<ProducerBatch> entry, int attempt, WriteAnswer answer) {}
+      PartitionBatches from,
+      Entry<ProducerBatch> entry,
+      int attempt,
+      WriteAnswer answer,
+      Throwable failure) {
+    /** The exception for an answer with an error. */
+    RuntimeException exception() {
+      if (failure != null) {
+        return Calls.cause(failure);
+      }
+      return answer.error() == Errors.TOPIC_AUTHORIZATION_FAILED
+          ? new TopicAuthorizationException(Set.of(from.partition().topic()))
+          : answer.error().exception(answer.message());
+    }
+  }
 
   private final BrokerLink link;
   private final String transactionalId;
@@ -53,15 +69,15 @@ final class RecordAccumulator {
    * @param onAnswer called on any thread
    */
   RecordAccumulator(
-      ProducerSettings<?, ?> settings, String transactionalId, Consumer<Answered> onAnswer) {
-    this.link = settings.brokers().link();
+      BrokerLink link, SinkConfig config, String transactionalId, Consumer<Answered> onAnswer) {
+    this.link = link;
     this.transactionalId = transactionalId;
-    this.acks = settings.acks();
-    this.requestTimeoutMs = settings.number("request.timeout.ms");
-    this.batchBytes = settings.number("batch.size");
-    this.inFlightMax = settings.number("max.in.flight.requests.per.connection");
-    this.lingerNanos = TimeUnit.MILLISECONDS.toNanos(settings.number("linger.ms"));
-    this.compression = Compression.of(settings.property("compression.type")).build();
+    this.acks = config.acks();
+    this.requestTimeoutMs = config.getInt("request.timeout.ms");
+    this.batchBytes = Math.min(config.getInt("batch.size"), config.getInt("max.request.size"));
+    this.inFlightMax = config.getInt("max.in.flight.requests.per.connection");
+    this.lingerNanos = TimeUnit.MILLISECONDS.toNanos(config.getLong("linger.ms"));
+    this.compression = config.compression();
     this.onAnswer = onAnswer;
   }
 
@@ -159,7 +175,8 @@ final class RecordAccumulator {
     int leader = topic.leader(batches.partition().partition());
     if (leader < 0) {
       onAnswer.accept(
-          new Answered(batches, entry, attempt, WriteAnswer.refused(Errors.LEADER_NOT_AVAILABLE)));
+          new Answered(
+              batches, entry, attempt, WriteAnswer.refused(Errors.LEADER_NOT_AVAILABLE), null));
       return;
     }
     WriteRequest request =
@@ -168,7 +185,7 @@ final class RecordAccumulator {
             acks,
             requestTimeoutMs,
             transactionalId,
-            entry.bytes());
+            entry.batch().numbered(entry.bytes()));
     link.write(leader, request)
         .whenComplete(
             (answer, failure) ->
@@ -177,6 +194,7 @@ final class RecordAccumulator {
                         batches,
                         entry,
                         attempt,
-                        failure == null ? answer : WriteAnswer.refused(Calls.error(failure)))));
+                        failure == null ? answer : WriteAnswer.refused(Calls.error(failure)),
+                        failure)));
   }
 }

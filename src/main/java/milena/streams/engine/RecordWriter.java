@@ -3,13 +3,21 @@ package milena.streams.engine;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import milena.common.ProducerIdAndEpoch;
-import milena.streams.ProducerSettings;
+import milena.record.RecordBatch;
+import milena.streams.core.ProducerPlugins;
 import milena.streams.core.ProducerWindow;
 import milena.streams.core.ProducerWindow.Verdict;
+import milena.streams.core.SinkConfig;
 import milena.streams.engine.RecordAccumulator.Answered;
+import milena.streams.link.BrokerLink;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.AbstractRecords;
+import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
  * Writes the records of a stage's envelopes. The {@link RecordAccumulator} collects records by
@@ -17,7 +25,8 @@ import org.apache.kafka.common.errors.TimeoutException;
  * the next one fills. Owned by its stage.
  */
 final class RecordWriter<K, V> {
-  private static final Duration TOPICS_AGE = Duration.ofMinutes(5);
+  /** Akka rejects timers of many months. */
+  private static final long TOPICS_AGE_MAX_MS = TimeUnit.DAYS.toMillis(1);
 
   /** The stage that owns this object. */
   interface Stage extends Owner {
@@ -29,12 +38,18 @@ final class RecordWriter<K, V> {
     void progressed();
   }
 
-  private final ProducerSettings<K, V> settings;
+  private final ProducerPlugins<K, V> plugins;
   private final Stage stage;
   private final TopicDirectory directory;
   private final RecordAccumulator accumulator;
   private final long deliveryNanos;
   private final Duration backoff;
+  private final long maxBlockMs;
+  private final long topicsAgeMs;
+  private final int retries;
+  private final int maxRecordBytes;
+  private final boolean ignoresKeys;
+  private final Runnable findBlocked = this::findBlocked;
   private PendingEnvelope<K, V, ?> blocked;
   private long blockedNanos;
   private boolean isFlushDue;
@@ -45,15 +60,25 @@ final class RecordWriter<K, V> {
   /**
    * @param transactionalId null without transactions
    */
-  RecordWriter(ProducerSettings<K, V> settings, String transactionalId, Stage stage) {
-    this.settings = settings;
+  RecordWriter(
+      BrokerLink link,
+      SinkConfig config,
+      ProducerPlugins<K, V> plugins,
+      String transactionalId,
+      Stage stage) {
+    this.plugins = plugins;
     this.stage = stage;
-    this.directory = new TopicDirectory(settings.brokers().link(), true);
+    this.directory = new TopicDirectory(link, true);
     this.accumulator =
         new RecordAccumulator(
-            settings, transactionalId, answer -> stage.then(() -> onAnswered(answer)));
-    this.deliveryNanos = TimeUnit.MILLISECONDS.toNanos(settings.number("delivery.timeout.ms"));
-    this.backoff = Duration.ofMillis(settings.number("retry.backoff.ms"));
+            link, config, transactionalId, answer -> stage.then(() -> onAnswered(answer)));
+    this.deliveryNanos = TimeUnit.MILLISECONDS.toNanos(config.getInt("delivery.timeout.ms"));
+    this.backoff = Duration.ofMillis(config.getLong("retry.backoff.ms"));
+    this.maxBlockMs = config.getLong("max.block.ms");
+    this.topicsAgeMs = config.getLong("metadata.max.age.ms");
+    this.retries = config.getInt("retries");
+    this.maxRecordBytes = config.getInt("max.request.size");
+    this.ignoresKeys = config.getBoolean("partitioner.ignore.keys");
   }
 
   /**
@@ -67,7 +92,9 @@ final class RecordWriter<K, V> {
   /** Looks up the leaders again from time to time, for the case that partitions were added. */
   void renewTopics() {
     accumulator.topics().forEach(this::find);
-    stage.later(TOPICS_AGE, this::renewTopics);
+    stage.later(
+        Duration.ofMillis(Math.max(backoff.toMillis(), Math.min(topicsAgeMs, TOPICS_AGE_MAX_MS))),
+        this::renewTopics);
   }
 
   /** Whether an envelope waits for its topic, so that none must follow. */
@@ -84,39 +111,77 @@ final class RecordWriter<K, V> {
     return writtenBytes - acknowledgedBytes;
   }
 
-  /** Whether all records are acknowledged. */
+  /** Whether all records are acknowledged or have failed. */
   boolean isIdle() {
     return blocked == null && writtenBytes == acknowledgedBytes;
   }
 
-  /** Puts the records into batches, up to the first one with an unknown topic. */
+  /** Puts the records into batches, up to the first one with an unknown topic or partition. */
   void write(PendingEnvelope<K, V, ?> pending) {
     blocked = null;
     while (pending.hasNext()) {
-      ProducerRecord<K, V> record = pending.nextRecord();
-      TopicBatches topic = accumulator.topic(record.topic());
+      TopicBatches topic = topicOf(pending.nextRecord());
       if (topic == null) {
         blocked = pending;
         blockedNanos = System.nanoTime();
-        find(record.topic());
+        findBlocked();
         return;
       }
-      byte[] key =
-          settings.keySerializer().serialize(record.topic(), record.headers(), record.key());
-      byte[] value =
-          settings.valueSerializer().serialize(record.topic(), record.headers(), record.value());
-      PartitionBatches batches = topic.of(record.partition(), key);
-      long timestampMs =
-          record.timestamp() == null ? System.currentTimeMillis() : record.timestamp();
-      int closedBefore = batches.closedBatches();
-      writtenBytes +=
-          batches.append(
-              timestampMs, key, value, record.headers().toArray(), pending, pending.nextIndex());
-      pending.advance();
-      if (batches.closedBatches() != closedBefore) {
-        send(batches);
+      append(pending, topic);
+    }
+  }
+
+  /** Null if the record's topic or partition is unknown. */
+  private TopicBatches topicOf(ProducerRecord<K, V> record) {
+    TopicBatches topic = accumulator.topic(record.topic());
+    Integer partition = record.partition();
+    return topic != null && partition != null && partition >= topic.topic().partitions()
+        ? null
+        : topic;
+  }
+
+  private void append(PendingEnvelope<K, V, ?> pending, TopicBatches topic) {
+    ProducerRecord<K, V> record = pending.nextRecord();
+    byte[] key;
+    byte[] value;
+    Header[] headers;
+    PartitionBatches batches;
+    try {
+      key = plugins.key(record);
+      value = plugins.value(record);
+      headers = record.headers().toArray();
+      Integer partition = plugins.partition(record, key, value, topic.topic().cluster());
+      batches = topic.of(partition, ignoresKeys ? null : key);
+      requireFits(key, value, headers);
+    } catch (RuntimeException e) {
+      pending.failNext(e);
+      return;
+    }
+    long timestampMs = record.timestamp() == null ? System.currentTimeMillis() : record.timestamp();
+    int closedBefore = batches.closedBatches();
+    writtenBytes += batches.append(timestampMs, key, value, headers, pending, pending.advance());
+    if (batches.closedBatches() != closedBefore) {
+      send(batches);
+    }
+    flushSoon(batches);
+  }
+
+  private void requireFits(byte[] key, byte[] value, Header[] headers) {
+    if (maxRecordBytes != SinkConfig.ANY_SIZE) {
+      int bytes =
+          AbstractRecords.estimateSizeInBytesUpperBound(
+              RecordBatch.MAGIC_V2, CompressionType.NONE, key, value, headers);
+      if (bytes > maxRecordBytes) {
+        throw new RecordTooLargeException(
+            "A record of %d bytes is larger than max.request.size (%d bytes)"
+                .formatted(bytes, maxRecordBytes));
       }
-      flushSoon(batches);
+    }
+  }
+
+  private void findBlocked() {
+    if (blocked != null) {
+      find(blocked.nextRecord().topic());
     }
   }
 
@@ -127,27 +192,39 @@ final class RecordWriter<K, V> {
   }
 
   private void onTopicFound(String name, Topic topic, Throwable failure) {
-    boolean isKnown = accumulator.topic(name) != null;
     if (failure == null && topic.partitions() > 0) {
       accumulator.found(topic);
-      if (blocked != null && blocked.nextRecord().topic().equals(name)) {
-        write(blocked);
-        stage.progressed();
-      }
-    } else if (!isKnown) {
-      if (mayRetry(failure, blockedNanos)) {
-        stage.later(backoff, () -> find(name));
-      } else {
-        stage.failed(Calls.cause(failure));
-      }
     }
+    if (blocked == null || !blocked.nextRecord().topic().equals(name)) {
+      return;
+    }
+    ProducerRecord<K, V> record = blocked.nextRecord();
+    if (topicOf(record) == null) {
+      RuntimeException cause =
+          failure != null
+              ? Calls.cause(failure)
+              : new UnknownTopicOrPartitionException(
+                  "Topic " + name + " has no partition " + record.partition());
+      if (mayRetry(cause, blockedNanos)) {
+        stage.later(backoff, findBlocked);
+        return;
+      }
+      blocked.failNext(
+          cause instanceof RetriableException
+              ? new TimeoutException(
+                  "No metadata for topic %s within max.block.ms: %s"
+                      .formatted(name, cause.getMessage()),
+                  cause)
+              : cause);
+    }
+    write(blocked);
+    stage.progressed();
   }
 
   /** Whether to try again what has failed since this time, for up to {@code max.block.ms}. */
   boolean mayRetry(Throwable failure, long sinceNanos) {
     long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
-    return Calls.cause(failure) instanceof RetriableException
-        && waitedMs < settings.number("max.block.ms");
+    return Calls.cause(failure) instanceof RetriableException && waitedMs < maxBlockMs;
   }
 
   /** Flushes after the elements that are already queued, so that they share a batch. */
@@ -184,39 +261,42 @@ final class RecordWriter<K, V> {
   private void onAnswered(Answered result) {
     PartitionBatches batches = result.from();
     Verdict verdict = batches.window().answered(result.entry(), result.attempt(), result.answer());
-    if (verdict == Verdict.FATAL) {
-      stage.failed(
-          result.answer().message() == null
-              ? result.answer().error().exception()
-              : result.answer().error().exception(result.answer().message()));
+    if (verdict == Verdict.STALE) {
       return;
     }
-    if (verdict != Verdict.STALE && ProducerWindow.isAcknowledged(result.answer())) {
-      ProducerBatch batch = result.entry().batch();
+    ProducerBatch batch = result.entry().batch();
+    if (ProducerWindow.isAcknowledged(result.answer())) {
       batch.acknowledged(batches.partition(), result.answer());
       acknowledgedBytes += batch.plainBytes();
-    }
-    if (verdict == Verdict.REST) {
-      find(batches.partition().topic());
-      stage.later(backoff, () -> onRested(batches));
     } else {
-      send(batches);
+      batch.refused(result.answer().error(), result.exception(), verdict == Verdict.FATAL);
     }
+    if (!batches.window().isResting()) {
+      send(batches);
+      stage.progressed();
+    } else if (batches.window().oldest().isRejected()) {
+      resume(batches);
+    } else {
+      find(batches.partition().topic());
+      stage.later(backoff, () -> resume(batches));
+      stage.progressed();
+    }
+  }
+
+  private void resume(PartitionBatches batches) {
+    acknowledgedBytes += batches.resume(batch -> expiry(batch, batches));
+    send(batches);
     stage.progressed();
   }
 
-  private void onRested(PartitionBatches batches) {
-    ProducerBatch oldest = batches.window().oldest();
-    if (oldest != null && System.nanoTime() - oldest.createdNanos() > deliveryNanos) {
-      stage.failed(
-          new TimeoutException(
-              "A batch for "
-                  + batches.partition()
-                  + " could not be delivered within delivery.timeout.ms"));
-      return;
+  /** The failure of a batch that is out of time or retries; null for others. */
+  private RuntimeException expiry(ProducerBatch batch, PartitionBatches of) {
+    if (System.nanoTime() - batch.createdNanos() > deliveryNanos) {
+      return new TimeoutException(
+          "A batch for " + of.partition() + " could not be delivered within delivery.timeout.ms",
+          batch.lastError());
     }
-    batches.window().rested();
-    send(batches);
+    return batch.failedAttempts() > retries ? batch.lastError() : null;
   }
 
   /** Drops open batches when the stage ends. */

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import milena.streams.ConsumerMessage.Committable;
 import milena.streams.ProducerMessage.Envelope;
@@ -40,7 +42,8 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
   public TransactionalStage(ProducerSettings<K, V> settings, String transactionalId) {
     super(settings);
     if (!settings.isIdempotent()) {
-      throw new ConfigException("Transactions need acks=all and enable.idempotence=true");
+      throw new ConfigException(
+          "Transactions need acks=all, retries > 0 and enable.idempotence=true");
     }
     if (transactionalId.isEmpty()) {
       throw new ConfigException("A transactional id must not be empty");
@@ -59,12 +62,11 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
         new TransactionalProducer(
             new TransactionalProducer.Identity(
                 transactionalId,
-                settings.number("transaction.timeout.ms"),
-                settings.number("retry.backoff.ms"),
-                settings.number("max.block.ms")));
+                config.getInt("transaction.timeout.ms"),
+                config.getLong("retry.backoff.ms"),
+                Math.min(config.getLong("max.block.ms"), Integer.MAX_VALUE)));
     private final CoordinatorLink coordinator =
-        new CoordinatorLink(
-            settings.brokers().link(), CoordinatorType.TRANSACTION, transactionalId);
+        new CoordinatorLink(link, CoordinatorType.TRANSACTION, transactionalId);
     private final TransactionSources sources = new TransactionSources(this);
     private final Runnable commit = () -> carryOut(producer.commit());
 
@@ -93,14 +95,15 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
 
     @Override
     public void postStop() {
-      writer.abandon();
       sources.close();
+      CompletionStage<?> abort = CompletableFuture.completedFuture(null);
       // After an abrupt end nobody waits for the response.
       for (Step step : producer.fail(new IllegalStateException("The stream has ended"), nowMs())) {
         if (step instanceof Ask ask) {
-          coordinator.ask(ask.request(), ask.version(), REQUEST_TIMEOUT);
+          abort = coordinator.ask(ask.request(), ask.version(), REQUEST_TIMEOUT);
         }
       }
+      release(abort);
     }
 
     private void carryOut(List<Step> steps) {
@@ -162,12 +165,11 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
           && producer.takesRecords()
           && !writer.isBlocked()
           && !isFull()
-          && committed.size() < settings.parallelism();
+          && committed.size() < parallelism;
     }
 
     private boolean isFull() {
-      return open.size() >= settings.parallelism()
-          || writer.writtenBytes() - bytesBefore >= bufferBytes;
+      return open.size() >= parallelism || writer.writtenBytes() - bytesBefore >= bufferBytes;
     }
 
     @Override
@@ -191,7 +193,7 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
       if (next != null && producer.takesRecords()) {
         try {
           switch (sources.admit(next.passThrough())) {
-            case TAKE -> take(new PendingEnvelope<>(next));
+            case TAKE -> take(new PendingEnvelope<>(next, plugins, this));
             case SKIP -> next = null;
             case WAIT -> {}
           }
@@ -232,6 +234,12 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
     @Override
     public void failed(Throwable cause) {
       carryOut(producer.fail(cause, nowMs()));
+    }
+
+    /** Supervision can't skip a record: its offset would be committed without its result. */
+    @Override
+    public void recordFailed(PendingEnvelope<K, V, C> pending, RuntimeException cause) {
+      failed(cause);
     }
 
     private void emit() {

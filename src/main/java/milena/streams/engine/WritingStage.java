@@ -9,9 +9,13 @@ import akka.stream.stage.InHandler;
 import akka.stream.stage.OutHandler;
 import akka.stream.stage.TimerGraphStageLogic;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import milena.streams.ProducerMessage.Envelope;
 import milena.streams.ProducerMessage.Results;
 import milena.streams.ProducerSettings;
+import milena.streams.core.ProducerPlugins;
+import milena.streams.core.SinkConfig;
+import milena.streams.link.BrokerLink;
 
 /**
  * A flow that writes the records of envelopes and emits their results.
@@ -37,8 +41,12 @@ abstract class WritingStage<K, V, P>
 
   /** One run of the flow, which owns a {@link RecordWriter}. */
   abstract class WriterLogic extends TimerGraphStageLogic
-      implements InHandler, OutHandler, RecordWriter.Stage {
-    final long bufferBytes = settings.number("buffer.memory");
+      implements InHandler, OutHandler, RecordWriter.Stage, PendingEnvelope.Listener<K, V, P> {
+    final SinkConfig config = settings.parsed();
+    final long bufferBytes = config.getLong("buffer.memory");
+    final int parallelism = settings.parallelism();
+    final BrokerLink link;
+    final ProducerPlugins<K, V> plugins;
     final RecordWriter<K, V> writer;
     private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
 
@@ -47,8 +55,29 @@ abstract class WritingStage<K, V, P>
      */
     WriterLogic(String transactionalId) {
       super(shape);
-      writer = new RecordWriter<>(settings, transactionalId, this);
+      link = settings.brokers().link().open(config.originalsStrings());
+      try {
+        plugins =
+            new ProducerPlugins<>(config, settings.keySerializer(), settings.valueSerializer());
+      } catch (RuntimeException e) {
+        link.close();
+        throw e;
+      }
+      writer = new RecordWriter<>(link, config, plugins, transactionalId, this);
       setHandlers(in, out, this);
+    }
+
+    /**
+     * Releases everything when the stage has ended.
+     *
+     * @param lastRequest completes when the link is no longer needed
+     */
+    final void release(CompletionStage<?> lastRequest) {
+      writer.abandon();
+      lastRequest.whenComplete((answer, failure) -> link.close());
+      if (settings.closeProducerOnStop()) {
+        plugins.close();
+      }
     }
 
     /** Requests the next element, if there is room for it. */

@@ -3,11 +3,14 @@ package milena.streams.javadsl;
 import akka.Done;
 import akka.NotUsed;
 import akka.japi.Pair;
+import akka.stream.FlowShape;
+import akka.stream.Graph;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import milena.streams.CommitterSettings;
 import milena.streams.ConsumerMessage.Committable;
 import milena.streams.ProducerMessage;
@@ -21,7 +24,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * Sinks and flows that write records. By default, an acknowledged record is on all in-sync
- * replicas, without duplicates and in order. A record that can't be written fails the stream.
+ * replicas, without duplicates and in order. A record that can't be written fails the stream. If
+ * the supervision strategy resumes, only that record and its envelope's result are dropped.
  */
 public final class Producer {
   private Producer() {}
@@ -41,7 +45,21 @@ public final class Producer {
    */
   public static <K, V, P> Flow<Envelope<K, V, P>, Results<K, V, P>, NotUsed> flexiFlow(
       ProducerSettings<K, V> settings) {
-    return Flow.fromGraph(new ProducerStage<>(settings));
+    return writing(settings, ProducerStage<K, V, P>::new);
+  }
+
+  /** A writing stage with enriched settings, on the dispatcher that they name. */
+  static <K, V, I, O> Flow<I, O, NotUsed> writing(
+      ProducerSettings<K, V> settings,
+      Function<ProducerSettings<K, V>, Graph<FlowShape<I, O>, NotUsed>> stage) {
+    if (settings.enrichAsync().isPresent()) {
+      ProducerSettings<K, V> plain = settings.withEnrichCompletionStage(null);
+      return Flow.<I, O, NotUsed>lazyCompletionStageFlow(
+              () -> settings.enrichAsync().get().apply(plain).thenApply(all -> writing(all, stage)))
+          .mapMaterializedValue(started -> NotUsed.getInstance());
+    }
+    Flow<I, O, NotUsed> flow = Flow.fromGraph(stage.apply(settings));
+    return settings.dispatcher().isEmpty() ? flow : flow.async(settings.dispatcher());
   }
 
   /** Like {@link #flexiFlow}, with the stream's context. */
@@ -63,6 +81,12 @@ public final class Producer {
         .map(message -> (Envelope<K, V, P>) message)
         .via(Producer.<K, V, P>flexiFlow(settings))
         .map(result -> (Result<K, V, P>) result);
+  }
+
+  /** Like {@link #committableSink(ProducerSettings, CommitterSettings)}, without batches; slow. */
+  public static <K, V, I extends Envelope<K, V, Committable>>
+      Sink<I, CompletionStage<Done>> committableSink(ProducerSettings<K, V> settings) {
+    return committableSink(settings, CommitterSettings.create().withMaxBatch(1));
   }
 
   /** Writes the envelopes' records, then commits the offsets that they pass through. */

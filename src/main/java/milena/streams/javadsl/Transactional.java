@@ -80,7 +80,7 @@ public final class Transactional {
   public static <K, V, C extends Committable>
       Flow<Envelope<K, V, C>, Results<K, V, C>, NotUsed> flow(
           ProducerSettings<K, V> settings, String transactionalId) {
-    return Flow.fromGraph(new TransactionalStage<>(settings, transactionalId));
+    return Producer.writing(settings, all -> new TransactionalStage<K, V, C>(all, transactionalId));
   }
 
   /** Like {@link #flow}, with the offsets in the stream's context. */
