@@ -11,6 +11,8 @@
     <module>junit4</module>
     <module>boot3</module>
     <module>boot4</module>
+    <module>embedded3</module>
+    <module>embedded4</module>
     <module>akka</module>
     <module>pekko</module>
     <module>streams</module>

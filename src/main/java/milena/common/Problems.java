@@ -27,6 +27,7 @@ public final class Problems {
   private final Map<Integer, List<Problem>> heard = new HashMap<>();
   private volatile List<Problem> all = List.of();
   private Consumer<List<Problem>> listener = problems -> {};
+  private volatile OutageLog outages = OutageLog.WARNINGS;
 
   public Problems(int nodeId) {
     this.nodeId = nodeId;
@@ -36,6 +37,16 @@ public final class Problems {
     return nodeId;
   }
 
+  /** How this node logs that nodes are down. */
+  public OutageLog outages() {
+    return outages;
+  }
+
+  /** Call this before the node starts. */
+  public void logOutagesWith(OutageLog outages) {
+    this.outages = outages;
+  }
+
   /**
    * Puts a problem on the board, and logs it unless it stands there already in the same words.
    *
@@ -43,7 +54,7 @@ public final class Problems {
    */
   public synchronized void report(String key, Problem problem) {
     if (put(key, problem)) {
-      LOG.warn("{}", problem.text());
+      log(problem);
       listener.accept(own());
     }
   }
@@ -54,6 +65,13 @@ public final class Problems {
       put(key, problem);
     } else {
       report(key, problem);
+    }
+  }
+
+  private void log(Problem problem) {
+    switch (problem.kind()) {
+      case NO_MAJORITY, NODE_DOWN, NO_LINK, STARTING -> outages.log(LOG, "{}", problem.text());
+      default -> LOG.warn("{}", problem.text());
     }
   }
 
@@ -96,7 +114,7 @@ public final class Problems {
     List<Problem> kept = problems.stream().limit(MAX).toList();
     for (Problem each : kept) {
       if (each.kind() == Problem.Kind.NO_LINK && each.node() == nodeId && !all.contains(each)) {
-        LOG.warn("{}", each.text());
+        log(each);
       }
     }
     heard.put(node, kept);

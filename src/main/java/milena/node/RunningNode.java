@@ -95,6 +95,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     this.readiness = new Readiness(config.broker().nodeId(), System.nanoTime());
     this.shutdown = new NodeShutdown(config.stopTimeout());
     this.filter = filter;
+    config.problems().logOutagesWith(filter.outages());
     this.onEnd = onEnd;
     this.onRemoved = onRemoved;
   }
@@ -418,7 +419,9 @@ final class RunningNode implements NodeGuardian.EndListener {
     if (removal == RunState.Removal.IGNORED) {
       return;
     }
-    LOG.warn("Node {} was removed from the cluster; restarting it.", config.broker().nodeId());
+    filter
+        .outages()
+        .log(LOG, "Node {} was removed from the cluster; restarting it.", config.broker().nodeId());
     if (removal == RunState.Removal.WHILE_STARTING) {
       up.completeExceptionally(removedException());
     } else {

@@ -39,6 +39,11 @@ public record ClientAccess(List<Integer> ports, boolean tls, Map<String, String>
     return new ClientAccess(ports, tls, more);
   }
 
+  /** Whether clients need TLS or SASL. */
+  public boolean isSecure() {
+    return tls || !users.isEmpty();
+  }
+
   /** The value of {@code security.protocol}, which is also the name of the client listener. */
   public String protocol() {
     return (users.isEmpty() ? "" : "SASL_") + (tls ? "SSL" : "PLAINTEXT");

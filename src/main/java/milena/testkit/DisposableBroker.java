@@ -1,5 +1,6 @@
 package milena.testkit;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -146,6 +147,11 @@ public final class DisposableBroker implements AutoCloseable {
     public Plan sasl(String user, String password) {
       access = access.withUser(user, password);
       return this;
+    }
+
+    /** Limits the time of a start. The default is a minute, and longer on an overloaded machine. */
+    public Plan startTimeout(Duration timeout) {
+      return config(MilenaCluster.START_TIMEOUT, Long.toString(timeout.toMillis()));
     }
 
     /** Sets a broker setting, by Kafka's name. */

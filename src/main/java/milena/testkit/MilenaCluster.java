@@ -1,6 +1,7 @@
 package milena.testkit;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,8 @@ import milena.streams.Brokers;
  * deletes its files, unless it was given a directory.
  */
 public final class MilenaCluster implements AutoCloseable {
+  static final String START_TIMEOUT = "server.max.startup.time.ms";
+
   private final Nodes nodes;
   private final Map<String, Object> clientProperties;
 
@@ -86,7 +89,7 @@ public final class MilenaCluster implements AutoCloseable {
   /**
    * Starts a stopped node with its old data and waits until it serves.
    *
-   * @throws RuntimeException when it can't start within a minute; it needs a majority of
+   * @throws RuntimeException when it can't start within the start timeout; it needs a majority of
    *     controllers
    * @throws IllegalArgumentException when the cluster has no such node
    * @throws IllegalStateException when the node is running, or the cluster is closed
@@ -210,6 +213,11 @@ public final class MilenaCluster implements AutoCloseable {
       return this;
     }
 
+    /** Limits the time of a start; see {@link DisposableBroker.Plan#startTimeout}. */
+    public Builder startTimeout(Duration timeout) {
+      return config(START_TIMEOUT, Long.toString(timeout.toMillis()));
+    }
+
     /** Sets a setting of Kafka or Milena on every node. */
     public Builder config(String name, String value) {
       settings.put(name, value);
@@ -242,8 +250,8 @@ public final class MilenaCluster implements AutoCloseable {
     /**
      * Starts all nodes and waits until each serves.
      *
-     * @throws RuntimeException when they can't all start within a minute; then all are stopped and
-     *     deleted
+     * @throws RuntimeException when they can't all start within the start timeout; then all are
+     *     stopped and deleted
      */
     public MilenaCluster start() {
       int both = nodes != null ? nodes : controllers + brokers > 0 ? 0 : 3;

@@ -67,6 +67,11 @@ public class ProjectsIT extends JUnitSuite {
     maven(ALL);
   }
 
+  @Test
+  public void theAnnotationReplacesEmbeddedKafka() throws Exception {
+    maven(List.of("embedded3", "embedded4"));
+  }
+
   /** The versions are those that earlier releases told their users to pin. */
   @Test
   public void theSameTestsPassWithTheBrokerInsideTheJvm() throws Exception {

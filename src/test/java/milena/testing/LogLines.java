@@ -31,6 +31,16 @@ public final class LogLines implements AutoCloseable {
     return all().stream().filter(line -> line.contains(words)).toList();
   }
 
+  /** The level of the last line with these words; null if there is none. */
+  public Level levelOfLast(String words) {
+    synchronized (events) {
+      return events.list.stream()
+          .filter(event -> event.getFormattedMessage().contains(words))
+          .map(ILoggingEvent::getLevel)
+          .reduce(null, (earlier, later) -> later);
+    }
+  }
+
   @Override
   public void close() {
     logger.detachAppender(events);

@@ -94,14 +94,18 @@ public class ClientAccessIT extends JUnitSuite {
 
   @Test
   public void ownListenersNeedNoControllerListener() throws Exception {
-    List<String> addresses = FreePorts.some(3).stream().map(port -> "127.0.0.1:" + port).toList();
+    List<Integer> ports = FreePorts.some(3);
+    List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
     try (MilenaNode embedded =
             MilenaNode.builder()
                 .dataDir(folder.getRoot().toPath())
                 .config("listeners", "PLAINTEXT://" + addresses.get(0))
                 .start();
         DisposableBroker single =
-            DisposableBroker.with().config("listeners", "PLAINTEXT://" + addresses.get(1)).start();
+            DisposableBroker.with()
+                .port(ports.get(1))
+                .config("listeners", "PLAINTEXT://" + addresses.get(1))
+                .start();
         MilenaCluster cluster =
             MilenaCluster.builder()
                 .controllers(1)
@@ -126,6 +130,8 @@ public class ClientAccessIT extends JUnitSuite {
             DisposableBroker.with().nodes(3).config("advertised.listeners", "PLAINTEXT://a:1"),
             "can't be combined",
             DisposableBroker.with().tls().config("listeners", own),
+            "another port",
+            DisposableBroker.with().port(1).config("listeners", own),
             "3 brokers need as many ports",
             DisposableBroker.with().nodes(3).ports(0, 0),
             "not 65536",

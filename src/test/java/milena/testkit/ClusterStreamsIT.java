@@ -53,6 +53,10 @@ public class ClusterStreamsIT extends JUnitSuite {
     toProduce.offer("while it is down");
     cluster.startNode(1);
     assertEquals("while it is down", consumed.poll(1, TimeUnit.MINUTES));
+    cluster.pauseNode(1);
+    toProduce.offer("while it is paused");
+    cluster.healNode(1);
+    assertEquals("while it is paused", consumed.poll(1, TimeUnit.MINUTES));
 
     cluster.close();
 

@@ -16,6 +16,7 @@ import milena.broker.controller.Controller.BrokerHeartbeat;
 import milena.broker.controller.Controller.HeartbeatReply;
 import milena.broker.controller.Controller.RegisterBroker;
 import milena.broker.controller.Controller.Registered;
+import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.common.Seconds;
 import milena.metadata.BrokerIdentity;
@@ -81,6 +82,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private final ActorRef<Controller.Command> controller;
   private final ImageSource images;
   private final RegistrationState state;
+  private final OutageLog outages;
 
   private final ActorRef<Registered> registerReplies;
   private final ActorRef<HeartbeatReply> heartbeatReplies;
@@ -99,13 +101,14 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       Timing timing,
       ActorRef<Controller.Command> controller,
       ImageSource images,
-      RegistrationState state) {
+      RegistrationState state,
+      OutageLog outages) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new BrokerLifecycle(
-                        context, timers, identity, timing, controller, images, state)));
+                        context, timers, identity, timing, controller, images, state, outages)));
   }
 
   private BrokerLifecycle(
@@ -115,7 +118,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       Timing timing,
       ActorRef<Controller.Command> controller,
       ImageSource images,
-      RegistrationState state) {
+      RegistrationState state,
+      OutageLog outages) {
     super(context);
     context.setLoggerName(BrokerLifecycle.class);
     this.timers = timers;
@@ -124,6 +128,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     this.controller = controller;
     this.images = images;
     this.state = state;
+    this.outages = outages;
     this.registerReplies = context.messageAdapter(Registered.class, RegisterAnswer::new);
     this.heartbeatReplies = context.messageAdapter(HeartbeatReply.class, HeartbeatAnswer::new);
     send();
@@ -259,12 +264,13 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       case NEXT, ANSWER_OVERDUE -> send();
       case SESSION_OVER -> {
         if (phase == Phase.STOPPING) {
-          getContext().getLog().warn("Stopping: the controller doesn't answer");
+          outages.log(getContext().getLog(), "Stopping: the controller doesn't answer");
           return stopped();
         }
-        getContext()
-            .getLog()
-            .warn("The controller has not answered for {}", Seconds.text(timing.session()));
+        outages.log(
+            getContext().getLog(),
+            "The controller has not answered for {}",
+            Seconds.text(timing.session()));
         state.fenced(true);
       }
       case STOP_OVERDUE -> {

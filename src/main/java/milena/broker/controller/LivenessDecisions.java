@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.common.Seconds;
 import milena.metadata.BrokerIdentity;
@@ -38,6 +39,8 @@ final class LivenessDecisions {
     public void refuse(Outcome outcome) {}
   }
 
+  private final int ownId;
+  private final OutageLog outages;
   private final Duration session;
   private final LongSupplier clockMs;
   private final BrokerDecisions brokers;
@@ -55,6 +58,8 @@ final class LivenessDecisions {
       int formerLeader,
       ControllerCounts counts,
       Consumer<MemberNode> prober) {
+    this.ownId = settings.node().nodeId();
+    this.outages = settings.outages();
     this.session = settings.session();
     // There are several readings a session: half a session without one is a pause of our own.
     this.clockMs = new PauseAwareClock(clockMs, session.toMillis() / 2);
@@ -145,15 +150,20 @@ final class LivenessDecisions {
   private Proposal<Outcome> fence(ClusterImage image, List<BrokerImage> silent, String why) {
     counts.silent.add(silent.size());
     for (BrokerImage broker : silent) {
-      LOG.warn("Fencing broker {} (epoch {}): {}", broker.id(), broker.epoch(), why);
+      outages.log(LOG, "Fencing broker {} (epoch {}): {}", broker.id(), broker.epoch(), why);
     }
     return brokers.fence(image, silent);
   }
 
   private Proposal<Outcome> removeNode(ClusterImage image, MemberNode node, String why) {
     Proposal<Outcome> proposal = brokers.fenceDead(image, node);
-    if (!proposal.events().isEmpty()) {
-      LOG.warn("Node {} is dead (run {}): {}", node.id(), node.uid(), why);
+    if (proposal.events().isEmpty()) {
+      return proposal;
+    } else if (node.id() == ownId) {
+      // No other controller was there to record the end of this node's previous run.
+      LOG.info("Node {} has restarted.", ownId);
+    } else {
+      outages.log(LOG, "Node {} is dead: {}", node.id(), why);
     }
     return proposal;
   }

@@ -269,7 +269,8 @@ public final class BrokerActors {
                     config.stopTimeout().dividedBy(2)),
                 core.controller(),
                 core.images(),
-                registration),
+                registration,
+                config.problems().outages()),
             "lifecycle");
     spawn(LogDirsAnnouncer.create(announcing(incarnation)), "log-dirs");
     registration.whenActive().thenAccept(epoch -> self.tell(new NodeGuardian.Unfenced(epoch)));

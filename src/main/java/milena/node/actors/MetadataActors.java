@@ -151,7 +151,8 @@ final class MetadataActors {
             setup.directories().clusterId(),
             founding,
             setup.policies(),
-            SharedSettings.of(config));
+            SharedSettings.of(config),
+            setup.config().problems().outages());
     PortProbe ports = new PortProbe(blocking);
     NodeProbe probe =
         (host, port) -> {

@@ -38,7 +38,7 @@ final class ClientSecurity {
 
   /** Adds to a node's settings. Those that the test has set take precedence. */
   void addTo(Map<String, String> settings) {
-    if (isOff()) {
+    if (!access.isSecure()) {
       return;
     }
     String listener = access.protocol();
@@ -72,7 +72,7 @@ final class ClientSecurity {
    */
   Map<String, String> clientProperties(Map<String, String> settings) {
     Map<String, String> properties = new HashMap<>();
-    if (!isOff()) {
+    if (access.isSecure()) {
       properties.put("security.protocol", access.protocol());
     }
     if (access.tls()) {
@@ -87,10 +87,6 @@ final class ClientSecurity {
       properties.put("sasl.jaas.config", jaas(first.getKey(), first.getValue(), Map.of()));
     }
     return properties;
-  }
-
-  private boolean isOff() {
-    return !access.tls() && access.users().isEmpty();
   }
 
   private Map<String, String> store(String kind) {

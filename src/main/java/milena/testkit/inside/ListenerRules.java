@@ -3,7 +3,9 @@ package milena.testkit.inside;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import milena.node.settings.ListenerList;
 import milena.node.settings.ListenerList.Entry;
 import milena.testkit.ClientAccess;
 import milena.testkit.Nodes.Plan;
@@ -25,12 +27,6 @@ final class ListenerRules {
         IntStream.rangeClosed(1, roles.both() + roles.controllers() + roles.brokers())
             .boxed()
             .toList();
-    boolean hasListeners = ids.stream().anyMatch(id -> plan.settingsOf(id).containsKey(LISTENERS));
-    if (hasListeners && !plan.access().equals(ClientAccess.OPEN)) {
-      throw new IllegalArgumentException(
-          "The setting listeners can't be combined with port, tls or sasl, which define the"
-              + " listeners themselves. Remove one of the two.");
-    }
     if (sharing(plan, ids, LISTENERS) > 1) {
       throw shared(LISTENERS);
     }
@@ -39,6 +35,20 @@ final class ListenerRules {
     if (sharing(plan, brokers, ADVERTISED) > 1 && hasFixedPort(plan.settings().get(ADVERTISED))) {
       throw shared(ADVERTISED);
     }
+    int[] ports = plan.access().portsOf(brokers.size());
+    for (int i = 0; i < ports.length; i++) {
+      Optional<Entry> own = new ListenerList(plan.settingsOf(brokers.get(i))).forClients();
+      if (own.isPresent() && contradicts(own.get(), ports[i], plan.access())) {
+        throw new IllegalArgumentException(
+            "The setting listeners can't be combined with tls, sasl or another port, which define"
+                + " the listeners themselves. Remove one of the two.");
+      }
+    }
+  }
+
+  /** Tests written for {@code @EmbeddedKafka} often name the same port in both places. */
+  private static boolean contradicts(Entry listener, int port, ClientAccess access) {
+    return access.isSecure() || port != 0 && port != listener.port();
   }
 
   /** How many of the nodes take the value that the plan has for all. */

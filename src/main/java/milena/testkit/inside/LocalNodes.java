@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import milena.common.OutageLog;
 import milena.kafka.api.ApiRegistry;
 import milena.node.ClientFilter;
 import milena.node.MilenaNode;
@@ -30,6 +32,7 @@ final class LocalNodes implements Nodes {
   private final Map<Integer, MilenaNode> running = new TreeMap<>();
   private final Map<Integer, Standstill> disturbed = new HashMap<>();
   private final LiveBrokers brokers = new LiveBrokers(this::reachable);
+  private final OrderedOutages outages = new OrderedOutages(System::nanoTime);
   private final AnyNodeLink streams = new AnyNodeLink();
   private final Transactions transactions = new Transactions(brokers);
   private final FaultFilter filter = new FaultFilter();
@@ -135,14 +138,12 @@ final class LocalNodes implements Nodes {
 
   @Override
   public synchronized void pauseNode(int id) {
-    disturbed.put(id, Standstill.pause(undisturbed(id)));
-    streams.remove(id);
+    disturb(id, Standstill::pause);
   }
 
   @Override
   public synchronized void cutNode(int id) {
-    disturbed.put(id, Standstill.cut(undisturbed(id)));
-    streams.remove(id);
+    disturb(id, Standstill::cut);
   }
 
   @Override
@@ -150,7 +151,7 @@ final class LocalNodes implements Nodes {
     Standstill standstill = disturbed.remove(id);
     if (standstill != null) {
       standstill.end();
-      serveStreams(id);
+      onUp(id);
     }
   }
 
@@ -182,18 +183,20 @@ final class LocalNodes implements Nodes {
     return nodes;
   }
 
-  private MilenaNode undisturbed(int id) {
+  private void disturb(int id, Function<MilenaNode, Standstill> how) {
     if (disturbed.containsKey(id)) {
       throw new IllegalStateException("Node " + id + " is paused or cut off already");
     }
-    return node(id);
+    MilenaNode node = node(id);
+    onDown(id);
+    disturbed.put(id, how.apply(node));
   }
 
   private synchronized MilenaNode take(int id) {
     MilenaNode node = node(id);
     healNode(id);
     running.remove(id);
-    streams.remove(id);
+    onDown(id);
     return node;
   }
 
@@ -208,7 +211,7 @@ final class LocalNodes implements Nodes {
           }
           synchronized (this) {
             running.put(id, node);
-            serveStreams(id);
+            onUp(id);
           }
         });
   }
@@ -234,7 +237,13 @@ final class LocalNodes implements Nodes {
     return plan.settings().getOrDefault("listeners", usual);
   }
 
-  private void serveStreams(int id) {
+  private void onDown(int id) {
+    outages.begin(id);
+    streams.remove(id);
+  }
+
+  private void onUp(int id) {
+    outages.end(id);
     if (brokers.isBroker(id)) {
       streams.add(id, running.get(id).brokers().link());
     }
@@ -256,6 +265,11 @@ final class LocalNodes implements Nodes {
     }
 
     @Override
+    public OutageLog outages() {
+      return new OutageLog(outages::isAny);
+    }
+
+    @Override
     public Map<String, String> clientProperties() {
       return security.clientProperties(plan.settingsOf(id));
     }
@@ -272,7 +286,7 @@ final class LocalNodes implements Nodes {
       isClosed = true;
       List.copyOf(disturbed.keySet()).forEach(this::healNode);
       streams.close();
-      running.keySet().forEach(streams::remove);
+      running.keySet().forEach(this::onDown);
       rest = List.copyOf(running.values());
       running.clear();
     }

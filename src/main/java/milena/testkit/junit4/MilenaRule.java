@@ -1,5 +1,6 @@
 package milena.testkit.junit4;
 
+import java.time.Duration;
 import java.util.Map;
 import milena.node.MilenaNode;
 import milena.streams.Brokers;
@@ -50,6 +51,12 @@ public final class MilenaRule extends ExternalResource {
   /** Makes clients authenticate; see {@link DisposableBroker.Plan#sasl}. */
   public MilenaRule sasl(String user, String password) {
     plan.sasl(user, password);
+    return this;
+  }
+
+  /** Limits the time of a start; see {@link DisposableBroker.Plan#startTimeout}. */
+  public MilenaRule startTimeout(Duration timeout) {
+    plan.startTimeout(timeout);
     return this;
   }
 

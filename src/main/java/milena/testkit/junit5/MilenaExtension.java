@@ -2,6 +2,7 @@ package milena.testkit.junit5;
 
 import static org.junit.platform.commons.support.AnnotationSupport.findAnnotatedFieldValues;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
@@ -76,6 +77,12 @@ public final class MilenaExtension
   /** Makes clients authenticate; see {@link DisposableBroker.Plan#sasl}. */
   public MilenaExtension sasl(String user, String password) {
     plan.sasl(user, password);
+    return this;
+  }
+
+  /** Limits the time of a start; see {@link DisposableBroker.Plan#startTimeout}. */
+  public MilenaExtension startTimeout(Duration timeout) {
+    plan.startTimeout(timeout);
     return this;
   }
 

@@ -25,6 +25,7 @@ import milena.broker.controller.Controller.HeartbeatReply;
 import milena.broker.controller.Controller.RegisterBroker;
 import milena.broker.controller.Controller.Registered;
 import milena.broker.raft.InMemoryMetadataLog;
+import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
@@ -75,7 +76,8 @@ public class BrokerLifecycleTest extends JUnitSuite {
                     TIMING,
                     controller.ref(),
                     images,
-                    standing)));
+                    standing,
+                    OutageLog.WARNINGS)));
   }
 
   /** Reports each message after it was handled. */

@@ -21,6 +21,7 @@ import milena.broker.raft.MetadataLogs;
 import milena.broker.raft.RaftRpc;
 import milena.broker.raft.RaftSettings;
 import milena.broker.raft.RatisMetadataLog;
+import milena.common.OutageLog;
 import milena.common.config.TestSettings;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
@@ -75,7 +76,8 @@ public class ControlPlaneTest extends JUnitSuite {
               Optional.empty(),
               List.of(),
               Policies.NONE,
-              Map.of());
+              Map.of(),
+              OutageLog.WARNINGS);
       gateway =
           kit.spawn(
               TestSystems.gateway(
@@ -104,7 +106,8 @@ public class ControlPlaneTest extends JUnitSuite {
                       Duration.ofMillis(500), Duration.ofSeconds(3), PATIENCE),
                   gateway,
                   images,
-                  standing));
+                  standing,
+                  OutageLog.WARNINGS));
       standing.whenActive().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 

@@ -22,6 +22,7 @@ import milena.broker.raft.InMemoryMetadataLog.Fate;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.MetadataLogs;
 import milena.broker.raft.QuorumGauges;
+import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.common.config.TestSettings;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
@@ -89,7 +90,8 @@ public class ControllerBehaviorTest extends JUnitSuite {
             Optional.of("given"),
             List.of(ADMIN),
             Policies.NONE,
-            Map.of("super.users", "User:a", "a", "1"));
+            Map.of("super.users", "User:a", "a", "1"),
+            OutageLog.WARNINGS);
     ControllerFactory factory =
         ControllerFactory.of(
             settings,

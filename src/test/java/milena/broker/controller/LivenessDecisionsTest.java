@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import milena.common.OutageLog;
 import milena.common.config.TestSettings;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberEvent.NodePresent;
@@ -27,7 +28,8 @@ public class LivenessDecisionsTest extends JUnitSuite {
               Optional.empty(),
               List.of(),
               Policies.NONE,
-              Map.of()),
+              Map.of(),
+              OutageLog.WARNINGS),
           nowMs::get,
           -1,
           new ControllerCounts(),

@@ -61,7 +61,12 @@ public class EmbeddedKafkaTest extends JUnitSuite {
             });
   }
 
-  @MilenaTest(topics = "orders", partitions = 2, controlledShutdown = true, kraft = false)
+  @MilenaTest(
+      topics = "orders",
+      partitions = 2,
+      brokerProperties = {"listeners=PLAINTEXT://localhost:0", "port=0"},
+      controlledShutdown = true,
+      kraft = false)
   static class WithoutContext {
     @BeforeAll
     static void isGlobal(EmbeddedKafkaBroker broker) {

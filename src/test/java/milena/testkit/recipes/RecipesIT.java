@@ -38,6 +38,13 @@ public class RecipesIT extends JUnitSuite {
   }
 
   @Test
+  public void tlsAndSasl() throws Exception {
+    try (DisposableBroker broker = DisposableBroker.with().tls().sasl("ann", "secret").start()) {
+      Shop.order(broker.clientProperties());
+    }
+  }
+
+  @Test
   public void failuresAndAssertions() throws Exception {
     try (DisposableBroker broker = DisposableBroker.with().topic("orders", 3).start()) {
       broker.faults().refuseWrites("orders", 3, "NOT_ENOUGH_REPLICAS");
@@ -58,6 +65,7 @@ public class RecipesIT extends JUnitSuite {
     try (MilenaCluster cluster =
         MilenaCluster.builder().nodes(3).config("min.insync.replicas", "2").start()) {
       cluster.killNode(2); // as kill -9
+      Shop.order(cluster.bootstrapServers());
       cluster.startNode(2); // its old ports and data
       cluster.pauseNode(1); // as SIGSTOP
       cluster.healNode(1);

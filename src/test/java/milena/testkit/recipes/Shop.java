@@ -11,7 +11,10 @@ final class Shop {
 
   /** Returns when the order is acknowledged. */
   static void order(String servers) throws Exception {
-    Map<String, Object> config = Map.of("bootstrap.servers", servers);
+    order(Map.of("bootstrap.servers", servers));
+  }
+
+  static void order(Map<String, Object> config) throws Exception {
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
       producer.send(new ProducerRecord<>("orders", "one tea")).get();

@@ -1,0 +1,22 @@
+package milena.common;
+
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+
+/**
+ * Logs that a node is down or doesn't respond. That is a warning, unless a test has ordered it.
+ *
+ * @param isOrdered whether a test is causing an outage in this cluster; must not block
+ */
+public record OutageLog(BooleanSupplier isOrdered) {
+  /** For nodes outside the test kit. */
+  public static final OutageLog WARNINGS = new OutageLog(() -> false);
+
+  public void log(Logger log, String format, Object... arguments) {
+    if (isOrdered.getAsBoolean()) {
+      log.info(format, arguments);
+    } else {
+      log.warn(format, arguments);
+    }
+  }
+}

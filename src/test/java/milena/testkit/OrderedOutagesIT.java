@@ -1,0 +1,56 @@
+package milena.testkit;
+
+import static org.junit.Assert.assertEquals;
+
+import ch.qos.logback.classic.Level;
+import java.util.List;
+import milena.broker.controller.Controller;
+import milena.common.Problems;
+import milena.it.Await;
+import milena.node.MilenaNode;
+import milena.testing.LogLines;
+import org.junit.After;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Nodes warn of an outage only if no test has ordered it. */
+public class OrderedOutagesIT extends JUnitSuite {
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+
+  private final LogLines controller = new LogLines(Controller.class);
+  private final LogLines problems = new LogLines(Problems.class);
+
+  @After
+  public void close() {
+    controller.close();
+    problems.close();
+  }
+
+  @Test
+  public void aRestartedNodeDoesNotReportItsOwnDeath() {
+    MilenaNode.Builder node = MilenaNode.builder().dataDir(folder.getRoot().toPath());
+    node.start().stop();
+    node.start().stop();
+    assertEquals(List.of(), controller.containing("dead"));
+  }
+
+  @Test
+  public void onlyTheNodeThatDiesUnaskedCausesAWarning() {
+    try (MilenaCluster cluster = MilenaCluster.builder().controllers(1).brokers(2).start()) {
+      cluster.node(2).kill(); // as if it had crashed
+      assertLogged(Level.WARN, controller, "Node 2 is dead: ");
+      assertLogged(Level.WARN, problems, "Broker 2 is ");
+
+      cluster.killNode(3);
+      assertLogged(Level.INFO, controller, "Node 3 is dead: ");
+      assertLogged(Level.INFO, problems, "Broker 3 is ");
+    }
+  }
+
+  private static void assertLogged(Level level, LogLines log, String words) {
+    Await.until("the log has " + words, () -> !log.containing(words).isEmpty());
+    assertEquals(level, log.levelOfLast(words));
+  }
+}

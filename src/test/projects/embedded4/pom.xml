@@ -1,0 +1,46 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Spring Boot 4 with spring-kafka-test, and tests that were written for @EmbeddedKafka. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>4.2.1</version>
+    <relativePath/>
+  </parent>
+  <groupId>shop</groupId>
+  <artifactId>embedded4</artifactId>
+  <version>1</version>
+  <properties>
+    <milena.artifact>milena-test</milena.artifact>
+    <milena.version>0.1.0-SNAPSHOT</milena.version>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-kafka</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.kafka</groupId>
+      <artifactId>spring-kafka-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.milena</groupId>
+      <artifactId>${milena.artifact}</artifactId>
+      <version>${milena.version}</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+  <build>
+    <sourceDirectory>../boot4/src/main/java</sourceDirectory>
+    <resources>
+      <resource><directory>../boot4/src/main/resources</directory></resource>
+    </resources>
+  </build>
+</project>
