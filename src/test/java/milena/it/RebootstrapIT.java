@@ -2,12 +2,21 @@ package milena.it;
 
 import static org.junit.Assert.assertEquals;
 
+import akka.Done;
+import akka.actor.ActorSystem;
+import akka.stream.javadsl.Source;
+import akka.testkit.javadsl.TestKit;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import milena.node.FreePorts;
 import milena.node.MilenaNode;
+import milena.streams.Brokers;
+import milena.streams.ProducerSettings;
+import milena.streams.javadsl.Producer;
+import milena.testing.LogLines;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -39,13 +48,46 @@ public class RebootstrapIT extends JUnitSuite {
         Await.until(
             "the producer has turned back", () -> sent.isDone() || connectionsMade(producer) >= 4);
       }
-      try (MilenaNode own = startOwn(bootstrap);
-          Admin ofOwn = admin(own.bootstrapServers());
-          Admin ofOther = admin(other.bootstrapServers())) {
+      try (MilenaNode own = startOwn(bootstrap)) {
         assertEquals(0, sent.get(60, TimeUnit.SECONDS).offset());
-        assertEquals(Set.of("orders"), ofOwn.listTopics().names().get());
-        assertEquals(Set.of(), ofOther.listTopics().names().get());
+        assertOnlyOwnHasTheTopic(own, other);
       }
+    }
+  }
+
+  @Test
+  public void aStreamWritesNothingToTheOtherCluster() throws Exception {
+    ActorSystem system = ActorSystem.create("program");
+    try (MilenaNode other = MilenaNode.builder().dataDir(folder.newFolder().toPath()).start();
+        Brokers brokers = Brokers.connect(bootstrap);
+        LogLines warnings = new LogLines(Class.forName("milena.streams.port.ClusterCheck"))) {
+      CompletableFuture<Done> sent;
+      try (MilenaNode misleading = startOwn(other.bootstrapServers())) {
+        assertEquals(other.bootstrapServers(), misleading.bootstrapServers());
+        sent =
+            Source.single(new ProducerRecord<String, String>("orders", "v"))
+                .runWith(
+                    Producer.plainSink(
+                        ProducerSettings.create(
+                            brokers, new StringSerializer(), new StringSerializer())),
+                    system)
+                .toCompletableFuture();
+        Await.until("the stream has turned back", () -> sent.isDone() || !warnings.all().isEmpty());
+      }
+      try (MilenaNode own = startOwn(bootstrap)) {
+        sent.get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        assertOnlyOwnHasTheTopic(own, other);
+      }
+    } finally {
+      TestKit.shutdownActorSystem(system);
+    }
+  }
+
+  private static void assertOnlyOwnHasTheTopic(MilenaNode own, MilenaNode other) throws Exception {
+    try (Admin ofOwn = admin(own.bootstrapServers());
+        Admin ofOther = admin(other.bootstrapServers())) {
+      assertEquals(Set.of("orders"), ofOwn.listTopics().names().get());
+      assertEquals(Set.of(), ofOther.listTopics().names().get());
     }
   }
 

@@ -1,6 +1,7 @@
 package milena.streams.port;
 
 import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ApiException;
@@ -10,12 +11,12 @@ import org.apache.kafka.common.errors.AuthenticationException;
  * A stream's connections to one broker, each opened when it is first needed: two for fetches, and
  * one each for writes, for JoinGroup and SyncGroup, for the share session, and for all other calls.
  */
-final class BrokerConnections {
+final class BrokerConnections implements Connection.Peer {
   /** Silence after a response was due, before the broker is suspected. */
   static final int PATIENCE_MS = 500;
 
-  private final NetworkClient client;
   private final Node node;
+  private final ClusterCheck clusterCheck;
   private final Connection general;
   private final CallLane calls;
   private final CallLane rebalances;
@@ -29,25 +30,42 @@ final class BrokerConnections {
   private long troubleMs;
   private long chosenMs;
 
-  BrokerConnections(NetworkClient client, Node node, KnownTopics topics, PortConfig config) {
-    this.client = client;
+  BrokerConnections(
+      NetworkClient client,
+      Node node,
+      KnownTopics topics,
+      PortConfig config,
+      ClusterCheck clusterCheck) {
+    Function<String, Connection> connection =
+        purpose -> new Connection(client, node, purpose, this, config.getInt("request.timeout.ms"));
     this.node = node;
-    this.general = connection("calls");
+    this.clusterCheck = clusterCheck;
+    this.general = connection.apply("calls");
     this.calls = new CallLane(general);
-    this.rebalances = new CallLane(connection("rebalance"));
-    this.shareSession = new CallLane(connection("share"));
+    this.rebalances = new CallLane(connection.apply("rebalance"));
+    this.shareSession = new CallLane(connection.apply("share"));
     this.fetches =
-        new FetchLane(List.of(connection("fetch-0"), connection("fetch-1")), topics, config);
-    this.writes = new ProduceLane(connection("produce"), topics, config);
+        new FetchLane(
+            List.of(connection.apply("fetch-0"), connection.apply("fetch-1")), topics, config);
+    this.writes = new ProduceLane(connection.apply("produce"), topics, config);
     this.lanes = List.of(calls, rebalances, shareSession, fetches, writes);
     this.connections = lanes.stream().flatMap(lane -> lane.connections().stream()).toList();
   }
 
-  private Connection connection(String purpose) {
-    return new Connection(client, node, purpose, this::heard);
+  @Override
+  public boolean accepts(String clusterId) {
+    if (isBootstrapServer()) {
+      clusterCheck.bootstrapped(clusterId);
+    }
+    return clusterCheck.accepts(node, clusterId);
   }
 
-  private void heard(long nowMs) {
+  boolean isBootstrapServer() {
+    return node.id() < 0;
+  }
+
+  @Override
+  public void responded(long nowMs) {
     heardMs = nowMs;
     troubleMs = 0;
   }

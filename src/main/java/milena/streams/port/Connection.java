@@ -2,7 +2,6 @@ package milena.streams.port;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.LongConsumer;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.common.Node;
@@ -11,26 +10,41 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.MetadataResponseData;
 
-/** One connection to a broker, which is opened on demand, and its requests in flight. */
+/**
+ * One connection to a broker, which is opened on demand, and its requests in flight. It first asks
+ * for the cluster's id, since a broker's former address may now belong to another cluster.
+ */
 final class Connection {
+  /** The broker at the other end. */
+  interface Peer {
+    /** Whether a new connection that leads to this cluster may be used. */
+    boolean accepts(String clusterId);
+
+    void responded(long nowMs);
+  }
+
   private record Sent(Request request, long dueMs) {}
 
   private final NetworkClient client;
   private final Node node;
-  private final LongConsumer onResponse;
+  private final Peer peer;
+  private final int timeoutMs;
   private final Deque<Sent> inFlight = new ArrayDeque<>();
   private boolean wasOpened;
   private boolean isAwaited;
+  private boolean isVerified;
 
   /**
    * @param purpose distinguishes the connections to one broker, also in the log
-   * @param onResponse takes the time of each response
+   * @param timeoutMs of the request for the cluster's id
    */
-  Connection(NetworkClient client, Node broker, String purpose, LongConsumer onResponse) {
+  Connection(NetworkClient client, Node broker, String purpose, Peer peer, int timeoutMs) {
     String id = broker.id() + "/" + purpose;
     this.client = client;
-    this.onResponse = onResponse;
+    this.peer = peer;
+    this.timeoutMs = timeoutMs;
     this.node =
         new Node(broker.id(), broker.host(), broker.port()) {
           @Override
@@ -47,14 +61,34 @@ final class Connection {
    */
   boolean isReady(long nowMs) {
     wasOpened = true;
-    boolean hasJustFailed = isAwaited && client.connectionFailed(node);
-    boolean isReady = !hasJustFailed && client.ready(node, nowMs);
-    boolean hasFailed = !isReady && client.connectionFailed(node);
-    isAwaited = !isReady && !hasFailed;
-    if (hasFailed) {
+    boolean isLost = client.connectionFailed(node);
+    isVerified &= !isLost;
+    // Without a backoff, connecting again at once would hide the failure of the last attempt.
+    boolean isConnected = !(isLost && isAwaited) && client.ready(node, nowMs);
+    if (!isConnected && client.connectionFailed(node)) {
+      isAwaited = false;
       throw failure();
     }
-    return isReady;
+    if (isConnected && !isVerified && inFlight.isEmpty()) {
+      verify(nowMs);
+    }
+    isAwaited = !isConnected || !isVerified;
+    return !isAwaited;
+  }
+
+  private void verify(long nowMs) {
+    Request request = Request.brokers(nowMs + timeoutMs);
+    request
+        .response()
+        .whenComplete(
+            (response, failure) -> {
+              isVerified =
+                  failure == null && peer.accepts(((MetadataResponseData) response).clusterId());
+              if (!isVerified && wasOpened) {
+                client.disconnect(node.idString());
+              }
+            });
+    send(request, nowMs);
   }
 
   /** Sends a request; the connection must be ready. */
@@ -82,7 +116,7 @@ final class Connection {
           .response()
           .completeExceptionally(response.wasTimedOut() ? timedOut(request) : failure());
     } else {
-      onResponse.accept(response.receivedTimeMs());
+      peer.responded(response.receivedTimeMs());
       request.response().complete(response.hasResponse() ? response.responseBody().data() : null);
     }
   }
@@ -125,12 +159,13 @@ final class Connection {
     if (wasOpened) {
       client.close(node.idString());
     }
-    wasOpened = false;
-    isAwaited = false;
   }
 
-  /** Fails the requests in flight. */
+  /** Fails the requests in flight, after the connection or the whole client was closed. */
   void abandon(RuntimeException cause) {
+    wasOpened = false;
+    isVerified = false;
+    isAwaited = false;
     while (!inFlight.isEmpty()) {
       inFlight.poll().request().response().completeExceptionally(cause);
     }

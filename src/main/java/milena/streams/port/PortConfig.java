@@ -41,6 +41,7 @@ final class PortConfig extends AbstractConfig {
         Type.STRING,
         "rebootstrap",
         CaseInsensitiveValidString.in("rebootstrap", "none"));
+    define("metadata.cluster.check.enable", Type.BOOLEAN, true, null);
     define("request.timeout.ms", Type.INT, 30_000, atLeast(0));
     define("connections.max.idle.ms", Type.LONG, 540_000, null);
     define("reconnect.backoff.ms", Type.LONG, 50, atLeast(0));
@@ -91,5 +92,10 @@ final class PortConfig extends AbstractConfig {
   /** Whether to return to the bootstrap servers when no known broker responds. */
   boolean rebootstraps() {
     return getString("metadata.recovery.strategy").equalsIgnoreCase("rebootstrap");
+  }
+
+  /** Whether to shun brokers of another cluster than that of the bootstrap servers. */
+  boolean checksCluster() {
+    return rebootstraps() && getBoolean("metadata.cluster.check.enable");
   }
 }

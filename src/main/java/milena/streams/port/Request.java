@@ -1,6 +1,8 @@
 package milena.streams.port;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -24,6 +26,8 @@ record Request(
     long deadlineMs,
     CompletableFuture<ApiMessage> response) {
 
+  private static final short METADATA_VERSION = 12;
+
   /** The first version of EndTxn and TxnOffsetCommit with the transaction protocol of KIP-890. */
   private static final short TRANSACTIONS_V2_VERSION = 5;
 
@@ -38,6 +42,11 @@ record Request(
         message instanceof ShareFetchRequestData fetch ? fetch.maxWaitMs() : 0,
         deadlineMs,
         new CompletableFuture<>());
+  }
+
+  /** Asks for the cluster's id and its brokers in service. */
+  static Request brokers(long deadlineMs) {
+    return of(new MetadataRequestData().setTopics(List.of()), METADATA_VERSION, deadlineMs);
   }
 
   ApiKeys api() {

@@ -17,7 +17,6 @@ import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
-import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -34,15 +33,15 @@ final class Router {
   private static final int TURN_MS = 1_000;
 
   private static final int INQUIRY_TIMEOUT_MS = 5_000;
-  private static final short INQUIRY_VERSION = 12;
 
   private static final Comparator<BrokerConnections> PREFERENCE =
       Comparator.comparingLong(BrokerConnections::troubleMs)
-          .thenComparing(broker -> broker.node().id() < 0)
+          .thenComparing(BrokerConnections::isBootstrapServer)
           .thenComparingLong(BrokerConnections::chosenMs);
 
   private final NetworkClient client;
   private final PortConfig config;
+  private final ClusterCheck clusterCheck;
   private final KnownTopics topics = new KnownTopics();
   private final CallQueue anyCalls = new CallQueue();
 
@@ -58,6 +57,7 @@ final class Router {
   Router(NetworkClient client, PortConfig config, List<InetSocketAddress> bootstrapServers) {
     this.client = client;
     this.config = config;
+    this.clusterCheck = new ClusterCheck(config.checksCluster());
     int id = BrokerLink.ANY;
     for (InetSocketAddress server : bootstrapServers) {
       locate(--id, server.getHostString(), server.getPort());
@@ -128,7 +128,7 @@ final class Router {
     if (node.isEmpty() || known != null && known.node().equals(node)) {
       return;
     }
-    brokers.put(id, new BrokerConnections(client, node, topics, config));
+    brokers.put(id, new BrokerConnections(client, node, topics, config, clusterCheck));
     if (known != null) {
       chosen = null;
       known.disconnect(new DisconnectException("Broker " + id + " has a new address"));
@@ -160,7 +160,7 @@ final class Router {
       List<BrokerConnections> candidates = new ArrayList<>(brokers.values());
       boolean mayBootstrap = inService.isEmpty() || config.rebootstraps();
       candidates.removeIf(
-          each -> each.node().id() < 0 ? !mayBootstrap : !inService.contains(each.node().id()));
+          each -> each.isBootstrapServer() ? !mayBootstrap : !inService.contains(each.node().id()));
       // Streams that start together should not all choose the same broker.
       Collections.shuffle(candidates);
       chosen = Collections.min(candidates, PREFERENCE);
@@ -184,14 +184,13 @@ final class Router {
             disconnectFenced(answeredMs);
           }
         });
-    MetadataRequestData noTopics = new MetadataRequestData().setTopics(List.of());
-    call(BrokerLink.ANY, Request.of(noTopics, INQUIRY_VERSION, nowMs + INQUIRY_TIMEOUT_MS), result);
+    call(BrokerLink.ANY, Request.brokers(nowMs + INQUIRY_TIMEOUT_MS), result);
   }
 
   private void disconnectFenced(long nowMs) {
     brokers.forEach(
         (id, broker) -> {
-          if (id >= 0 && !inService.contains(id) && broker.isSilent(nowMs)) {
+          if (!broker.isBootstrapServer() && !inService.contains(id) && broker.isSilent(nowMs)) {
             broker.disconnect(new DisconnectException("Broker " + id + " is fenced"));
           }
         });
