@@ -15,6 +15,8 @@ FIGURES = {
     "connections_per_s": "connections/s",
     "written_per_s": "records/s written",
     "read_per_s": "records/s read",
+    "written_cpu_s": "CPU s of the streams' JVM, writing",
+    "read_cpu_s": "CPU s of the streams' JVM, reading",
     "read_mib_per_s": "old data read, MiB/s",
     "disk_mib_per_s": "of it from the disk, MiB/s",
     "copied_mib_per_s": "copied, MiB/s",
@@ -198,7 +200,10 @@ def libraries(rows):
     """The streams and the test kit, which have other rivals than Kafka's broker."""
     for row, figure, systems in each(rows):
         if row.startswith(("streams: ", "test kit: ")):
-            yield from ((row, FIGURES[figure], system, cell(values)) for system, values in systems.items())
+            aim = "≥ 1" if row.startswith("streams: Kafka port") and figure.endswith("_per_s") else ""
+            for system, values in systems.items():
+                ratio = None if system == "alpakka" else divided(values, systems.get("alpakka"))
+                yield row, FIGURES[figure], system, cell(values), shown(ratio), verdict(ratio, aim)
 
 
 def faults(rows):
@@ -280,7 +285,7 @@ def main():
         table("Row|Divided by|Figure|Milena|Kafka|Aim", beside(rows)),
         table("Row|Figure|Milena|Earlier build|Ratio", pairs(rows)),
         table("Row|Figure|Encrypted|Plain|Kafka|Kafka with the proxy|Earlier build|: plain|: Kafka|: proxy|: earlier", encrypted(rows)),
-        table("Row|Figure|Of|Median", libraries(rows)),
+        table("Row|Figure|Of|Median|: Alpakka|Aim", libraries(rows)),
     ]
     blocks += [sweep(rows, folder, kind) for kind in SWEEPS]
     page = folder / "report.md"

@@ -8,11 +8,23 @@ cd "$home"
 [ -f target/micro.classpath ] || mvn -q -B -Dspotless.check.skip=true test-compile \
   dependency:build-classpath -Dmdep.outputFile=target/micro.classpath -Dmdep.includeScope=test
 
-# The first round only warms the JVM.
-java -cp "target/classes:target/test-classes:$(cat target/micro.classpath)" milena.bench.StreamsLoad \
-  "${N100:-2000000}" 100 $((rounds + 1)) 2>>"$work/clients.log" | tr -d , |
-  sed -nE '/^round 1 /d; s|^round [0-9]+ (.*[a-z]) +write +([0-9]+) .* read +([0-9]+) .*|\2 \3 \1|p' |
-  while read -r written consumed system; do
-    record "$system" "streams: 100 B" "\"written_per_s\":$written,\"read_per_s\":$consumed"
-  done
+streams_load() { # RECORDS BYTES [BOOTSTRAP SERVERS]
+  java -Xmx1g -cp "target/classes:target/test-classes:$(cat target/micro.classpath)" milena.bench.StreamsLoad \
+    "$1" "$2" "$rounds" "${@:3}" 2>>"$work/clients.log" | grep '^{' | keep
+}
+
+[ $# -gt 0 ] || set -- cluster port
+for part in "$@"; do
+  case $part in
+    cluster) streams_load "${N100:-2000000}" 100 ;;
+    port)
+      wipe milena
+      launch milena 1
+      streams_load "${N100:-2000000}" 100 "$(address milena)"
+      streams_load "${N1K:-400000}" 1024 "$(address milena)"
+      drop milena
+      ;;
+    *) fail "Unknown part: $part. The parts are cluster and port." ;;
+  esac
+done
 report
