@@ -46,7 +46,8 @@ public enum Platform {
   }
 
   /**
-   * Whether there are epoll, {@code sendfile} to {@code /dev/null}, and Linux's rules for ports.
+   * Whether there are /proc, epoll, {@code sendfile} to {@code /dev/null}, and Linux's rules for
+   * ports.
    */
   public boolean isLinux() {
     return this == LINUX;

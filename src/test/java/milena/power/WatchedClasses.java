@@ -20,8 +20,8 @@ import org.springframework.asm.Opcodes;
 
 /**
  * Runs a test with its own copy of the classes of Milena and Ratis, in which each call that changes
- * or forces a file goes through {@link Disk#call}. A file system provider would not do: Ratis names
- * its files by {@code java.io.File}.
+ * or forces a file goes through {@link Disk#call}, or what {@link WatchedBy} names. A file system
+ * provider would not do: Ratis names its files by {@code java.io.File}.
  */
 public final class WatchedClasses extends BlockJUnit4ClassRunner {
   private static final Pattern COPIED =
@@ -29,7 +29,7 @@ public final class WatchedClasses extends BlockJUnit4ClassRunner {
   private static final Pattern WATCHED =
       Pattern.compile(
           "java/nio/file/Files\\.(move|copy|delete|create|write|newOutput|newBufferedW).*"
-              + "|java/nio/channels/FileChannel\\.(open|write|truncate|force)");
+              + "|java/nio/channels/FileChannel\\.(open|write|truncate|force|map)");
   private static final Handle LINK =
       new Handle(
           Opcodes.H_INVOKESTATIC,
@@ -40,12 +40,18 @@ public final class WatchedClasses extends BlockJUnit4ClassRunner {
                   MethodHandles.Lookup.class,
                   String.class,
                   MethodType.class,
-                  MethodHandle.class)
+                  MethodHandle.class,
+                  String.class)
               .toMethodDescriptorString(),
           false);
 
   public WatchedClasses(Class<?> test) throws InitializationError, ClassNotFoundException {
-    super(new Loader().loadClass(test.getName()));
+    super(new Loader(watcherOf(test)).loadClass(test.getName()));
+  }
+
+  private static String watcherOf(Class<?> test) {
+    WatchedBy named = test.getAnnotation(WatchedBy.class);
+    return (named == null ? Disk.class : named.value()).getName();
   }
 
   /** Ratis and Akka look classes up by name, in the thread's loader. */
@@ -62,11 +68,15 @@ public final class WatchedClasses extends BlockJUnit4ClassRunner {
 
   /** Called by the JVM for each rewritten call. */
   public static CallSite link(
-      MethodHandles.Lookup caller, String name, MethodType type, MethodHandle original)
+      MethodHandles.Lookup caller,
+      String name,
+      MethodType type,
+      MethodHandle original,
+      String watcher)
       throws ReflectiveOperationException {
     MethodType general =
         MethodType.methodType(Object.class, String.class, MethodHandle.class, Object[].class);
-    MethodHandle call = MethodHandles.lookup().findStatic(Disk.class, "call", general);
+    MethodHandle call = MethodHandles.lookup().findStatic(Class.forName(watcher), "call", general);
     return new ConstantCallSite(
         MethodHandles.insertArguments(call, 0, name, original.asFixedArity())
             .asCollector(Object[].class, type.parameterCount())
@@ -74,8 +84,11 @@ public final class WatchedClasses extends BlockJUnit4ClassRunner {
   }
 
   private static final class Loader extends ClassLoader {
-    Loader() {
+    private final String watcher;
+
+    Loader(String watcher) {
       super(WatchedClasses.class.getClassLoader());
+      this.watcher = watcher;
     }
 
     @Override
@@ -94,7 +107,8 @@ public final class WatchedClasses extends BlockJUnit4ClassRunner {
         if (in == null) {
           throw new ClassNotFoundException(name);
         }
-        byte[] bytes = name.startsWith("milena.power.") ? in.readAllBytes() : rewritten(in);
+        byte[] bytes =
+            name.startsWith("milena.power.") ? in.readAllBytes() : rewritten(in, watcher);
         return defineClass(name, bytes, 0, bytes.length);
       } catch (IOException e) {
         throw new ClassNotFoundException(name, e);
@@ -102,14 +116,14 @@ public final class WatchedClasses extends BlockJUnit4ClassRunner {
     }
   }
 
-  private static byte[] rewritten(InputStream original) throws IOException {
+  private static byte[] rewritten(InputStream original, String watcher) throws IOException {
     ClassWriter writer = new ClassWriter(0);
     ClassVisitor methods =
         new ClassVisitor(Opcodes.ASM9, writer) {
           @Override
           public MethodVisitor visitMethod(
               int access, String name, String type, String signature, String[] exceptions) {
-            return new Calls(super.visitMethod(access, name, type, signature, exceptions));
+            return new Calls(super.visitMethod(access, name, type, signature, exceptions), watcher);
           }
         };
     new ClassReader(original).accept(methods, 0);
@@ -117,8 +131,11 @@ public final class WatchedClasses extends BlockJUnit4ClassRunner {
   }
 
   private static final class Calls extends MethodVisitor {
-    Calls(MethodVisitor next) {
+    private final String watcher;
+
+    Calls(MethodVisitor next, String watcher) {
       super(Opcodes.ASM9, next);
+      this.watcher = watcher;
     }
 
     @Override
@@ -128,10 +145,11 @@ public final class WatchedClasses extends BlockJUnit4ClassRunner {
         super.visitMethodInsn(opcode, owner, name, type, isInterface);
       } else if (opcode == Opcodes.INVOKESTATIC) {
         Handle original = new Handle(Opcodes.H_INVOKESTATIC, owner, name, type, false);
-        super.visitInvokeDynamicInsn(name, type, LINK, original);
+        super.visitInvokeDynamicInsn(name, type, LINK, original, watcher);
       } else {
         Handle original = new Handle(Opcodes.H_INVOKEVIRTUAL, owner, name, type, false);
-        super.visitInvokeDynamicInsn(name, "(L" + owner + ";" + type.substring(1), LINK, original);
+        super.visitInvokeDynamicInsn(
+            name, "(L" + owner + ";" + type.substring(1), LINK, original, watcher);
       }
     }
   }
