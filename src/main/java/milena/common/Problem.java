@@ -73,6 +73,15 @@ public record Problem(Kind kind, int node, String text) {
             .formatted(isBroker ? "Broker" : "Controller", node));
   }
 
+  /** A node that is not known to have exited, but doesn't respond. */
+  public static Problem silent(int node, boolean isBroker) {
+    return new Problem(
+        Kind.NODE_DOWN,
+        node,
+        "%s %d is slow, paused or unreachable. Check the load of its machine, the network, and its log."
+            .formatted(isBroker ? "Broker" : "Controller", node));
+  }
+
   /** A line for each problem: kind, node and text, with spaces between them. */
   public static String encode(List<Problem> problems) {
     return problems.stream()

@@ -13,9 +13,9 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 
 /**
- * Reports nodes that are down, and controllers that have no majority. While there is a controller,
- * its word counts. Without one the metadata stand still, so this node goes by what it sees itself.
- * One thread at a time.
+ * Reports nodes that are down or silent, and controllers that have no majority. While there is a
+ * controller, its word counts. Without one the metadata stand still, so this node goes by what it
+ * sees itself. One thread at a time.
  */
 public final class Absences {
   /** Looks in a row without a leader: more than an election takes. */
@@ -52,46 +52,57 @@ public final class Absences {
     Set<Integer> down = new TreeSet<>(image.brokers().keySet());
     down.addAll(voters.get());
     down.removeAll(image.membership().nodes().keySet());
-    for (int node : silent) {
-      BrokerImage broker = image.brokers().get(node);
-      if (!hasLeader || broker == null || broker.fenced()) {
-        down.add(node);
-      }
-    }
     if (!hasLeader) {
       down.addAll(refusing);
     }
     down.remove(problems.nodeId());
-    reportMajority();
-    reportNodes(image, down);
+    Set<Integer> absent = new TreeSet<>(down);
+    for (int node : silent) {
+      BrokerImage broker = image.brokers().get(node);
+      if (node != problems.nodeId() && (!hasLeader || broker == null || broker.fenced())) {
+        absent.add(node);
+      }
+    }
+    reportMajority(!down.isEmpty());
+    reportNodes(image, absent, down);
   }
 
-  private void reportMajority() {
+  private void reportMajority(boolean isAnyDown) {
     if (looksWithoutLeader == 0) {
       problems.end(MAJORITY, "The controllers have a majority again.");
     } else if (looksWithoutLeader == LOOKS_WITHOUT_LEADER) {
       String ids =
           voters.get().stream().sorted().map(String::valueOf).collect(Collectors.joining(", "));
       String text =
-          "There is no majority of the controllers%s, so no leader can be replaced and nothing can be changed. Start those that are down, or mend the network between them."
-              .formatted(ids.isEmpty() ? "" : " " + ids);
+          "There is no majority of the controllers%s, so no leader can be replaced and nothing can be changed. %s"
+              .formatted(
+                  ids.isEmpty() ? "" : " " + ids,
+                  isAnyDown
+                      ? "Start those that are down, or repair the network between them."
+                      : "No node is known to have exited, so they may just be slow. Check the load of their machines, the network, and their logs.");
       problems.report(MAJORITY, new Problem(Kind.NO_MAJORITY, Problem.CLUSTER, text));
     }
   }
 
-  private void reportNodes(ClusterImage image, Set<Integer> down) {
+  /**
+   * @param down those of the absent nodes that are more than silent
+   */
+  private void reportNodes(ClusterImage image, Set<Integer> absent, Set<Integer> down) {
     for (int node : Set.copyOf(looksWithout.keySet())) {
-      if (!down.contains(node)) {
+      if (!absent.contains(node)) {
         looksWithout.remove(node);
         boolean isBack = image.membership().nodes().containsKey(node);
         problems.end("node " + node, isBack ? "Node " + node + " is back." : null);
       }
     }
-    for (int node : down) {
+    for (int node : absent) {
       int looks = Math.min(looksWithout.getOrDefault(node, 0) + 1, LOOKS_WITHOUT_NODE);
       looksWithout.put(node, looks);
       if (looks == LOOKS_WITHOUT_NODE) {
-        problems.report("node " + node, Problem.down(node, image.brokers().containsKey(node)));
+        boolean isBroker = image.brokers().containsKey(node);
+        problems.report(
+            "node " + node,
+            down.contains(node) ? Problem.down(node, isBroker) : Problem.silent(node, isBroker));
       }
     }
   }
