@@ -49,6 +49,8 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
           Map.entry("akka.remote.artery.ArteryTransport", Level.ERROR),
           // The node itself logs what a start waits for.
           Map.entry("akka.cluster.sharding.ShardRegion", Level.ERROR),
+          // It warns of each retry while a node is slow or has just died.
+          Map.entry("akka.cluster.sharding.DDataShardCoordinator", Level.ERROR),
           Map.entry("akka.stream.Materializer", Level.ERROR));
 
   /** In a program, only these are kept quiet: the other loggers are the program's. */

@@ -3,6 +3,7 @@ package milena.node;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import milena.broker.membership.ActorAddresses;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RaftSettings;
@@ -121,14 +123,43 @@ final class RunningNode implements NodeGuardian.EndListener {
     try {
       open();
     } catch (Throwable failure) {
+      CannotStart explained = explain(failure);
       up.completeExceptionally(failure);
       boolean isInterrupted = Thread.interrupted(); // the parts must be waited for all the same
       kill();
       if (isInterrupted) {
         Thread.currentThread().interrupt();
       }
-      throw CannotStart.because(failure);
+      throw explained;
     }
+  }
+
+  /** Adds what the node was waiting for, if its own time limit or that of its caller is over. */
+  private CannotStart explain(Throwable failure) {
+    if (failure instanceof InterruptedException) {
+      String awaited = lastAwaited();
+      LOG.info("Node {} gives up its start. {}", config.broker().nodeId(), awaited);
+      return new CannotStart("The start was given up. " + awaited, failure);
+    }
+    CannotStart plain = CannotStart.because(failure);
+    return failure instanceof TimeoutException
+        ? new CannotStart(plain.getMessage() + " " + lastAwaited(), failure)
+        : plain;
+  }
+
+  private String lastAwaited() {
+    if (system == null || !metadataLog.isDone() || metadataLog.isCompletedExceptionally()) {
+      return "It was waiting for its ports, its actor system and its metadata log to open.";
+    }
+    int leader = controllerId();
+    if (leader < 0) {
+      return awaited().orElse("It was waiting for " + StartupWait.what(config.broker(), -1) + ".");
+    }
+    return Cluster.get(system).selfMember().status() == MemberStatus.up()
+        ? "It was waiting for its logs to load, and for the controller, node %d, to unfence it."
+            .formatted(leader)
+        : "It was waiting for the controller, node %d, and the other nodes to let it join."
+            .formatted(leader);
   }
 
   /** Makes a waiting start fail; does nothing once the node is up. */

@@ -72,17 +72,12 @@ final class StartupWait {
   private void report(Optional<Duration> limit) {
     String until =
         limit.map(l -> "gives up after " + l.toSeconds() + " s").orElse("goes on waiting");
-    int leader = quorumLeader.getAsInt();
-    String what =
-        leader < 0
-            ? "a leader of the metadata log: a majority of the controllers %s must run and be reachable, and all of them for a new cluster"
-                .formatted(controllers())
-            : "the controller, node %d, to accept it".formatted(leader);
     Problem waiting =
         new Problem(
             Problem.Kind.STARTING,
             config.nodeId(),
-            "Node %d waits for %s. It %s.".formatted(config.nodeId(), what, until));
+            "Node %d waits for %s. It %s."
+                .formatted(config.nodeId(), what(config, quorumLeader.getAsInt()), until));
     boolean isExplained =
         problems.own().stream()
             .anyMatch(each -> each.kind() == Problem.Kind.STARTING && !each.equals(reported));
@@ -94,7 +89,15 @@ final class StartupWait {
     }
   }
 
-  private String controllers() {
+  /** Follows "waits for". The leader is that of the metadata log, -1 if unknown. */
+  static String what(BrokerConfig config, int leader) {
+    return leader < 0
+        ? "a leader of the metadata log: a majority of the controllers %s must run and be reachable, and all of them for a new cluster. If they run, they may be slow"
+            .formatted(controllers(config))
+        : "the controller, node %d, to accept it".formatted(leader);
+  }
+
+  private static String controllers(BrokerConfig config) {
     String voters = config.layers().text("controller.quorum.voters");
     return voters.isEmpty() ? config.layers().text("controller.quorum.bootstrap.servers") : voters;
   }

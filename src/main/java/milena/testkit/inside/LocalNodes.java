@@ -27,6 +27,7 @@ final class LocalNodes implements Nodes {
   private final ClusterLayout layout;
 
   private final Path directory;
+  private final NodeStarts starts;
   private final ClientSecurity security;
   private final Consumer<LocalNodes> onClose;
   private final Map<Integer, MilenaNode> running = new TreeMap<>();
@@ -50,6 +51,7 @@ final class LocalNodes implements Nodes {
   LocalNodes(Plan plan, ClusterLayout layout, Path directory, Consumer<LocalNodes> onClose) {
     this.plan = plan;
     this.layout = layout;
+    this.starts = new NodeStarts(plan);
     this.directory = directory;
     this.security = new ClientSecurity(plan.access(), directory);
     this.onClose = onClose;
@@ -202,7 +204,7 @@ final class LocalNodes implements Nodes {
 
   /** Starts nodes in parallel: they wait for a majority, and in a new cluster for all. */
   private void startNodes(List<Integer> ids) {
-    NodeStarts.run(
+    starts.run(
         ids,
         id -> {
           MilenaNode node = new Joining(id).start(builderOf(id));
@@ -223,6 +225,7 @@ final class LocalNodes implements Nodes {
       settings.put("listeners", single == null ? singleListeners() : single.listeners());
     } else {
       Standstill.SETTINGS.forEach(settings::putIfAbsent);
+      starts.defaults().forEach(settings::putIfAbsent);
       settings = layout.settingsOf(id, settings);
     }
     MilenaNode.Builder builder =

@@ -11,6 +11,9 @@ import java.util.List;
 
 /** A JVM that runs a class of the {@link Bundle}, which serves calls with a {@link Callee}. */
 public final class ChildJvm {
+  /** The system property with the time limit of a start in milliseconds; the child inherits it. */
+  public static final String START_TIMEOUT_PROPERTY = "milena.test.start.timeout.ms";
+
   /** Tests end before the JVM's second compiler is of use. */
   private static final List<String> OPTIONS =
       List.of(
@@ -56,6 +59,10 @@ public final class ChildJvm {
     arguments.add(classData.option());
     arguments.add("-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"));
     arguments.add("-Dmilena.ports=" + bundle.cached().resolve("ports"));
+    if (System.getProperty(START_TIMEOUT_PROPERTY) != null) {
+      arguments.add(
+          "-D" + START_TIMEOUT_PROPERTY + "=" + System.getProperty(START_TIMEOUT_PROPERTY));
+    }
     arguments.addAll(options);
     arguments.addAll(List.of("-cp", bundle.jar().toString(), mainClass));
     ProcessBuilder command = java(arguments);
