@@ -90,7 +90,10 @@ final class ClassArchive {
     }
   }
 
-  /** Runs bin/milena, which knows the JVM's options. That process survives the end of this one. */
+  /**
+   * Runs bin/milena, which knows the JVM's options. It gives up when its standard input ends, which
+   * happens when this process exits, however it does.
+   */
   private void make() throws IOException, InterruptedException {
     String script = Path.of(System.getProperty("milena.home"), "bin", "milena").toString();
     ProcessBuilder command =
@@ -98,7 +101,6 @@ final class ClassArchive {
     command.environment().keySet().removeAll(JVM_VARIABLES);
     command.environment().put("MILENA_OPTS", layoutOptions());
     Process process = command.start();
-    process.getOutputStream().close();
     List<String> said = process.inputReader().lines().toList();
     if (process.waitFor() == 0) {
       LOG.info("Made {}: from now on, starts take half the time.", file);

@@ -10,12 +10,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.common.FileErrors;
 import milena.node.CannotStart;
+import milena.node.LocalTimeouts;
 
 /**
  * Runs a cluster on this machine with one process for each node, and prints their output behind the
@@ -31,10 +35,16 @@ final class DevCluster {
 
   private static final long STOP_PATIENCE_S = 60;
 
+  /** A node's log line with the port that its console has got. */
+  private static final Pattern CONSOLE = Pattern.compile(".* the console are on \\S+:(\\d+)\\.");
+
   private final int nodes;
   private final int port;
   private final Path data;
   private final Map<String, String> settings;
+  private final DevConsole console;
+  private final LocalTimeouts timeouts = LocalTimeouts.measure();
+  private final Map<Integer, String> consoleUrls = new ConcurrentSkipListMap<>();
   private final List<Process> processes = new ArrayList<>();
   private final CountDownLatch up;
   private final CountDownLatch allRead;
@@ -46,11 +56,12 @@ final class DevCluster {
    * @param port the first node's; the others use the following ones
    * @param settings override the defaults of every node
    */
-  DevCluster(int nodes, int port, Path data, Map<String, String> settings) {
+  DevCluster(int nodes, int port, Path data, Map<String, String> settings, DevConsole console) {
     this.nodes = nodes;
     this.port = port;
     this.data = data;
     this.settings = settings;
+    this.console = console;
     this.up = new CountDownLatch(nodes);
     this.allRead = new CountDownLatch(nodes);
     this.over = new CountDownLatch(1);
@@ -65,6 +76,12 @@ final class DevCluster {
     return nodes == 0 && Files.exists(data.resolve("meta.properties")) ? 1 : nodes;
   }
 
+  /** Whether a cluster with this first port needs the other port for clients or controllers. */
+  static boolean usesPort(int nodes, int first, int other) {
+    return IntStream.of(first, first + CONTROLLERS_ABOVE)
+        .anyMatch(from -> other >= from && other < from + nodes);
+  }
+
   private static Path home(Path data, int id) {
     return data.resolve("node-" + id);
   }
@@ -72,6 +89,11 @@ final class DevCluster {
   /** Where clients connect. */
   String bootstrapServers() {
     return ids().mapToObj(id -> HOST + ":" + clientPort(id)).collect(Collectors.joining(","));
+  }
+
+  /** The URLs of the consoles of the nodes that are up. */
+  List<String> consoles() {
+    return List.copyOf(consoleUrls.values());
   }
 
   /**
@@ -84,6 +106,10 @@ final class DevCluster {
   int run(Runnable onUp) throws InterruptedException {
     Thread stopper = new Thread(() -> Runtime.getRuntime().halt(stopAll() ? 0 : 1), "milena-stop");
     Runtime.getRuntime().addShutdownHook(stopper);
+    if (timeouts.isOverloaded()) {
+      System.out.println(
+          "This machine is overloaded: the nodes will be slow, so they get longer timeouts.");
+    }
     ids().forEach(this::start);
     Thread teller = new Thread(() -> tellWhenUp(onUp), "milena-up");
     teller.setDaemon(true);
@@ -131,6 +157,7 @@ final class DevCluster {
       List<String> command = new ArrayList<>();
       command.add(ProcessHandle.current().info().command().orElse("java"));
       command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+      command.add("-D" + ProcessNode.STOPS_WITH_INPUT + "=true");
       command.addAll(List.of("-cp", System.getProperty("java.class.path"), Launch.class.getName()));
       command.addAll(List.of("start", "--config", file.toString()));
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -168,7 +195,11 @@ final class DevCluster {
     lines.add("share.coordinator.state.topic.replication.factor=" + replicas);
     lines.add("share.coordinator.state.topic.min.isr=" + Math.min(2, replicas));
     lines.add("group.initial.rebalance.delay.ms=0");
-    settings.forEach((name, value) -> lines.add(name + "=" + value));
+    // Of two lines with one name, the later counts.
+    for (Map<String, String> more :
+        List.of(timeouts.settings(), settings, console.settingsOf(id))) {
+      more.forEach((name, value) -> lines.add(name + "=" + value));
+    }
     return lines;
   }
 
@@ -180,6 +211,10 @@ final class DevCluster {
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         System.out.println(id + " | " + line);
+        Matcher bound = CONSOLE.matcher(line);
+        if (!told && bound.matches()) {
+          consoleUrls.put(id, console.url(Integer.parseInt(bound.group(1))));
+        }
         if (!told && line.contains("Node " + id + " of cluster ") && line.contains(" is up ")) {
           told = true;
           up.countDown();

@@ -18,10 +18,18 @@ import picocli.CommandLine.Option;
 /** Runs a node or a cluster for trying things out. */
 @Command(
     name = "dev",
-    description = "Runs a cluster on this machine until Ctrl-C (default: one node).",
+    description = {
+      "Runs a cluster on this machine until Ctrl-C (default: one node).",
+      "The web console is on http://127.0.0.1:9404, or on a free port if that one is taken;"
+          + " more nodes use the following ports. --set milena.http.listener=HOST:PORT moves it,"
+          + " and an empty value turns it off."
+    },
     mixinStandardHelpOptions = true)
 final class DevCommand implements Callable<Integer> {
-  private static final int PORT_MAX = 65_535;
+  static final int PORT_MAX = 65_535;
+
+  /** No two nodes can have the same value of these. */
+  private static final List<String> OF_ONE_NODE = List.of("node.id", "listeners", "log.dirs");
 
   /** By default, minutes would pass before a user sees a segment move. */
   private static final Map<String, String> QUICK_TIERING =
@@ -72,18 +80,34 @@ final class DevCommand implements Callable<Integer> {
     if (port < 0 || port > PORT_MAX || nodes > 1 && (port == 0 || port > PORT_MAX - 200)) {
       throw new UsageError("--port " + port + " is too high: the nodes need the ports above it.");
     }
+    for (String name : OF_ONE_NODE) {
+      if (nodes > 1 && settings.containsKey(name)) {
+        throw new UsageError(
+            "--set " + name + " would give all nodes the same value; use --port and --data.");
+      }
+    }
     data = folder();
     if (isTiered) {
       settings.computeIfAbsent(TierConfig.STORE, name -> createStore().toString());
       QUICK_TIERING.forEach(settings::putIfAbsent);
     }
+    DevConsole console =
+        DevConsole.of(settings, nodes, each -> DevCluster.usesPort(nodes, port, each));
     if (nodes > 1) {
-      DevCluster cluster = new DevCluster(nodes, port, data, settings);
-      return cluster.run(() -> tell(nodes + " nodes", cluster.bootstrapServers()));
+      DevCluster cluster = new DevCluster(nodes, port, data, settings, console);
+      return cluster.run(
+          () -> tell(nodes + " nodes", cluster.bootstrapServers(), cluster.consoles()));
     }
     MilenaNode.Builder builder = MilenaNode.builder().port(port).dataDir(data);
     settings.forEach(builder::config);
-    return ProcessNode.run(builder, node -> tell("one node", node.bootstrapServers()));
+    console.settingsOf(1).forEach(builder::config);
+    return ProcessNode.run(
+        builder,
+        node ->
+            tell(
+                "one node",
+                node.bootstrapServers(),
+                node.httpAddress().map(bound -> console.url(bound.getPort())).stream().toList()));
   }
 
   /** The data directory. Clusters of different sizes can't share one, so each size has its own. */
@@ -123,14 +147,16 @@ final class DevCommand implements Callable<Integer> {
         : List.of();
   }
 
-  private void tell(String size, String servers) {
-    String at = port == 9092 ? "" : " -b 127.0.0.1:" + port;
+  private void tell(String size, String servers, List<String> consoles) {
+    String first = servers.split(",")[0];
+    String at = first.equals("127.0.0.1:9092") ? "" : " -b " + first;
     System.out.println(
         String.join(
             System.lineSeparator(),
             "",
             "  Milena is up: " + size + ", no security, for trying things out.",
             "    Kafka clients   " + servers,
+            "    console         " + (consoles.isEmpty() ? "off" : String.join("  ", consoles)),
             "    data            " + data.toAbsolutePath().normalize(),
             "",
             "  Try, in another terminal:",

@@ -18,7 +18,7 @@ import milena.cli.client.records.ConsumeCommand;
 import milena.cli.client.records.LogCommand;
 import milena.cli.client.records.PerfCommand;
 import milena.cli.client.records.ProduceCommand;
-import milena.node.CannotStart;
+import milena.common.StartFailure;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -69,7 +69,7 @@ final class Main implements Runnable {
     CommandLine line = new CommandLine(new Main());
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
-          if (failure instanceof CannotStart || failure instanceof CommandFailure) {
+          if (failure instanceof StartFailure || failure instanceof CommandFailure) {
             command.getErr().println("milena: " + failure.getMessage());
             return failure instanceof UsageError ? 2 : 1;
           }

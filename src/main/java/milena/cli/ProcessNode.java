@@ -1,5 +1,7 @@
 package milena.cli;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -8,6 +10,12 @@ import milena.node.MilenaNode;
 
 /** Runs a node as the only task of its process. */
 final class ProcessNode {
+  /**
+   * The system property that stops the node when its standard input ends. A parent process sets it
+   * so that not even {@code kill -9} leaves its nodes running.
+   */
+  static final String STOPS_WITH_INPUT = "milena.stops-with-input";
+
   private ProcessNode() {}
 
   /**
@@ -34,6 +42,11 @@ final class ProcessNode {
             },
             "milena-stop");
     Runtime.getRuntime().addShutdownHook(stopper);
+    if (Boolean.getBoolean(STOPS_WITH_INPUT)) {
+      Thread watcher = new Thread(ProcessNode::exitWithInput, "milena-parent");
+      watcher.setDaemon(true);
+      watcher.start();
+    }
     MilenaNode node;
     try {
       node = builder.onEnd(ended::countDown).start();
@@ -52,6 +65,15 @@ final class ProcessNode {
     withdraw(stopper);
     node.stop();
     return 1;
+  }
+
+  private static void exitWithInput() {
+    try {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      // The parent has exited all the same.
+    }
+    System.exit(0);
   }
 
   /** Returns only if the process isn't being stopped. */

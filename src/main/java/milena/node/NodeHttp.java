@@ -59,8 +59,7 @@ final class NodeHttp implements AutoCloseable {
    */
   static NodeHttp open(HttpSettings settings) {
     try {
-      HttpServer server = HttpServer.bind(settings.address(), names(settings), settings.proxies());
-      NodeHttp http = new NodeHttp(server, settings.mayWrite());
+      NodeHttp http = new NodeHttp(bind(settings), settings.mayWrite());
       LOG.info(
           "Health checks, metrics and the console are on http://{}:{}.",
           settings.address().getHostString(),
@@ -68,6 +67,18 @@ final class NodeHttp implements AutoCloseable {
       return http;
     } catch (IOException e) {
       throw new CannotStart(HttpSettings.LISTENER + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static HttpServer bind(HttpSettings settings) throws IOException {
+    try {
+      return HttpServer.bind(settings.address(), names(settings), settings.proxies());
+    } catch (IOException taken) {
+      if (!settings.takesAnyPort() || settings.address().isUnresolved()) {
+        throw taken;
+      }
+      InetSocketAddress any = new InetSocketAddress(settings.address().getAddress(), 0);
+      return HttpServer.bind(any, names(settings), settings.proxies());
     }
   }
 

@@ -6,14 +6,18 @@ import static org.junit.Assert.assertTrue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import milena.it.Await;
 import milena.node.FreePorts;
 import org.junit.After;
 import org.junit.Rule;
@@ -83,6 +87,7 @@ public class CommandLineIT extends JUnitSuite {
     int port = freePort();
     Process node = milena("dev", "--port", "" + port);
     awaitLine(node, "Milena is up");
+    assertEquals(1, workingConsoles(node));
     awaitLine(node, "bin/milena consume greetings -b 127.0.0.1:" + port);
     assertTrue(Files.isDirectory(folder.getRoot().toPath().resolve("data")));
     node.destroy();
@@ -98,6 +103,7 @@ public class CommandLineIT extends JUnitSuite {
     int port = freePortsForThree();
     Process nodes = milena("dev", "--nodes", "3", "--tiered", "--port", "" + port);
     awaitLine(nodes, "Milena is up: 3 nodes");
+    assertEquals(3, workingConsoles(nodes));
     awaitLine(nodes, "data-3-nodes-tiered in seconds");
     assertTrue(Files.isDirectory(folder.getRoot().toPath().resolve("data-3-nodes-tiered")));
     SampleRequests.exchange("127.0.0.1:" + (port + 2), 1);
@@ -105,6 +111,57 @@ public class CommandLineIT extends JUnitSuite {
     nodes.destroy();
     assertTrue(nodes.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
     assertEquals(0, nodes.exitValue());
+  }
+
+  /** Counts the different consoles in the greeting, and checks that each serves its page. */
+  private int workingConsoles(Process dev) throws IOException {
+    Set<String> urls =
+        Set.of(awaitLine(dev, "  console  ").replace("console", "").strip().split(" +"));
+    for (String url : urls) {
+      assertTrue(url, url.startsWith("http://127.0.0.1:"));
+      Await.until(
+          url + " serves",
+          () ->
+              ((HttpURLConnection) URI.create(url).toURL().openConnection()).getResponseCode()
+                  == 200);
+    }
+    return urls.size();
+  }
+
+  @Test
+  public void twoDevsShareAMachineAndNoNodeOutlivesAKilledOne() throws Exception {
+    Process first = milena("dev", "--port", "0");
+    Process second = milena("dev", "--nodes", "2", "--port", "" + freePortsForThree());
+    assertEquals(1, workingConsoles(first));
+    assertEquals(2, workingConsoles(second));
+    List<ProcessHandle> nodes = second.descendants().toList();
+    try {
+      second.destroyForcibly();
+      Await.until("the nodes exit", () -> nodes.stream().noneMatch(CommandLineIT::runs));
+    } finally {
+      nodes.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  /** An orphan that has exited stays a zombie where process 1 reaps none. */
+  private static boolean runs(ProcessHandle process) {
+    return process.isAlive() && process.info().command().isPresent();
+  }
+
+  @Test
+  public void theClassArchiveIsGivenUpWhenItsNodeExits() throws Exception {
+    Path java = folder.newFolder("jdk", "bin").toPath().resolve("java");
+    Files.writeString(java, "#!/bin/sh\necho dumping\nexec sleep " + PATIENCE_SECONDS + "\n");
+    assertTrue(java.toFile().setExecutable(true));
+    Path classes = folder.newFile().toPath();
+    String javaHome = "JAVA_HOME=" + java.getParent().getParent();
+    Process script = process(List.of("env", javaHome, "" + SCRIPT, "class-archive", "" + classes));
+    awaitLine(script, "dumping");
+    List<ProcessHandle> children = script.descendants().toList();
+    script.getOutputStream().close(); // as the node's exit does
+    script.waitFor();
+    assertEquals(List.of(), children.stream().filter(CommandLineIT::runs).toList());
+    assertTrue(Files.notExists(classes));
   }
 
   @Test

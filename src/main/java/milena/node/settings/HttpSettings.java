@@ -16,10 +16,16 @@ import milena.http.Proxies;
  *
  * @param names by which browsers may reach the console, as far as the settings give them
  * @param mayWrite whether the console may change anything
+ * @param takesAnyPort whether any free port will do if that of the address is taken
  */
 public record HttpSettings(
-    InetSocketAddress address, List<String> names, Proxies proxies, boolean mayWrite) {
+    InetSocketAddress address,
+    List<String> names,
+    Proxies proxies,
+    boolean mayWrite,
+    boolean takesAnyPort) {
   public static final String LISTENER = "milena.http.listener";
+  public static final String ANY_PORT_IF_TAKEN = "milena.http.any-port-if-taken";
 
   /**
    * Empty if the node has no such port.
@@ -38,7 +44,8 @@ public record HttpSettings(
               address(listener),
               list(own, HostNames.SETTING),
               proxies,
-              own.getBoolean("milena.http.write")));
+              own.getBoolean("milena.http.write"),
+              own.getBoolean(ANY_PORT_IF_TAKEN)));
     } catch (ConfigException e) {
       throw new StartFailure(e.getMessage(), e);
     }
