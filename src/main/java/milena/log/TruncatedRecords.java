@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.Segment;
@@ -35,8 +36,8 @@ public final class TruncatedRecords {
   private TruncatedRecords() {}
 
   /**
-   * Sets aside the batches from this offset on. Truncate the log next: whole segments are shared
-   * with it until then.
+   * Sets aside the batches from this offset on, and flushes them. Truncate the log next: whole
+   * segments are shared with it until then.
    *
    * @return their directory; empty if the log has none
    */
@@ -52,7 +53,7 @@ public final class TruncatedRecords {
         copyFrom(offset, segment, to);
         break;
       }
-      if (segment.size() > 0) {
+      if (segment.size() > 0 && Files.exists(segment.file().path())) {
         link(segment.file().path(), LogFiles.path(Files.createDirectories(to), base, LogFiles.LOG));
       }
     }
@@ -60,6 +61,11 @@ public final class TruncatedRecords {
       return Optional.empty();
     }
     LogFiles.writeTopicId(to, log.topicId()); // encrypted batches can't be read without it
+    for (String name : LogFiles.namesIn(to)) {
+      DurableFiles.forceFile(to.resolve(name));
+    }
+    DurableFiles.forceDirectory(to);
+    DurableFiles.forceDirectory(to.getParent());
     return Optional.of(to);
   }
 
@@ -80,7 +86,7 @@ public final class TruncatedRecords {
 
   private static void copyFrom(long offset, Segment segment, Path to) throws IOException {
     try (FileChannel source = FileChannel.open(segment.file().path(), StandardOpenOption.READ)) {
-      int size = segment.size();
+      int size = (int) Math.min(segment.size(), source.size()); // somebody may have shortened it
       long position = segment.indexes().floorPosition(offset - 1, size);
       long first = position == 0 ? segment.baseOffset() : offset;
       BatchHeaders headers = new BatchHeaders(source, (int) position, size);

@@ -19,6 +19,7 @@ import milena.broker.tier.store.FolderStory;
 import milena.cli.NodeStory;
 import milena.cli.client.backup.BackupStory;
 import milena.log.LogStory;
+import milena.log.SetAsideStory;
 import milena.log.TieredStory;
 import milena.log.disk.DurableFiles;
 import milena.power.Outage.Loss;
@@ -44,6 +45,7 @@ public class PowerLossTest extends JUnitSuite {
   private static final Story FORMER_LEADER = LogStory::ofAFormerLeader;
   private static final Story COPY = LogStory::ofACopy;
   private static final Story TIERED = TieredStory::run;
+  private static final Story SET_ASIDE = SetAsideStory::run;
   private static final Story ALONE = VoterStory::alone;
   private static final Story LEADING = VoterStory::leading;
   private static final Story FOLLOWING = VoterStory::following;
@@ -98,6 +100,11 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
+  public void recordsThatWereSetAsideStay() throws Exception {
+    check(steps(SET_ASIDE, 0), 20 * EFFORT);
+  }
+
+  @Test
   public void aVoterKeepsEntriesAndVotes() throws Exception {
     check(steps(ALONE, 0), 15 * EFFORT);
     check(steps(LEADING, 0), 5 * EFFORT);
@@ -130,7 +137,8 @@ public class PowerLossTest extends JUnitSuite {
       for (Story story : List.of(FORMER_LEADER, RETENTION, COMPACTION, COPY)) {
         prove(unproven, steps(story, round), round);
       }
-      for (Story story : List.of(TIERED, IMPORTED, LEADING, FOLLOWING, SERVED, STORED, BACKED_UP)) {
+      for (Story story :
+          List.of(TIERED, SET_ASIDE, IMPORTED, LEADING, FOLLOWING, SERVED, STORED, BACKED_UP)) {
         prove(unproven, steps(story, 0), round);
       }
     }

@@ -31,20 +31,28 @@ public final class BootMark {
 
   private BootMark() {}
 
-  /** Stores this boot's id in the directory. Systems without boot ids never find the same boot. */
-  public static Found replace(Path directory) throws IOException {
+  /** Systems without boot ids never find the same boot. */
+  public static Found find(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
-    Path inodeFile = directory.resolve(INODE_FILE);
     String now = read(THIS_BOOT);
-    String recorded = read(inodeFile);
+    String recorded = read(directory.resolve(INODE_FILE));
     Found found = !now.isEmpty() && now.equals(read(file)) ? Found.SAME_BOOT : Found.UNKNOWN;
     // Earlier releases recorded no inode. A chown changes the ctime, too, so that proves no copy.
     if (recorded.contains(" ") && Files.exists(file) && !recorded.equals(inodeOf(file))) {
       boolean isSameInode = recorded.split(" ")[0].equals(inodeOf(file).split(" ")[0]);
       found = isSameInode ? Found.UNKNOWN : Found.COPY;
     }
-    if (found != Found.SAME_BOOT || recorded.isEmpty()) {
-      Files.writeString(file, now + "\n");
+    return found;
+  }
+
+  /** Stores this boot's id in the directory, and returns what was found before. */
+  public static Found replace(Path directory) throws IOException {
+    Found found = find(directory);
+    Path file = directory.resolve(FILE);
+    Path inodeFile = directory.resolve(INODE_FILE);
+    // A crash between the two writes must not spoil a mark that is valid already.
+    if (found != Found.SAME_BOOT || read(inodeFile).isEmpty()) {
+      Files.writeString(file, read(THIS_BOOT) + "\n");
       Files.writeString(inodeFile, inodeOf(file) + "\n");
     }
     return found;

@@ -50,6 +50,9 @@ public final class Directories implements Closeable {
 
   private volatile List<DirectoryHistory> histories = List.of();
 
+  /** Those whose boot mark is the evidence of a possible loss, until the controller knows of it. */
+  private volatile List<ReplicaDirectory> inDoubt = List.of();
+
   private Directories(int nodeId) {
     this.nodeId = nodeId;
   }
@@ -293,20 +296,29 @@ public final class Directories implements Closeable {
     List<ReplicaDirectory> read = new ArrayList<>();
     boolean sameBoot = true;
     List<DirectoryHistory> found = new ArrayList<>();
+    List<ReplicaDirectory> doubted = new ArrayList<>();
     incarnation = Uuid.randomUuid();
     for (Owned entry : List.copyOf(owned)) {
       try {
-        BootMark.Found boot = BootMark.replace(entry.directory.path());
+        BootMark.Found boot = BootMark.find(entry.directory.path());
         sameBoot &= boot == BootMark.Found.SAME_BOOT;
         ReplicaDirectory loaded =
             ReplicaDirectory.load(entry.directory, entry.identity.directoryId());
-        found.add(markRun(loaded, boot == BootMark.Found.COPY));
+        DirectoryHistory history = markRun(loaded, boot == BootMark.Found.COPY);
+        boolean isNew = history.brokerEpoch() < 0 && loaded.unopened().isEmpty();
+        if (boot == BootMark.Found.SAME_BOOT || loaded.cleanStopEpoch().isPresent() || isNew) {
+          BootMark.replace(loaded.path());
+        } else {
+          doubted.add(loaded);
+        }
+        found.add(history);
         read.add(loaded);
       } catch (IOException e) {
         drop(entry, e);
       }
     }
     histories = List.copyOf(found);
+    inDoubt = List.copyOf(doubted);
     boolean isClean = read.stream().allMatch(each -> each.cleanStopEpoch().isPresent());
     read.addAll(failed);
     return new Loaded(
@@ -316,7 +328,6 @@ public final class Directories implements Closeable {
 
   /** Adds this run to the directory's mark before it registers, and returns the earlier ones. */
   private DirectoryHistory markRun(ReplicaDirectory directory, boolean isCopy) throws IOException {
-    // The new mark keeps this finding, in case this run ends before it registers.
     boolean isLiveCopy = isCopy && directory.cleanStopEpoch().isEmpty();
     RunMark mark = isLiveCopy ? RunMark.OUTDATED : RunMark.read(directory.path());
     long epoch = Math.max(mark.brokerEpoch(), directory.cleanStopEpoch().orElse(-1));
@@ -334,11 +345,18 @@ public final class Directories implements Closeable {
     return histories;
   }
 
-  /** Records this run's broker epoch. Without it, the mark still names the incarnation. */
+  /**
+   * Records this run's broker epoch and boot. If that fails, the run mark still names the
+   * incarnation, and the next crash counts as one of the machine.
+   */
   public synchronized void registered(long brokerEpoch) {
     for (Owned entry : owned) {
       try {
-        new RunMark(brokerEpoch, List.of(incarnation)).write(entry.directory.path());
+        Path path = entry.directory.path();
+        new RunMark(brokerEpoch, List.of(incarnation)).write(path);
+        if (inDoubt.stream().anyMatch(each -> each.path().equals(path) && each.isOnline())) {
+          BootMark.replace(path);
+        }
       } catch (IOException e) {
         LOG.warn(
             "Can't record the broker epoch in {}: {}.",

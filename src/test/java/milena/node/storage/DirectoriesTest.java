@@ -130,6 +130,25 @@ public class DirectoriesTest extends JUnitSuite {
   }
 
   @Test
+  public void aCrashOfTheMachineCountsUntilARunRegisters() throws Exception {
+    Path boot = folder.getRoot().toPath().resolve("a/milena.boot");
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      directories.read();
+      register(directories, 5);
+      Files.writeString(boot, "another\n");
+      assertEquals(PreviousStop.LOSSY, directories.read().previousStop());
+      assertEquals("after a failed start", PreviousStop.LOSSY, directories.read().previousStop());
+      register(directories, 7);
+      assertEquals(PreviousStop.PROCESS_CRASH, directories.read().previousStop());
+
+      directories.all().get(0).markCleanShutdown(7);
+      Files.writeString(boot, "another\n");
+      assertEquals(PreviousStop.CLEAN, directories.read().previousStop());
+      assertEquals(PreviousStop.PROCESS_CRASH, directories.read().previousStop());
+    }
+  }
+
+  @Test
   public void aCopyOfARunningBrokerIsOutdatedUntilARunRegisters() throws Exception {
     try (Directories directories = Directories.open(1, paths("a"), null)) {
       directories.read();
