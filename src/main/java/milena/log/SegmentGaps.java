@@ -55,6 +55,12 @@ public final class SegmentGaps {
     return 0;
   }
 
+  /** The last offset before the segment that has this offset; -1 before the very first. */
+  public static long before(LogView view, long offset) {
+    LogSnapshot log = (LogSnapshot) view;
+    return Math.min(offset, log.segments()[log.indexOf(offset)].baseOffset()) - 1;
+  }
+
   /** The offset after the segment's last whole batch. */
   static long endOf(Segment segment) throws IOException {
     return walk(segment, 0).end;

@@ -26,6 +26,10 @@ public record LogReport(
      * were restored from an older copy. Here {@code offset} is the log's highest producer id, or
      * -1.
      */
-    OUTDATED_METADATA
+    OUTDATED_METADATA,
+    /** An in-sync replica has found a damaged batch in its log. */
+    DAMAGED,
+    /** An in-sync replica has just verified its whole log. */
+    INTACT
   }
 }

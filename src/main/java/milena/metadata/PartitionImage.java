@@ -150,6 +150,20 @@ public record PartitionImage(
         reassignment);
   }
 
+  /** The same partition in the next leader epoch, with this ISR and one of it as the leader. */
+  public PartitionImage ledBy(int brokerId, List<Integer> inSync) {
+    return new PartitionImage(
+        replicas,
+        directories,
+        inSync,
+        elr,
+        brokerId,
+        brokerId,
+        leaderEpoch + 1,
+        partitionEpoch + 1,
+        reassignment);
+  }
+
   /** The same partition without a last known leader. */
   public PartitionImage withoutLastLeader() {
     return new PartitionImage(

@@ -31,7 +31,11 @@ public record RecoveryNote(Map<String, String> settings) {
     /** Of the last election of a replica from outside the ISR, whose log nobody has compared. */
     UNVERIFIED,
     /** In which that replica led before, so it must have all records of this epoch. */
-    AUTHORED
+    AUTHORED,
+    /**
+     * That began with a verified leader, from which a damaged replica fetches its records again.
+     */
+    REPAIR
   }
 
   /** The sets of brokers that a note can name. */
@@ -41,7 +45,9 @@ public record RecoveryNote(Map<String, String> settings) {
     /** Replicas that may not claim records above their high watermark any more. */
     OVERRULED,
     /** The ISR and ELR when the dispute began: each has all that the stopped leader committed. */
-    WITNESSES
+    WITNESSES,
+    /** Replicas that have reported damaged batches, and wait for their repair. */
+    DAMAGED
   }
 
   /**

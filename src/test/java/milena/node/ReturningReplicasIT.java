@@ -21,9 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import milena.broker.partition.PartitionHandle;
 import milena.common.Problem;
 import milena.it.Await;
 import milena.metadata.PartitionImage;
+import milena.record.RecordBatch;
 import milena.testing.WireClient;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -168,8 +170,9 @@ public class ReturningReplicasIT extends JUnitSuite {
     }
   }
 
+  /** Connects to broker 2. */
   private WireClient connect() throws IOException {
-    int port = Integer.parseInt(cluster.bootstrapServers().split(":")[1]);
+    int port = Integer.parseInt(cluster.node(2).bootstrapServers().split(":")[1]);
     return new WireClient(new InetSocketAddress("127.0.0.1", port));
   }
 
@@ -284,7 +287,8 @@ public class ReturningReplicasIT extends JUnitSuite {
     write(1, 5);
     Path snapshot = snapshot(data(2));
     write(6, 10);
-    Await.until("the follower knows the high watermark", () -> highWatermark(3) == 10);
+    Await.until(
+        "the follower knows the high watermark", () -> replica(3).view().highWatermark() == 10);
     cluster.stopNode(3);
     kill(2);
     restoreBlocks(snapshot, data(2));
@@ -321,6 +325,44 @@ public class ReturningReplicasIT extends JUnitSuite {
 
     assertEquals(numbers(1, 5), read(5));
     awaitProblem(2, Problem.Kind.DATA_LOSS, "t-0 from offset 5");
+  }
+
+  @Test
+  public void damagedReplicasAreRepairedOnlyFromAnIntactOne() throws Exception {
+    MilenaCluster.Builder builder = MilenaCluster.builder().controllers(1).brokers(2);
+    start(builder.config("log.roll.ms", "1"), 2, 2, 3);
+    for (int i = 1; i <= 5; i++) {
+      write(i, i); // a segment each
+    }
+    Path followers = data(3).resolve("t-0/00000000000000000003.log");
+    byte[] intact = Files.readAllBytes(followers);
+    int epoch = await(now -> true).leaderEpoch();
+    flipBit(followers, intact.length - 2); // only the checksum shows this
+    flipBit(data(2).resolve(SEGMENT), RecordBatch.MAGIC);
+    assertEquals(Errors.CORRUPT_MESSAGE, fetchError(0));
+
+    awaitProblem(2, Problem.Kind.UNREADABLE, "Offsets 0 to 0 of t-0 are damaged");
+    awaitProblem(3, Problem.Kind.DATA_AT_RISK, "Offsets 3 to 3 of t-0 are damaged");
+    write(6, 6);
+    assertEquals(epoch, await(now -> true).leaderEpoch());
+    assertEquals(List.of(), files(data(2), "-truncated"));
+    assertEquals(List.of(), files(data(3), "-truncated"));
+
+    Files.write(followers, intact, StandardOpenOption.WRITE);
+    await(now -> now.leader() == 3);
+    assertNothingLost(6, 2, 3);
+    assertEquals(6, files(files(data(2), "-truncated").get(0), ".log").size());
+
+    shorten(data(2).resolve("t-0/00000000000000000004.log"));
+    replica(2).suspectDamage();
+    await(now -> now.leaderEpoch() == epoch + 2);
+    assertNothingLost(6, 2, 3);
+  }
+
+  private static void flipBit(Path segment, int position) throws IOException {
+    byte[] bytes = Files.readAllBytes(segment);
+    bytes[position] ^= 1;
+    Files.write(segment, bytes, StandardOpenOption.WRITE);
   }
 
   private void start(MilenaCluster.Builder builder, int minInSync, Integer... replicas)
@@ -402,11 +444,11 @@ public class ReturningReplicasIT extends JUnitSuite {
     await(now -> Set.copyOf(now.isr()).equals(Set.of(replicas)));
   }
 
-  private long highWatermark(int node) {
+  private PartitionHandle replica(int node) {
     return NodeRuns.runOf(cluster.node(node)).parts().registry().all().stream()
         .filter(replica -> replica.view().name().equals(PARTITION))
-        .mapToLong(replica -> replica.view().highWatermark())
-        .sum();
+        .findAny()
+        .orElseThrow();
   }
 
   private List<String> texts(int node, Problem.Kind kind) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
+import milena.broker.partition.PartitionReplica.Scanned;
 import milena.broker.partition.PartitionView;
 import milena.log.LogCheck;
 import milena.log.LogCheck.Flaw;
@@ -25,10 +26,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads all logs of a node in the background, again and again, to find damaged batches, missing
  * segments and what recovery has set aside. It reads the published views, so no replica waits for
- * it. Not thread-safe; blocks.
+ * it. A replica is told of damage, and of the result of a scan that it has requested. Not
+ * thread-safe; blocks.
  */
 final class LogScans {
-  /** Read in one round while logs haven't been scanned since they were opened. */
+  /** Read in one round while logs haven't been scanned since they were opened or asked to be. */
   private static final int FIRST_SCAN_BYTES = 8 << 20;
 
   /** Later scans read this many times less. */
@@ -50,14 +52,21 @@ final class LogScans {
   private static final class Scan {
     final PartitionHandle replica;
     final boolean isFirst;
+    final int partitionEpoch;
     final long endOffset;
     long offset = -1;
     Flaw firstGap;
     boolean sawInnerGap;
 
+    /** False once it has found a flaw, or has left out some offsets. */
+    boolean isIntact = true;
+
+    long endRound = SCANNING;
+
     Scan(PartitionHandle replica, boolean isFirst) {
       this.replica = replica;
       this.isFirst = isFirst;
+      this.partitionEpoch = replica.view().partitionEpoch();
       this.endOffset = replica.view().log().logEndOffset();
     }
   }
@@ -70,6 +79,9 @@ final class LogScans {
 
   /** Flaws of this round. A truncation may have caused them, so the next round confirms them. */
   private final Map<PartitionHandle, Flaw> suspected = new HashMap<>();
+
+  /** The scans out of turn. Each stays for some rounds after its end, which delays the next. */
+  private final Map<PartitionHandle, Scan> requested = new HashMap<>();
 
   /** The round in which each replica's next scan starts. */
   private final Map<PartitionHandle, Long> nextScans = new WeakHashMap<>();
@@ -96,7 +108,14 @@ final class LogScans {
     suspected.clear();
     flaws.entrySet().removeIf(each -> !persists(each.getKey(), each.getValue()));
     List.copyOf(strays.keySet()).forEach(this::lookForStrays);
+    List.copyOf(requested.values()).forEach(this::followRequest);
     for (PartitionHandle replica : registry.all()) {
+      if (!flaws.containsKey(replica)
+          && !requested.containsKey(replica)
+          && replica.takeScanRequest()) {
+        requested.put(replica, new Scan(replica, true));
+        firstScans.add(requested.get(replica));
+      }
       if (nextScans.getOrDefault(replica, 0L) <= round) {
         Scan scan = new Scan(replica, nextScans.put(replica, SCANNING) == null);
         (scan.isFirst ? firstScans : laterScans).add(scan);
@@ -116,12 +135,27 @@ final class LogScans {
     }
   }
 
+  /** Repeats the result while it is recent, since a report to the controller may get lost. */
+  private void followRequest(Scan scan) {
+    PartitionHandle replica = scan.replica;
+    if (!isOpen(replica)
+        || flaws.containsKey(replica)
+        || scan.partitionEpoch != replica.view().partitionEpoch()
+        || scan.endRound < round - ROUNDS_BETWEEN_SCANS) {
+      requested.remove(replica);
+      firstScans.remove(scan);
+    } else if (scan.endRound != SCANNING && scan.isIntact) {
+      replica.replica().tell(new Scanned(scan.partitionEpoch, -1));
+    }
+  }
+
   private int stepOrGiveUp(Scan scan) {
     try {
       return step(scan);
     } catch (RuntimeException e) { // one log must not end the scans of the others
       LOG.error("The scan of {} failed, so damage in it may go unnoticed.", scan.replica, e);
       scan.offset = scan.endOffset;
+      scan.isIntact = false;
       return 0;
     }
   }
@@ -134,15 +168,16 @@ final class LogScans {
       // Recovery's finding needs no scan up to it.
       check(replica, replica.view().log().damagedFrom(), 0)
           .flatMap(LogCheck::flaw)
-          .ifPresent(flaw -> suspect(replica, flaw));
+          .ifPresent(flaw -> suspect(scan, flaw));
     }
     long from = Math.max(scan.offset, replica.view().log().localStartOffset());
     Optional<LogCheck> checked = check(replica, from, STEP_BYTES);
     scan.offset = checked.map(LogCheck::nextOffset).orElse(scan.endOffset);
+    scan.isIntact &= checked.isPresent() || from >= scan.endOffset;
     scan.sawInnerGap |= checked.filter(LogCheck::sawInnerGap).isPresent();
     Flaw flaw = checked.flatMap(LogCheck::flaw).orElse(null);
     if (flaw != null && !flaw.isGap()) {
-      suspect(replica, flaw);
+      suspect(scan, flaw);
       scan.offset = scan.endOffset;
     } else if (scan.firstGap == null) {
       scan.firstGap = flaw;
@@ -152,22 +187,28 @@ final class LogScans {
 
   private void finish(Scan scan) {
     PartitionHandle replica = scan.replica;
-    nextScans.put(replica, round + ROUNDS_BETWEEN_SCANS);
+    scan.endRound = round;
+    if (requested.get(replica) != scan) {
+      nextScans.put(replica, round + ROUNDS_BETWEEN_SCANS);
+    }
     if (scan.firstGap != null
         && !scan.sawInnerGap
         && !replica.isCompacted()
         && !replica.directory().wasCompacted(replica.view().name())) {
-      suspect(replica, scan.firstGap);
+      suspect(scan, scan.firstGap);
     }
   }
 
-  private void suspect(PartitionHandle replica, Flaw flaw) {
+  private void suspect(Scan scan, Flaw flaw) {
+    PartitionHandle replica = scan.replica;
+    scan.isIntact = false;
     if (!flaws.containsKey(replica) && flaws.size() + suspected.size() < FINDINGS_MAX) {
       suspected.putIfAbsent(replica, flaw);
     }
   }
 
   private boolean persists(PartitionHandle replica, Flaw flaw) {
+    int partitionEpoch = replica.view().partitionEpoch(); // before a repair can overtake the check
     long from = Math.max(flaw.from(), replica.view().log().localStartOffset());
     boolean persists =
         from < flaw.to()
@@ -177,6 +218,11 @@ final class LogScans {
                 .isPresent();
     if (!persists && nextScans.get(replica) != SCANNING) {
       nextScans.put(replica, round); // more damage may follow
+    }
+    Refetch refetch = Refetch.of(replica, flaw);
+    // A replica looks for missing segments when it opens. A gap that has stayed is in all replicas.
+    if (persists && !flaw.isGap() && refetch.hasRoom()) {
+      replica.replica().tell(new Scanned(partitionEpoch, refetch.from()));
     }
     return persists;
   }

@@ -56,9 +56,14 @@ public final class StorageWatch {
   private Problem of(PartitionHandle replica, Flaw flaw) {
     boolean leads = replica.view().leading();
     String text =
-        "Offsets %d to %d of %s are %s on broker %d%s. If another replica is intact, stop broker %d,"
-            + " move %s out of the log directory and start the broker. Otherwise restore the segment"
-            + " from a copy, or give up the records before offset %d with kafka-delete-records.sh.";
+        "Offsets %d to %d of %s are %s on broker %d%s. If another replica is intact, %s. Otherwise"
+            + " restore the segment from a copy, or give up the records before offset %d with"
+            + " kafka-delete-records.sh.";
+    String repair =
+        !flaw.isGap() && Refetch.of(replica, flaw).hasRoom()
+            ? "the broker fetches them again once that one is verified and all replicas are in sync"
+            : "stop broker %d, move %s out of the log directory and start the broker"
+                .formatted(brokerId, replica.directory().partitionPath(replica.view().name()));
     return new Problem(
         leads ? Kind.UNREADABLE : Kind.DATA_AT_RISK,
         brokerId,
@@ -69,8 +74,7 @@ public final class StorageWatch {
             flaw.isGap() ? "missing" : "damaged",
             brokerId,
             leads ? ", the leader, so consumers can't read them" : ", a follower",
-            brokerId,
-            replica.directory().partitionPath(replica.view().name()),
+            repair,
             flaw.to()));
   }
 

@@ -49,7 +49,7 @@ final class FollowerRole extends ReplicaRole {
     this.lastLed = null;
     PartitionLog open = log.get();
     if (hasLeader()) {
-      log.recovery().truncateDamage(state.leader());
+      log.recovery().truncateDamage(image);
       state.onTruncated(open.logEndOffset());
     }
     open.truncateTo(open.logEndOffset());

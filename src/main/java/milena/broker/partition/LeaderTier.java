@@ -149,7 +149,10 @@ final class LeaderTier {
       step(); // an earlier role's, for which this one may have waited
       return;
     }
-    if (answered.result() instanceof TierResult.Failed) {
+    if (answered.result() instanceof TierResult.Failed failure) {
+      if (failure.damaged()) {
+        role.handle.suspectDamage();
+      }
       long nextOffset = task instanceof TierTask.Copy copy ? copy.segment().nextOffset() : -1;
       // After a move to another directory, the files that a copy reads are gone.
       if (taskLog == role.log.get() && troubles.failed(call, nextOffset)) {

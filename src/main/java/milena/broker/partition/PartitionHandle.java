@@ -46,6 +46,14 @@ public interface PartitionHandle {
     return false;
   }
 
+  /** A read of the log has met damage, so the log is scanned out of turn. */
+  default void suspectDamage() {}
+
+  /** Whether to scan the log out of turn. A suspicion counts for one call. */
+  default boolean takeScanRequest() {
+    return false;
+  }
+
   /** Whether a follower has told this leader that it has deleted the record at this offset. */
   default boolean isDeletedAt(int follower, long offset) {
     return false;

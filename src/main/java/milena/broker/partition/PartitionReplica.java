@@ -256,6 +256,14 @@ public final class PartitionReplica {
   public record DescribeFollowers(CompletableFuture<List<FollowerPosition>> answer)
       implements LocalCommand {}
 
+  /**
+   * The result of a background scan of the log.
+   *
+   * @param partitionEpoch the replica's when the scan began
+   * @param damagedFrom where the records begin that must be fetched again; -1 if all are intact
+   */
+  public record Scanned(int partitionEpoch, long damagedFrom) implements LocalCommand {}
+
   /** The controller's answer to an ISR proposal; after NONE the next image has the change. */
   record InSyncAnswered(int leaderEpoch, int partitionEpoch, Errors error)
       implements LocalCommand {}

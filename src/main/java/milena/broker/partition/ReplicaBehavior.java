@@ -130,6 +130,10 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
       }
     } else if (message instanceof PartitionReplica.SkipGap skip) {
       role.skipGap(skip);
+    } else if (message instanceof PartitionReplica.Scanned scanned) {
+      if (log.isOpen() && scanned.partitionEpoch() == image.partitionEpoch()) {
+        log.recovery().onScanned(image, scanned.damagedFrom());
+      }
     } else if (message instanceof TakeOver offer) {
       onTakeOver(offer);
     } else if (message instanceof Delete delete) {
@@ -229,6 +233,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     reconfigure(config);
     role.publish();
     role.propose();
+    handle.mustScan = log.recovery().mustScan(image);
     handle.enter();
   }
 

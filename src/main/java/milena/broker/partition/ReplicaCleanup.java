@@ -59,6 +59,12 @@ final class ReplicaCleanup {
     }
   }
 
+  /** Damaged records were truncated. Those that replace them may not be compacted yet. */
+  void onDamageTruncated() {
+    handle.uncompactable = false;
+    handle.directory().note(Checkpoint.CLEANED_UP_TO, log.name(), log.cleanup().cleanedUpTo());
+  }
+
   boolean isCompacting() {
     return compacting;
   }
@@ -174,6 +180,7 @@ final class ReplicaCleanup {
     String why = FileErrors.describe(error);
     if (error instanceof DamagedLogException || error instanceof NoSuchFileException) {
       handle.uncompactable = true;
+      handle.suspectDamage();
       LOG.error("Stopped compacting {}, which can't be read: {}", handle, why);
     } else {
       LOG.warn("Could not compact {}: {}. Trying again later.", handle, why);

@@ -54,6 +54,11 @@ final class ReplicaHandle implements PartitionHandle {
   /** Whether compaction of the log has stopped after an error. */
   volatile boolean uncompactable;
 
+  /** Whether the repair of a damaged replica waits for a scan of this one. */
+  volatile boolean mustScan;
+
+  private volatile boolean suspectsDamage;
+
   /** What the next views show of the tiered store; only for the replica's actor. */
   SegmentChain stored = SegmentChain.UNLISTED;
 
@@ -156,6 +161,20 @@ final class ReplicaHandle implements PartitionHandle {
   @Override
   public boolean isCompacted() {
     return compacted;
+  }
+
+  @Override
+  public void suspectDamage() {
+    suspectsDamage = true;
+  }
+
+  @Override
+  public boolean takeScanRequest() {
+    if (suspectsDamage) {
+      suspectsDamage = false;
+      return true;
+    }
+    return mustScan;
   }
 
   @Override

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicaRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
+  private static final long WHOLE_LOG = -1;
 
   private final ReplicaHost host;
   private final ReplicaHandle handle;
@@ -42,6 +43,9 @@ final class ReplicaRecovery {
 
   /** Whether the incomplete replica has been outside the ISR. */
   private boolean wasOutOfSync;
+
+  /** Where the background scan has found damage in the open log; -1 if it hasn't. */
+  private long scannedDamage = -1;
 
   /** Null unless the directory has vanished and the log was not opened since. */
   private IncompleteMark missing;
@@ -87,6 +91,7 @@ final class ReplicaRecovery {
       IncompleteMark.remove(open.directory());
     }
     missing = null;
+    scannedDamage = -1;
     wasOutOfSync = false;
     fitsMetadata = false;
     batchesEnd = incomplete == null ? 0 : SegmentGaps.batchesEnd(open.view());
@@ -173,16 +178,44 @@ final class ReplicaRecovery {
         : "its log is missing or damaged from offset %d on".formatted(incomplete.intactEnd());
   }
 
-  /** Truncates a damaged log, so that the rest can be fetched from a leader. */
-  void truncateDamage(int leader) throws IOException {
+  boolean mustScan(PartitionImage image) {
+    return evidence(image).mustScan();
+  }
+
+  void onScanned(PartitionImage image, long damagedFrom) {
+    scannedDamage = damagedFrom;
+    evidence(image).scanReport(damagedFrom >= 0).ifPresent(host.replication()::report);
+  }
+
+  /** Truncates a damaged log, so that the rest can be fetched from the leader. */
+  void truncateDamage(PartitionImage image) throws IOException {
     PartitionLog open = log.get();
+    if (scannedDamage >= 0 && evidence(image).mayRefetch()) {
+      // The whole segment goes: it may be unreadable, and no checksum covers a batch's offset.
+      long before = SegmentGaps.before(open.view(), scannedDamage);
+      truncateAt(before < open.logStartOffset() ? WHOLE_LOG : before, image);
+      scannedDamage = -1;
+    }
     long end = incomplete != null ? incomplete.intactEnd() : open.damagedFrom();
     if (end >= 0 && end < open.logEndOffset()) {
-      LOG.warn(
-          "Truncating {} at damaged offset {}; refetching from broker {}.", handle, end, leader);
-      setAside(end); // the leader may lack the intact batches after the damage
-      open.truncateTo(end);
+      truncateAt(end, image);
     }
+  }
+
+  private void truncateAt(long offset, PartitionImage image) throws IOException {
+    PartitionLog open = log.get();
+    LOG.warn(
+        "Truncating damaged {} at offset {}; refetching from broker {}.",
+        handle,
+        Math.max(offset, open.localStartOffset()),
+        image.leader());
+    setAside(offset); // the leader may lack the intact batches after the damage
+    if (offset == WHOLE_LOG) {
+      open.truncateFullyAndStartAt(open.logStartOffset());
+    } else {
+      open.truncateTo(offset);
+    }
+    log.cleanup().onDamageTruncated();
   }
 
   /** A follower has taken its leader's response, so all of its log is intact. */
@@ -304,9 +337,9 @@ final class ReplicaRecovery {
   /** Keeps the records from this offset on for a while. Remove them from the log next. */
   Optional<Path> setAside(long offset) throws IOException {
     Optional<Path> kept = TruncatedRecords.setAside(log.get(), offset, host.nowMs());
+    long from = Math.max(offset, log.get().localStartOffset());
     kept.ifPresent(
-        path ->
-            LOG.warn("Set aside the records of {} from offset {} in {}.", handle, offset, path));
+        path -> LOG.warn("Set aside the records of {} from offset {} in {}.", handle, from, path));
     return kept;
   }
 

@@ -35,6 +35,7 @@ import org.apache.kafka.common.protocol.Errors;
  *       waits for an unclean election, and a claim in doubt is overruled.
  *   <li>If a log shows that the metadata are outdated, leader epochs and producer ids skip past its
  *       own.
+ *   <li>Damaged batches in a replica that is in sync lead to a {@link DamageRepair}.
  * </ul>
  */
 public record RecoveryDecisions(ElectionRules rules) {
@@ -69,8 +70,14 @@ public record RecoveryDecisions(ElectionRules rules) {
       }
       case OUTDATED_METADATA -> skipUsedNumbers(delta, partition, report);
       case END -> compare(delta, broker, brokerEpoch, report);
+      case DAMAGED -> repair(delta, id).onDamaged(delta, broker);
+      case INTACT -> repair(delta, id).onIntact(delta, broker);
     }
     return Outcome.SUCCESS;
+  }
+
+  private static DamageRepair repair(MetadataDelta delta, TopicIdPartition id) {
+    return new DamageRepair(id, delta.image().partition(id), RecoveryNote.of(delta.image(), id));
   }
 
   private static void skipUsedNumbers(

@@ -141,6 +141,29 @@ public record ReplicaEvidence(
         new LogReport(id, partition.leaderEpoch(), kind, lastEpoch, intactEnd, committedEnd));
   }
 
+  /** Whether the repair of a damaged replica waits for a scan of this one. */
+  public boolean mustScan() {
+    return repair().awaitsScanOf(self);
+  }
+
+  /** The report of a scan of the log, if the controller needs it. */
+  public Optional<LogReport> scanReport(boolean isDamaged) {
+    boolean isNeeded = isDamaged ? repair().awaitsDamageOf(self) && doAllReport() : mustScan();
+    Kind kind = isDamaged ? Kind.DAMAGED : Kind.INTACT;
+    return isNeeded
+        ? Optional.of(new LogReport(id, partition.leaderEpoch(), kind, -1, -1, 0))
+        : Optional.empty();
+  }
+
+  /** Whether this replica may truncate its log at damage that a scan has found. */
+  public boolean mayRefetch() {
+    return repair().letsRefetch(self);
+  }
+
+  private DamageRepair repair() {
+    return new DamageRepair(id, partition, note());
+  }
+
   public RecoveryNote note() {
     return RecoveryNote.of(cluster, id);
   }

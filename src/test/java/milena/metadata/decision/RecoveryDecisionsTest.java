@@ -149,6 +149,78 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     assertEquals(1, partition().leader());
   }
 
+  @Test
+  public void aDamagedLeaderStaysUntilAnotherReplicaIsVerified() {
+    scanned(2, Kind.INTACT); // too early to count
+    scanned(1, Kind.DAMAGED);
+    assertLed(1, 1, 2, 3);
+    assertFalse(evidence(1).mayRefetch());
+    assertTrue(evidence(2).mustScan() && evidence(3).mustScan());
+
+    scanned(3, Kind.INTACT);
+
+    assertLed(3, 2, 3);
+    assertTrue(evidence(1).mayRefetch());
+    assertFalse(evidence(2).mayRefetch() || evidence(2).mustScan() || evidence(3).mustScan());
+    stop(3);
+    assertFalse("its new leader is not verified", evidence(1).mayRefetch());
+  }
+
+  @Test
+  public void aDamagedFollowerLeavesTheIsrOnlyUnderAVerifiedLeader() {
+    int epoch = partition().leaderEpoch();
+    scanned(2, Kind.DAMAGED);
+    scanned(3, Kind.INTACT);
+    assertLed(1, 1, 2, 3);
+
+    scanned(1, Kind.INTACT);
+
+    assertLed(1, 1, 3);
+    assertEquals(epoch + 1, partition().leaderEpoch());
+    assertTrue(evidence(2).mayRefetch());
+  }
+
+  @Test
+  public void damagedReplicasLeaveTheIsrOneAtATime() {
+    scanned(1, Kind.DAMAGED);
+    scanned(2, Kind.DAMAGED);
+    scanned(3, Kind.INTACT);
+    scanned(3, Kind.INTACT);
+
+    assertLed(3, 2, 3);
+    assertFalse(evidence(2).mayRefetch());
+  }
+
+  @Test
+  public void whileAReplicaIsDownADamagedLeaderOnlyHandsOver() {
+    stop(3);
+    scanned(1, Kind.DAMAGED);
+    scanned(2, Kind.INTACT);
+
+    assertLed(2, 1, 2);
+    assertFalse(evidence(1).mayRefetch() || evidence(2).mustScan());
+  }
+
+  @Test
+  public void aReplicaWhoseDamageIsGoneWithdrawsItsReport() {
+    scanned(1, Kind.DAMAGED);
+    scanned(1, Kind.INTACT);
+    scanned(2, Kind.INTACT);
+
+    assertLed(1, 1, 2, 3);
+    assertEquals(Map.of(), RecoveryNote.of(image, ID).settings());
+  }
+
+  private void scanned(int broker, Kind kind) {
+    report(broker, kind, -1, -1, 0);
+  }
+
+  private void assertLed(int leader, Integer... isr) {
+    assertEquals(leader, partition().leader());
+    assertEquals(List.of(isr), partition().isr());
+    assertEquals(List.of(), partition().elr());
+  }
+
   private PartitionImage partition() {
     return image.partition(ID);
   }

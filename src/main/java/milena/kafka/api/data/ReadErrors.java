@@ -32,6 +32,7 @@ public final class ReadErrors {
     }
     if (cause instanceof DamagedLogException) {
       report(view, "{} is damaged; fetches of the damaged records fail: {}", cause);
+      handle.suspectDamage();
       return Errors.CORRUPT_MESSAGE;
     }
     report(view, "{} can't be read: {}", cause);
