@@ -132,6 +132,23 @@ public class TieredLossesIT extends JUnitSuite {
   }
 
   @Test
+  public void aReturningFollowerUploadsAnObjectWhoseLossNobodyHasNoticed() throws Exception {
+    TieredTopic topic = TieredTopic.empty(CLUSTER, List.of(1, 2));
+    topic.write(0, 200);
+    topic.place(1, 2);
+    CLUSTER.kill(2);
+    try {
+      topic.write(200, 450);
+      topic.keepOnDisk(50, 400);
+      loseObject(topic, 0);
+    } finally {
+      CLUSTER.start(2);
+    }
+    topic.awaitStored(0, 100, 200, 300);
+    assertEquals(offsets(0, 450), topic.read());
+  }
+
+  @Test
   public void aReplicaThatWasDownWhileTieringWasOffNeedsNoManualStep() throws Exception {
     TieredTopic topic = TieredTopic.moved(CLUSTER, 2);
     CLUSTER.kill(2);

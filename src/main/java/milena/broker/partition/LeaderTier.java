@@ -16,6 +16,7 @@ import milena.log.LogView;
 import milena.log.PartitionLog;
 import milena.log.segment.LeaderEpochs;
 import milena.replication.LeaderState;
+import milena.tier.ListingWaits;
 import milena.tier.LocalLog;
 import milena.tier.SegmentChain;
 import milena.tier.TierResult;
@@ -39,11 +40,13 @@ final class LeaderTier {
   private final TierTroubles troubles;
   private final RemoteEndCheck endCheck;
   private final UploadStall stall = new UploadStall();
+  private final ListingWaits listingWaits = new ListingWaits();
 
   /** The running call, or null; its task; and the log as it was opened and set when it began. */
   private StoreCall call;
 
   private TierTask task;
+  private long taskBeganMs;
   private PartitionLog taskLog;
   private LogConfig.Tiering taskSettings;
 
@@ -66,6 +69,7 @@ final class LeaderTier {
     this.state = new TierState(leader.leaderEpoch(), work.settleMs());
     this.troubles = work.troublesOf(partition);
     this.endCheck = new RemoteEndCheck(role, leader.leaderEpoch(), work, troubles);
+    role.handle.listingWaits = listingWaits;
   }
 
   RemoteEndCheck endCheck() {
@@ -96,7 +100,7 @@ final class LeaderTier {
     if (work.hasNewDamage(partition)) {
       state.onDamageSuspected(read(), role.host.nowMs());
     }
-    if (isListingOutdated) {
+    if (isListingOutdated || listingWaits.isListingAwaited(role.host.nowMs())) {
       isListingOutdated = false;
       state.listNow(read(), role.host.nowMs());
     }
@@ -164,7 +168,11 @@ final class LeaderTier {
     call = null;
     taskLog = null;
     boolean isListing = task instanceof TierTask.ListAll;
+    long beganMs = taskBeganMs;
     onResult(isListing ? endCheck.onListing(answered.result(), read()) : answered.result());
+    if (isListing) {
+      listingWaits.onListingEnded(beganMs);
+    }
   }
 
   private void onResult(TierResult result) throws IOException {
@@ -238,6 +246,7 @@ final class LeaderTier {
 
   private void start(TierTask next) {
     task = next;
+    taskBeganMs = role.host.nowMs();
     taskLog = role.log.get();
     taskSettings = taskLog.config().tiering();
     if (next instanceof TierTask.Copy copy) {
@@ -282,5 +291,6 @@ final class LeaderTier {
     troubles.resign();
     role.handle.stored = SegmentChain.UNLISTED;
     role.handle.tierSizes = null;
+    role.handle.listingWaits = null;
   }
 }

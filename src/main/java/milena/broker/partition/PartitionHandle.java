@@ -59,6 +59,14 @@ public interface PartitionHandle {
     return false;
   }
 
+  /**
+   * Whether a follower must not discard its log yet, because this leader first lists remote storage
+   * again. After false, {@link #view()} has the gaps that it found.
+   */
+  default boolean listsFirstFor(int follower) {
+    return false;
+  }
+
   /** The node's cache of stored records; empty if the node has no store. */
   Optional<TierCache> cache();
 

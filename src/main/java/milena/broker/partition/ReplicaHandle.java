@@ -13,6 +13,7 @@ import milena.common.TopicIdPartition;
 import milena.log.PartitionLog;
 import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCounter;
+import milena.tier.ListingWaits;
 import milena.tier.SegmentChain;
 import milena.tier.TierResult;
 import milena.tier.TierSizes;
@@ -70,6 +71,9 @@ final class ReplicaHandle implements PartitionHandle {
 
   /** Null unless the replica leads, and has something to do with the tiered store. */
   volatile TierSizes tierSizes;
+
+  /** Null unless the replica leads and may use remote storage. */
+  volatile ListingWaits listingWaits;
 
   /** How many committed records this follower lacked after its last fetch. */
   volatile long behind;
@@ -180,6 +184,16 @@ final class ReplicaHandle implements PartitionHandle {
   @Override
   public boolean isDeletedAt(int follower, long offset) {
     return offset < laterStarts.getOrDefault(follower, -1L);
+  }
+
+  @Override
+  public boolean listsFirstFor(int follower) {
+    ListingWaits waits = listingWaits;
+    boolean mustWait = waits != null && waits.mustWait(follower, host.nowMs());
+    if (mustWait) {
+      replica.tell(PartitionReplica.Tick.TIER);
+    }
+    return mustWait;
   }
 
   /** A follower has reported its log start. */

@@ -263,7 +263,7 @@ final class FetchPass {
     }
     if (params.client().isFollower() && offset < view.log().localStartOffset()) {
       PartitionData moved = fail(position, Errors.OFFSET_MOVED_TO_TIERED_STORAGE);
-      answer.moved().add(position, handle, view, moved);
+      answer.moved().add(params.client().followerId(), position, handle, view, moved);
       return;
     }
     if (!view.leading() && WholeLog.isStored(view, offset)) {

@@ -15,7 +15,8 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  * doesn't copy those: it gets their {@link TieredHistory}, and begins behind them.
  *
  * <p>An answer has at most {@link #HISTORIES_MAX} histories, and no further one once they fill the
- * fetch's bytes. The other partitions get only the error, and the follower asks again soon.
+ * fetch's bytes. The other partitions get only the error, and the follower asks again soon. So does
+ * a partition whose leader first lists remote storage again.
  */
 final class MovedPartitions {
   /** The follower forces files for each, and fetches none of its partitions meanwhile. */
@@ -31,14 +32,21 @@ final class MovedPartitions {
   private final List<Moved> moved = new ArrayList<>();
 
   /**
+   * @param follower its broker id
    * @param data says OFFSET_MOVED_TO_TIERED_STORAGE
    */
-  void add(FetchPosition position, PartitionHandle handle, PartitionView view, PartitionData data) {
+  void add(
+      int follower,
+      FetchPosition position,
+      PartitionHandle handle,
+      PartitionView view,
+      PartitionData data) {
     data.setHighWatermark(view.highWatermark());
-    if (moved.size() < HISTORIES_MAX) {
+    boolean hasRecords = position.lastFetchedEpoch() >= 0;
+    if (!(hasRecords && handle.listsFirstFor(follower)) && moved.size() < HISTORIES_MAX) {
       // The follower may lead next. So it skips only what any leader will find in the store.
       long copied = Math.min(view.stored().settledEnd(), view.lastStableOffset());
-      OffsetRange gap = view.stored().lastGapBelow(position.fetchOffset());
+      OffsetRange gap = handle.view().stored().lastGapBelow(position.fetchOffset());
       moved.add(new Moved(handle, view, position.skipsCopied() ? copied : -1, gap, data));
     }
   }
