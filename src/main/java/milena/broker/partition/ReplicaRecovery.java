@@ -163,15 +163,21 @@ final class ReplicaRecovery {
               .formatted(handle, host.brokerId(), shortfall()));
       complete();
     } else if (evidence.isElectedWithLoss()) {
+      String how =
+          image.replicas().size() == 1
+              ? "from a copy of its log directory (harmless if the copy was made after its last run)"
+              : "after an unclean election, or after all in-sync replicas had lost records";
       lost(
-          ("Acknowledged records of %s from offset %d on may be lost: broker %d leads it after an"
-                  + " unclean election, or after all in-sync replicas had lost records.")
-              .formatted(handle, log.get().logEndOffset(), host.brokerId()));
+          "Acknowledged records of %s from offset %d on may be lost: broker %d leads it %s."
+              .formatted(handle, log.get().logEndOffset(), host.brokerId(), how));
     }
     return true;
   }
 
   private String shortfall() {
+    if (incomplete.committedEnd() == 0 && incomplete.logBytes() == 0) {
+      return "its log is missing (harmless if the broker was killed during the partition's creation)";
+    }
     return incomplete.committedEnd() > incomplete.intactEnd()
         ? "offsets %d to %d are missing or damaged in its log"
             .formatted(incomplete.intactEnd(), incomplete.committedEnd() - 1)
