@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import milena.common.Platform;
 
 /**
  * Tells a crash of the process from one of the operating system: a log directory stores the id of
@@ -34,7 +35,7 @@ public final class BootMark {
   /** Systems without boot ids never find the same boot. */
   public static Found find(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
-    String now = read(THIS_BOOT);
+    String now = thisBoot();
     String recorded = read(directory.resolve(INODE_FILE));
     Found found = !now.isEmpty() && now.equals(read(file)) ? Found.SAME_BOOT : Found.UNKNOWN;
     // Earlier releases recorded no inode. A chown changes the ctime, too, so that proves no copy.
@@ -52,10 +53,14 @@ public final class BootMark {
     Path inodeFile = directory.resolve(INODE_FILE);
     // A crash between the two writes must not spoil a mark that is valid already.
     if (found != Found.SAME_BOOT || read(inodeFile).isEmpty()) {
-      Files.writeString(file, read(THIS_BOOT) + "\n");
+      Files.writeString(file, thisBoot() + "\n");
       Files.writeString(inodeFile, inodeOf(file) + "\n");
     }
     return found;
+  }
+
+  private static String thisBoot() throws IOException {
+    return Platform.current().isLinux() ? read(THIS_BOOT) : "";
   }
 
   private static String read(Path file) throws IOException {
