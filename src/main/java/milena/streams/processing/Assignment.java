@@ -1,0 +1,25 @@
+package milena.streams.processing;
+
+import milena.streams.ConsumerMessage;
+import milena.streams.ConsumerMessage.CommittableOffset;
+import milena.streams.ConsumerMessage.OffsetKeeper;
+import milena.streams.core.Position;
+
+/**
+ * One assignment of a partition to a source; equal for all of its records.
+ *
+ * @param position stands for any offset of the assignment
+ */
+record Assignment(OffsetKeeper source, Position position) {
+
+  static Assignment of(CommittableOffset offset) {
+    var only = ConsumerMessage.positions(offset).entrySet().iterator().next();
+    Position next = only.getValue().get(0);
+    return new Assignment(only.getKey(), new Position(next.partition(), next.reading(), 0, -1, ""));
+  }
+
+  /** Whether its offsets can't be committed any more, so that its records will be read again. */
+  boolean isLost() {
+    return source.isClosed() || !source.isCurrent(position);
+  }
+}

@@ -1,0 +1,58 @@
+package milena.streams.processing;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordDeserializationException;
+import org.apache.kafka.common.errors.RecordDeserializationException.DeserializationExceptionOrigin;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Deserializer;
+
+/**
+ * Deserializes copies of a record's bytes and headers. Deserializers and steps may change the
+ * copies, and a retry or a dead-letter record needs the originals.
+ */
+public record RecordDeserializer<K, V>(Deserializer<K> keys, Deserializer<V> values) {
+
+  public ConsumerRecord<K, V> deserialize(ConsumerRecord<byte[], byte[]> raw) {
+    Headers headers = new RecordHeaders(raw.headers().toArray());
+    return new ConsumerRecord<>(
+        raw.topic(),
+        raw.partition(),
+        raw.offset(),
+        raw.timestamp(),
+        raw.timestampType(),
+        raw.serializedKeySize(),
+        raw.serializedValueSize(),
+        part(DeserializationExceptionOrigin.KEY, keys, raw.key(), raw, headers),
+        part(DeserializationExceptionOrigin.VALUE, values, raw.value(), raw, headers),
+        headers,
+        raw.leaderEpoch());
+  }
+
+  private static <T> T part(
+      DeserializationExceptionOrigin origin,
+      Deserializer<T> deserializer,
+      byte[] bytes,
+      ConsumerRecord<byte[], byte[]> raw,
+      Headers headers) {
+    try {
+      return bytes == null ? null : deserializer.deserialize(raw.topic(), headers, bytes.clone());
+    } catch (RuntimeException e) {
+      TopicPartition partition = new TopicPartition(raw.topic(), raw.partition());
+      throw new RecordDeserializationException(
+          origin,
+          partition,
+          raw.offset(),
+          raw.timestamp(),
+          raw.timestampType(),
+          raw.key() == null ? null : ByteBuffer.wrap(raw.key()),
+          raw.value() == null ? null : ByteBuffer.wrap(raw.value()),
+          raw.headers(),
+          "The %s at offset %d of %s can't be deserialized"
+              .formatted(origin, raw.offset(), partition),
+          e);
+    }
+  }
+}
