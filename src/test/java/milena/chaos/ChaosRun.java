@@ -81,6 +81,7 @@ final class ChaosRun {
   private final PrintStream diary;
   private Faults faults;
   private TransactionClients transactions;
+  private StreamClients streams;
 
   private ChaosRun(Options options) throws IOException {
     this.options = options;
@@ -94,7 +95,9 @@ final class ChaosRun {
     this.uncompacted =
         Stream.concat(partitions.stream(), TransactionClients.partitions().stream()).toList();
     this.allPartitions =
-        Stream.concat(uncompacted.stream(), ChangelogClients.PARTITIONS.stream()).toList();
+        Stream.of(uncompacted, ChangelogClients.PARTITIONS, StreamClients.partitions())
+            .flatMap(List::stream)
+            .toList();
   }
 
   /** Runs it all; nothing of it is left but what is in the home directory. */
@@ -168,6 +171,8 @@ final class ChaosRun {
       transactions.start(new Random(random.nextLong()));
       ChangelogClients changelog = new ChangelogClients(cluster.bootstrapServers(), history);
       changelog.start(new Random(random.nextLong()));
+      streams = new StreamClients(cluster.bootstrapServers(), history);
+      streams.start(new Random(options.seed()));
       Topics topics = new Topics(admin, history, new Random(random.nextLong()), this::tell);
       PartitionChanges changes =
           new PartitionChanges(
@@ -224,6 +229,7 @@ final class ChaosRun {
       awaitAllDelivered(clients);
       clients.stopMembers();
       transactions.finish(PROGRESS_SECONDS);
+      streams.finish(PROGRESS_SECONDS);
       rereaders.finish(PROGRESS_SECONDS);
       long there = clients.readAll();
       Map<TopicPartition, List<Integer>> holders = new HashMap<>();
@@ -244,7 +250,7 @@ final class ChaosRun {
         keepDisks(place, cluster);
       }
       String story =
-          "%d acknowledged, %d there, %d read, %d commits, %d batches compared, %s, %s, %s, %s, %s, %s, %s"
+          "%d acknowledged, %d there, %d read, %d commits, %d batches compared, %s, %s, %s, %s, %s, %s, %s, %s"
               .formatted(
                   history.acknowledgements(),
                   there,
@@ -252,6 +258,7 @@ final class ChaosRun {
                   history.commits(),
                   batches,
                   transactions.told(),
+                  streams.told(),
                   changelog.told(),
                   topics.told(),
                   changes.told(),
@@ -260,6 +267,7 @@ final class ChaosRun {
                   rereaders.told());
       Map<String, Integer> errors = clients.errors();
       errors.putAll(transactions.errors());
+      errors.putAll(streams.errors());
       tell(story + ", " + faults.counts() + ", " + operator.counts() + ", " + errors);
       return new Result(findings, faults.counts(), operator.counts(), errors, story);
     }
@@ -276,6 +284,7 @@ final class ChaosRun {
   private void createTopics(Admin admin) throws Exception {
     Map<String, Integer> topics = new TreeMap<>();
     admin.createTopics(List.of(ChangelogClients.topic())).all().get();
+    admin.createTopics(StreamClients.topics()).all().get();
     uncompacted.forEach(p -> topics.merge(p.topic(), 1, Integer::sum));
     for (Map.Entry<String, Integer> topic : topics.entrySet()) {
       Map<String, String> settings = new HashMap<>(EncryptedTopics.settingsOf(topic.getKey()));
@@ -335,6 +344,7 @@ final class ChaosRun {
       awaitReading(when, "group-" + group);
     }
     awaitTransactions(when);
+    awaitStreams(when);
     tell("all go on after " + millisSince(start));
   }
 
@@ -362,6 +372,15 @@ final class ChaosRun {
         () -> transactions.committed() > committed && transactions.copied() > copied)) {
       history.found(Kind.NO_PROGRESS, when + ", no more transactions: " + transactions.told());
       tell("NO PROGRESS of transactions");
+    }
+  }
+
+  private void awaitStreams(String when) {
+    long copied = streams.copied();
+    long processed = streams.processed();
+    if (!await(
+        PROGRESS_SECONDS, () -> streams.copied() > copied && streams.processed() > processed)) {
+      history.found(Kind.NO_PROGRESS, when + ", a stream is stuck: " + streams.told());
     }
   }
 

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import milena.chaos.Finding.Kind;
 import milena.chaos.TransactionHistory.Outcome;
@@ -195,24 +197,29 @@ final class TransactionClients {
     return true;
   }
 
-  /**
-   * Faults time transactions out, and rebalances take partitions away; of anything else the history
-   * hears.
-   */
   private synchronized void failed(String who, KafkaException problem) {
-    Throwable cause = problem;
-    while (cause.getClass() == KafkaException.class && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = unwrap(problem);
     errors.merge(who + " " + cause.getClass().getSimpleName(), 1, Integer::sum);
-    if (!(cause instanceof RetriableException
+    if (!isFromFaults(cause)) {
+      history.found(Kind.CLIENT_ERROR, who + " is told " + problem + " for " + cause);
+    }
+  }
+
+  /** The first cause that is more than a wrapper. */
+  static Throwable unwrap(Throwable problem) {
+    boolean isWrapper =
+        problem.getClass() == KafkaException.class || problem instanceof CompletionException;
+    return isWrapper && problem.getCause() != null ? unwrap(problem.getCause()) : problem;
+  }
+
+  /** Faults time transactions out, and rebalances take partitions away. */
+  static boolean isFromFaults(Throwable cause) {
+    return cause instanceof RetriableException
         || cause instanceof ProducerFencedException
         || cause instanceof InvalidProducerEpochException
         || cause instanceof InvalidTxnStateException
         || cause instanceof TransactionAbortableException
-        || cause instanceof CommitFailedException)) {
-      history.found(Kind.CLIENT_ERROR, who + " is told " + problem + " for " + cause);
-    }
+        || cause instanceof CommitFailedException;
   }
 
   long committed() {
@@ -255,14 +262,21 @@ final class TransactionClients {
   private List<Long> read(String topic) {
     List<Long> records = new ArrayList<>();
     try (KafkaConsumer<byte[], Long> consumer = consumer("unused")) {
-      List<TopicPartition> partitions = partitions(topic);
-      consumer.assign(partitions);
-      consumer.seekToBeginning(partitions);
-      Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-      while (partitions.stream().anyMatch(p -> consumer.position(p) < ends.get(p))) {
-        consumer.poll(Duration.ofMillis(200)).forEach(record -> records.add(record.value()));
-      }
+      readAll(consumer, partitions(topic), record -> records.add(record.value()));
     }
     return records;
+  }
+
+  /** Reads the partitions from their start to their present end. */
+  static <K, V> void readAll(
+      KafkaConsumer<K, V> consumer,
+      List<TopicPartition> partitions,
+      Consumer<ConsumerRecord<K, V>> reader) {
+    consumer.assign(partitions);
+    consumer.seekToBeginning(partitions);
+    Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+    while (partitions.stream().anyMatch(p -> consumer.position(p) < ends.get(p))) {
+      consumer.poll(Duration.ofMillis(200)).forEach(reader);
+    }
   }
 }
