@@ -3,7 +3,7 @@
 set -euo pipefail
 here=$(dirname "$0")
 [ $# -gt 0 ] ||
-  set -- run transactions secure three sweep sweep-three mixed olddata tiered scale failover streams testkit
+  set -- run transactions secure three sweep sweep-three mixed olddata tiered scale failover streams bykey testkit
 
 failed=()
 for each; do
