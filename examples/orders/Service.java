@@ -4,27 +4,13 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.stream.javadsl.RunnableGraph;
 import java.time.Duration;
-import java.util.List;
-import java.util.function.Function;
-import milena.streams.Brokers;
-import milena.streams.CommitterSettings;
-import milena.streams.ConsumerMessage.Committable;
-import milena.streams.ConsumerSettings;
-import milena.streams.ProducerMessage;
-import milena.streams.ProducerSettings;
-import milena.streams.Subscriptions;
-import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.DrainingControl;
-import milena.streams.javadsl.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A service: reads a topic as a group of its own name, hands each event to a function, writes what
- * it answers, and commits after that. When it dies, its supervisor starts it again, and it goes on
- * from its last commit.
+ * A supervised actor that runs one stream. After a crash its supervisor restarts it, and the stream
+ * continues from its committed offsets.
  */
 final class Service {
   /** What one can tell a service. */
@@ -38,39 +24,11 @@ final class Service {
 
   private Service() {}
 
-  /**
-   * @param answersTo the topic that the answers go to
-   */
-  static Behavior<Command> create(
-      Brokers brokers,
-      String name,
-      String topic,
-      String answersTo,
-      Function<Event, List<Event>> work) {
+  static Behavior<Command> create(String name, RunnableGraph<DrainingControl<Done>> pipeline) {
     Behavior<Command> service =
         Behaviors.setup(
             context -> {
-              DrainingControl<Done> stream =
-                  Consumer.committableSource(
-                          ConsumerSettings.create(
-                                  brokers, new StringDeserializer(), new StringDeserializer())
-                              .withGroupId(name)
-                              .withProperty("auto.offset.reset", "earliest"),
-                          Subscriptions.topics(topic))
-                      .map(
-                          message ->
-                              ProducerMessage.<String, String, Committable>multi(
-                                  work.apply(Event.parse(message.record().value())).stream()
-                                      .map(e -> record(answersTo, e))
-                                      .toList(),
-                                  message.committableOffset()))
-                      .toMat(
-                          Producer.committableSink(
-                              ProducerSettings.create(
-                                  brokers, new StringSerializer(), new StringSerializer()),
-                              CommitterSettings.create().withMaxBatch(10)),
-                          Consumer::createDrainingControl)
-                      .run(context.getSystem());
+              DrainingControl<Done> stream = pipeline.run(context.getSystem());
               context.pipeToSelf(
                   stream.streamCompletion(), (done, cause) -> new StreamEnded(stream, cause));
               return Behaviors.receive(Command.class)
@@ -107,9 +65,5 @@ final class Service {
         .onFailure(
             SupervisorStrategy.restartWithBackoff(Duration.ofMillis(50), Duration.ofSeconds(1), 0.2)
                 .withLoggingEnabled(false));
-  }
-
-  static ProducerRecord<String, String> record(String topic, Event event) {
-    return new ProducerRecord<>(topic, event.order(), event.line());
   }
 }

@@ -21,7 +21,9 @@ public class ExamplesIT extends JUnitSuite {
     run("orders")
         .printed(
             "300 orders, 274 of them paid; services died 15 times.",
-            "300 customers told, 274 parcels shipped, 274 items taken from stock");
+            "300 customers told, 274 parcels shipped, 274 items taken from stock",
+            "Dead letters: 'not an event' from inventory, 'not an event' from notification,"
+                + " 'not an event' from shipping.");
   }
 
   @Test
