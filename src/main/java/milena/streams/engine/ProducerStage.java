@@ -54,8 +54,9 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
   }
 
   /**
-   * Returns an envelope with the same records, for which the stage completes this future as soon as
-   * they are acknowledged or have failed, without waiting for earlier envelopes.
+   * Returns an envelope with the same records, whose outcome completes this future instead of being
+   * emitted. So it waits for no earlier envelope. The caller limits the number of such envelopes,
+   * and runs the stage with a supervision strategy that resumes.
    */
   public static <K, V, Q> Envelope<K, V, Object> tracked(
       Envelope<K, V, Q> envelope, CompletableFuture<Results<K, V, Q>> result) {
@@ -152,7 +153,9 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
         return; // The element was requested before the failure.
       }
       PendingEnvelope<K, V, P> pending = new PendingEnvelope<>(grab(in), plugins, this);
-      pendings.add(pending);
+      if (!(pending.passThrough() instanceof Receipt)) {
+        pendings.add(pending);
+      }
       if (pending.hasNext()) {
         writer.write(pending);
       } else {
@@ -210,7 +213,7 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
         pendings.remove();
       }
       if (failure == null) {
-        if (isClosed(in) && pendings.isEmpty()) {
+        if (isClosed(in) && pendings.isEmpty() && writer.isIdle()) {
           completeStage();
         }
       } else if (pendings.isEmpty()) {

@@ -129,7 +129,7 @@ public final class SendProducer<K, V> {
 
   private record Send(CompletableFuture<?> written, CompletableFuture<?> reported) {}
 
-  /** One run of the stream. It fails only if it gets no producer id, or its actor system ends. */
+  /** One run of the stream. If it fails, say for lack of a producer id, a send starts the next. */
   private final class Writing {
     private final Set<Send> unfinished = ConcurrentHashMap.newKeySet();
     private final BoundedSourceQueue<Envelope<K, V, Object>> queue;
