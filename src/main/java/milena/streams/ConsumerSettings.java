@@ -1,20 +1,32 @@
 package milena.streams;
 
+import akka.actor.ClassicActorSystemProvider;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import milena.streams.core.ConsumerProperties;
 import milena.streams.core.OffsetReset;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Deserializer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
  * Settings of a source. Immutable. Properties have Kafka's names, defaults and units. Those that
- * only concern connections have no effect, which is logged once.
+ * only concern connections have no effect inside the cluster.
  *
  * <p>A source buffers up to twice {@code max.partition.fetch.bytes} (1 MiB) for each partition: one
  * chunk is delivered while the next is fetched.
@@ -23,58 +35,135 @@ import org.slf4j.LoggerFactory;
  * @param <V> type of the records' values
  */
 public final class ConsumerSettings<K, V> {
-  private static final Logger LOG = LoggerFactory.getLogger(ConsumerSettings.class);
-
-  private static final Map<String, String> DEFAULTS =
-      Map.ofEntries(
-          Map.entry("auto.offset.reset", "latest"),
-          Map.entry("isolation.level", "read_uncommitted"),
-          Map.entry("max.partition.fetch.bytes", "1048576"),
-          Map.entry("fetch.max.wait.ms", "500"),
-          Map.entry("session.timeout.ms", "45000"),
-          Map.entry("heartbeat.interval.ms", "3000"),
-          Map.entry("max.poll.interval.ms", "300000"),
-          Map.entry("metadata.max.age.ms", "300000"),
-          Map.entry("retry.backoff.ms", "100"),
-          Map.entry("check.crcs", "true"),
-          Map.entry("allow.auto.create.topics", "true"),
-          Map.entry(
-              "partition.assignment.strategy",
-              "org.apache.kafka.clients.consumer.RangeAssignor,"
-                  + "org.apache.kafka.clients.consumer.CooperativeStickyAssignor"));
-
-  private final Brokers brokers;
   private final Deserializer<K> keyDeserializer;
   private final Deserializer<V> valueDeserializer;
-  private final Map<String, String> properties;
-  private final Duration stopTimeout;
-  private final Duration commitTimeout;
+  private final Values<K, V> values;
 
-  private ConsumerSettings(
-      Brokers brokers,
-      Deserializer<K> keyDeserializer,
-      Deserializer<V> valueDeserializer,
-      Map<String, String> properties,
-      Duration stopTimeout,
-      Duration commitTimeout) {
-    this.brokers = brokers;
-    this.keyDeserializer = keyDeserializer;
-    this.valueDeserializer = valueDeserializer;
-    this.properties = Map.copyOf(properties);
-    this.stopTimeout = stopTimeout;
-    this.commitTimeout = commitTimeout;
+  /** What the {@code with} methods change, in a copy. */
+  private static final class Values<K, V> {
+    Brokers brokers;
+    Map<String, String> properties = Map.of();
+    Map<ConsumerTiming, Duration> timings;
+    String dispatcher = "akka.actor.default-blocking-io-dispatcher";
+    ConnectionCheckerSettings checker = ConnectionCheckerSettings.Disabled();
+    boolean completesAtEndOffsets;
+    Function<ConsumerSettings<K, V>, CompletionStage<ConsumerSettings<K, V>>> enrich =
+        CompletableFuture::completedFuture;
+
+    Values<K, V> copy() {
+      Values<K, V> copy = new Values<>();
+      copy.brokers = brokers;
+      copy.properties = new HashMap<>(properties);
+      copy.timings = new EnumMap<>(timings);
+      copy.dispatcher = dispatcher;
+      copy.checker = checker;
+      copy.completesAtEndOffsets = completesAtEndOffsets;
+      copy.enrich = enrich;
+      return copy;
+    }
   }
 
-  /** Settings with Kafka's defaults. */
+  private ConsumerSettings(
+      Deserializer<K> keys, Deserializer<V> valuesOfRecords, Values<K, V> values) {
+    this.keyDeserializer = keys;
+    this.valueDeserializer = valuesOfRecords;
+    this.values = values;
+  }
+
+  /** The HOCON section of sources. It falls back to {@code akka.kafka.consumer}. */
+  public static String configPath() {
+    return "milena.streams.consumer";
+  }
+
+  /** Settings with Kafka's defaults, and the client properties of these brokers. */
   public static <K, V> ConsumerSettings<K, V> create(
       Brokers brokers, Deserializer<K> keyDeserializer, Deserializer<V> valueDeserializer) {
-    return new ConsumerSettings<>(
-        brokers,
-        keyDeserializer,
-        valueDeserializer,
-        Map.of(),
-        Duration.ofSeconds(30),
-        Duration.ofSeconds(15));
+    return of(ConfigFactory.empty(), keyDeserializer, valueDeserializer).withBrokers(brokers);
+  }
+
+  /** Settings from the system's {@link #configPath} section. */
+  public static <K, V> ConsumerSettings<K, V> create(
+      ClassicActorSystemProvider system, Deserializer<K> keys, Deserializer<V> values) {
+    return create(ConfigSections.of(system, "consumer"), keys, values);
+  }
+
+  /** Settings from the system's {@link #configPath} section, which names missing deserializers. */
+  public static <K, V> ConsumerSettings<K, V> create(
+      ClassicActorSystemProvider system,
+      Optional<Deserializer<K>> keys,
+      Optional<Deserializer<V>> values) {
+    return create(system, keys.orElse(null), values.orElse(null));
+  }
+
+  /** Settings from a section like {@link #configPath}, which names missing deserializers. */
+  public static <K, V> ConsumerSettings<K, V> create(
+      Config section, Optional<Deserializer<K>> keys, Optional<Deserializer<V>> values) {
+    return create(section, keys.orElse(null), values.orElse(null));
+  }
+
+  /**
+   * Settings from a section like {@link #configPath}. The source connects to the Kafka port of its
+   * {@code bootstrap.servers}, unless {@link #withBrokers} is used.
+   *
+   * @throws IllegalArgumentException when a deserializer is null and no property names its class
+   */
+  public static <K, V> ConsumerSettings<K, V> create(
+      Config section, Deserializer<K> keys, Deserializer<V> values) {
+    ConsumerSettings<K, V> settings = of(section, keys, values).withBrokers(Brokers.fromSettings());
+    if (keys == null && settings.getProperty("key.deserializer") == null
+        || values == null && settings.getProperty("value.deserializer") == null) {
+      throw new IllegalArgumentException(
+          "Pass both deserializers, or set key.deserializer and value.deserializer in kafka-clients");
+    }
+    return settings;
+  }
+
+  private static <K, V> ConsumerSettings<K, V> of(
+      Config section, Deserializer<K> keys, Deserializer<V> values) {
+    String protection = "offset-reset-protection.enable";
+    if (section.hasPath(protection) && section.getBoolean(protection)) {
+      throw new ConfigException(
+          protection,
+          true,
+          "Not supported. With auto.offset.reset=none, a source fails instead of resetting");
+    }
+    Values<K, V> read = new Values<>();
+    read.timings = ConsumerTiming.read(section);
+    if (section.hasPath("use-dispatcher")) {
+      read.dispatcher = section.getString("use-dispatcher");
+    }
+    if (section.hasPath(ConnectionCheckerSettings.configPath())) {
+      read.checker =
+          ConnectionCheckerSettings.create(
+              section.getConfig(ConnectionCheckerSettings.configPath()));
+    }
+    return new ConsumerSettings<>(keys, values, read)
+        .withProperties(ConfigSections.kafkaClients(section));
+  }
+
+  private ConsumerSettings<K, V> with(Consumer<Values<K, V>> change) {
+    Values<K, V> copy = values.copy();
+    change.accept(copy);
+    return new ConsumerSettings<>(keyDeserializer, valueDeserializer, copy);
+  }
+
+  private ConsumerSettings<K, V> with(ConsumerTiming timing, Duration time) {
+    return with(copy -> copy.timings.put(timing, time));
+  }
+
+  /** Reads from these brokers. Their client properties replace properties of the same names. */
+  public ConsumerSettings<K, V> withBrokers(Brokers brokers) {
+    return with(copy -> copy.brokers = brokers).withProperties(brokers.clientProperties());
+  }
+
+  /** Sets {@code host:port} of some brokers, separated by commas. */
+  public ConsumerSettings<K, V> withBootstrapServers(String servers) {
+    return withProperty("bootstrap.servers", servers);
+  }
+
+  /** Sets the name of the source in quotas, group descriptions and metrics. */
+  public ConsumerSettings<K, V> withClientId(String clientId) {
+    return withProperty("client.id", clientId);
   }
 
   /** Sets the consumer group that assigns the partitions and stores the offsets. */
@@ -90,100 +179,301 @@ public final class ConsumerSettings<K, V> {
     return withProperty("group.instance.id", instanceId);
   }
 
+  /** Sets the class names of the assignors, in the order of preference. */
+  public ConsumerSettings<K, V> withPartitionAssignmentStrategies(String[] classNames) {
+    return withProperty("partition.assignment.strategy", String.join(",", classNames));
+  }
+
+  /** Makes rebalances incremental: partitions that don't move are not paused. */
+  public ConsumerSettings<K, V> withPartitionAssignmentStrategyCooperativeStickyAssignor() {
+    return withProperty(
+        "partition.assignment.strategy",
+        "org.apache.kafka.clients.consumer.CooperativeStickyAssignor");
+  }
+
   /**
    * Sets one of Kafka's consumer properties.
    *
    * @throws ConfigException when a source doesn't support the property or its value
    */
   public ConsumerSettings<K, V> withProperty(String name, String value) {
-    if (name.equals("enable.auto.commit") && Boolean.parseBoolean(value)) {
-      throw new ConfigException(
-          name, value, "Streams commit offsets explicitly: use Consumer.committableSource");
-    }
-    Map<String, String> all = new HashMap<>(properties);
-    all.put(name, value);
-    boolean isKnown =
-        DEFAULTS.containsKey(name)
-            || name.equals("group.id")
-            || name.equals("group.instance.id")
-            || name.equals("enable.auto.commit");
-    if (!isKnown) {
-      LOG.info("The consumer property {} has no effect on streams inside the cluster", name);
-    }
-    return new ConsumerSettings<>(
-        brokers, keyDeserializer, valueDeserializer, all, stopTimeout, commitTimeout);
+    return withProperties(Map.of(name, Objects.requireNonNull(value, name)));
   }
 
   /** Sets some of Kafka's consumer properties. */
   public ConsumerSettings<K, V> withProperties(Map<String, String> some) {
-    ConsumerSettings<K, V> all = this;
-    for (Map.Entry<String, String> each : some.entrySet()) {
-      all = all.withProperty(each.getKey(), each.getValue());
-    }
-    return all;
+    some.forEach(ConsumerProperties::check);
+    return with(copy -> copy.properties.putAll(some));
   }
 
-  /** Sets how long a stopped or cancelled source can still commit. */
-  public ConsumerSettings<K, V> withStopTimeout(Duration timeout) {
-    return new ConsumerSettings<>(
-        brokers, keyDeserializer, valueDeserializer, properties, timeout, commitTimeout);
+  /**
+   * Makes the source complete at the end offsets that its partitions had when it started; with
+   * {@code read_committed}, at the last stable offsets.
+   */
+  public ConsumerSettings<K, V> withCompleteAtEndOffsets(boolean completes) {
+    return with(copy -> copy.completesAtEndOffsets = completes);
+  }
+
+  public ConsumerSettings<K, V> withConnectionChecker(ConnectionCheckerSettings checker) {
+    return with(copy -> copy.checker = checker);
+  }
+
+  /** Sets the dispatcher that runs assignment handlers, which may block. */
+  public ConsumerSettings<K, V> withDispatcher(String dispatcher) {
+    return with(copy -> copy.dispatcher = dispatcher);
+  }
+
+  /** Completes the settings each time a source starts, for example with current credentials. */
+  public ConsumerSettings<K, V> withEnrichCompletionStage(
+      Function<ConsumerSettings<K, V>, CompletionStage<ConsumerSettings<K, V>>> enrich) {
+    return with(copy -> copy.enrich = enrich);
+  }
+
+  /** Sets how long a cancelled source can still commit. */
+  public ConsumerSettings<K, V> withStopTimeout(Duration time) {
+    return with(ConsumerTiming.STOP, time);
+  }
+
+  public ConsumerSettings<K, V> withStopTimeout(FiniteDuration time) {
+    return withStopTimeout(DurationConverters.toJava(time));
+  }
+
+  /** Sets how long a closing source waits for its assignment handler and for leaving the group. */
+  public ConsumerSettings<K, V> withCloseTimeout(Duration time) {
+    return with(ConsumerTiming.CLOSE, time);
+  }
+
+  public ConsumerSettings<K, V> withCloseTimeout(FiniteDuration time) {
+    return withCloseTimeout(DurationConverters.toJava(time));
   }
 
   /** Sets the time limit of a commit. */
-  public ConsumerSettings<K, V> withCommitTimeout(Duration timeout) {
-    return new ConsumerSettings<>(
-        brokers, keyDeserializer, valueDeserializer, properties, stopTimeout, timeout);
+  public ConsumerSettings<K, V> withCommitTimeout(Duration time) {
+    return with(ConsumerTiming.COMMIT, time);
+  }
+
+  public ConsumerSettings<K, V> withCommitTimeout(FiniteDuration time) {
+    return withCommitTimeout(DurationConverters.toJava(time));
+  }
+
+  /** Sets the duration of a commit from which a warning is logged. */
+  public ConsumerSettings<K, V> withCommitWarning(Duration time) {
+    return with(ConsumerTiming.COMMIT_WARNING, time);
+  }
+
+  public ConsumerSettings<K, V> withCommitWarning(FiniteDuration time) {
+    return withCommitWarning(DurationConverters.toJava(time));
+  }
+
+  /** Commits the last offsets again at this interval, so that they don't expire. Zero is never. */
+  public ConsumerSettings<K, V> withCommitRefreshInterval(Duration time) {
+    return with(ConsumerTiming.COMMIT_REFRESH, time);
+  }
+
+  public ConsumerSettings<K, V> withCommitRefreshInterval(FiniteDuration time) {
+    return withCommitRefreshInterval(DurationConverters.toJava(time));
+  }
+
+  /** Sets the time limit of a connection check, and of a request of {@code MetadataClient}. */
+  public ConsumerSettings<K, V> withMetadataRequestTimeout(Duration time) {
+    return with(ConsumerTiming.METADATA, time);
+  }
+
+  public ConsumerSettings<K, V> withMetadataRequestTimeout(FiniteDuration time) {
+    return withMetadataRequestTimeout(DurationConverters.toJava(time));
+  }
+
+  /**
+   * Sets the duration of an assignment handler from which a warning is logged. It is also the time
+   * limit of each call to {@link RestrictedConsumer}.
+   */
+  public ConsumerSettings<K, V> withPartitionHandlerWarning(Duration time) {
+    return with(ConsumerTiming.HANDLER_WARNING, time);
+  }
+
+  public ConsumerSettings<K, V> withPartitionHandlerWarning(FiniteDuration time) {
+    return withPartitionHandlerWarning(DurationConverters.toJava(time));
+  }
+
+  /** Tunes Alpakka Kafka and has no effect here: a source doesn't poll. */
+  public ConsumerSettings<K, V> withPollInterval(Duration time) {
+    return this;
+  }
+
+  public ConsumerSettings<K, V> withPollInterval(FiniteDuration time) {
+    return this;
+  }
+
+  /** Tunes Alpakka Kafka and has no effect here: a source doesn't poll. */
+  public ConsumerSettings<K, V> withPollTimeout(Duration time) {
+    return this;
+  }
+
+  public ConsumerSettings<K, V> withPollTimeout(FiniteDuration time) {
+    return this;
+  }
+
+  /**
+   * Tunes Alpakka Kafka and has no effect here: a partition's source completes as soon as the
+   * partition is revoked.
+   */
+  public ConsumerSettings<K, V> withWaitClosePartition(Duration time) {
+    return this;
+  }
+
+  public ConsumerSettings<K, V> withWaitClosePartition(FiniteDuration time) {
+    return this;
+  }
+
+  /** Tunes Alpakka Kafka and has no effect here: a transactional sink notifies its source. */
+  public ConsumerSettings<K, V> withDrainingCheckInterval(Duration time) {
+    return this;
+  }
+
+  public ConsumerSettings<K, V> withDrainingCheckInterval(FiniteDuration time) {
+    return this;
+  }
+
+  /**
+   * Tunes Alpakka Kafka and has no effect here: a source waits until it has found its start offset.
+   */
+  public ConsumerSettings<K, V> withPositionTimeout(Duration time) {
+    return this;
+  }
+
+  public ConsumerSettings<K, V> withPositionTimeout(FiniteDuration time) {
+    return this;
+  }
+
+  /**
+   * Tunes Alpakka Kafka and has no effect here: a source waits until it has found its start offset.
+   */
+  public ConsumerSettings<K, V> withOffsetForTimesTimeout(Duration time) {
+    return this;
+  }
+
+  public ConsumerSettings<K, V> withOffsetForTimesTimeout(FiniteDuration time) {
+    return this;
+  }
+
+  /** The result of {@link #withEnrichCompletionStage}'s function, or these settings. */
+  public CompletionStage<ConsumerSettings<K, V>> enriched() {
+    return CompletableFuture.completedFuture(
+            withEnrichCompletionStage(CompletableFuture::completedFuture))
+        .thenCompose(values.enrich)
+        .thenApply(ConsumerSettings::withVariablesResolved);
+  }
+
+  private ConsumerSettings<K, V> withVariablesResolved() {
+    return getProperty("config.providers") == null
+        ? this
+        : withProperties(
+            new AbstractConfig(new ConfigDef(), properties(), false).originalsStrings());
   }
 
   public Brokers brokers() {
-    return brokers;
+    return values.brokers;
   }
 
+  /** Null if {@code key.deserializer} names its class. */
   public Deserializer<K> keyDeserializer() {
     return keyDeserializer;
   }
 
+  /** Null if {@code value.deserializer} names its class. */
   public Deserializer<V> valueDeserializer() {
     return valueDeserializer;
   }
 
   public Duration stopTimeout() {
-    return stopTimeout;
+    return values.timings.get(ConsumerTiming.STOP);
   }
 
   public Duration commitTimeout() {
-    return commitTimeout;
+    return values.timings.get(ConsumerTiming.COMMIT);
+  }
+
+  public Duration commitTimeWarning() {
+    return values.timings.get(ConsumerTiming.COMMIT_WARNING);
+  }
+
+  public Duration commitRefreshInterval() {
+    return values.timings.get(ConsumerTiming.COMMIT_REFRESH);
+  }
+
+  public Duration partitionHandlerWarning() {
+    return values.timings.get(ConsumerTiming.HANDLER_WARNING);
+  }
+
+  public Duration getCloseTimeout() {
+    return values.timings.get(ConsumerTiming.CLOSE);
+  }
+
+  public Duration getMetadataRequestTimeout() {
+    return values.timings.get(ConsumerTiming.METADATA);
+  }
+
+  public String dispatcher() {
+    return values.dispatcher;
+  }
+
+  public ConnectionCheckerSettings connectionCheckerSettings() {
+    return values.checker;
+  }
+
+  public boolean completesAtEndOffsets() {
+    return values.completesAtEndOffsets;
   }
 
   /** The group's id, if there is one. */
   public Optional<String> groupId() {
-    return Optional.ofNullable(properties.get("group.id"));
+    return Optional.ofNullable(getProperty("group.id"));
   }
 
   /** The static member's name, if it has one. */
   public Optional<String> groupInstanceId() {
-    return Optional.ofNullable(properties.get("group.instance.id"));
+    return Optional.ofNullable(getProperty("group.instance.id"));
   }
 
   /** Where to start in partitions without a committed offset. */
   public OffsetReset offsetReset() {
-    return OffsetReset.of(property("auto.offset.reset"));
+    return OffsetReset.of(property("auto.offset.reset").trim());
   }
 
   /** Whether records of open and aborted transactions are skipped. */
   public boolean isReadCommitted() {
-    return "read_committed".equalsIgnoreCase(property("isolation.level"));
+    return "read_committed".equalsIgnoreCase(property("isolation.level").trim());
+  }
+
+  /** A property's value; null if it was not set. */
+  public String getProperty(String name) {
+    return values.properties.get(name);
+  }
+
+  /** The properties that were set, in the form that Kafka's clients take. */
+  public Map<String, Object> getProperties() {
+    return Map.copyOf(values.properties);
+  }
+
+  /** The properties that were set. */
+  public Map<String, String> properties() {
+    return Map.copyOf(values.properties);
   }
 
   /** A property's value, or its default. */
   public String property(String name) {
-    return properties.getOrDefault(name, DEFAULTS.get(name));
+    return values.properties.getOrDefault(name, ConsumerProperties.defaultOf(name));
   }
 
-  /** A property that is a number. */
+  /** A property that is true or false. */
+  public boolean isEnabled(String name) {
+    return Boolean.parseBoolean(property(name).trim());
+  }
+
+  /** A property that is a number; at most {@link Integer#MAX_VALUE}. */
   public int number(String name) {
     try {
-      return Integer.parseInt(property(name).trim());
+      return (int) Math.min(Long.parseLong(property(name).trim()), Integer.MAX_VALUE);
     } catch (NumberFormatException e) {
       throw new ConfigException(name, property(name), "It must be a number");
     }
@@ -192,6 +482,7 @@ public final class ConsumerSettings<K, V> {
   /** New instances of the assignors, in the order of preference. */
   public List<ConsumerPartitionAssignor> assignors() {
     return ConsumerPartitionAssignor.getAssignorInstances(
-        List.of(property("partition.assignment.strategy").split("\\s*,\\s*")), Map.of());
+        List.of(property("partition.assignment.strategy").trim().split("\\s*,\\s*")),
+        getProperties());
   }
 }

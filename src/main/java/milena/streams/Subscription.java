@@ -1,5 +1,6 @@
 package milena.streams;
 
+import akka.actor.ActorRef;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -7,13 +8,14 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
 /** The topics or partitions that a source reads; see {@link Subscriptions}. */
-public sealed interface Subscription {
+public sealed interface Subscription
+    permits milena.streams.AutoSubscription, milena.streams.ManualSubscription {
 
   /** The consumer group from {@code withGroupId} assigns the partitions. */
-  sealed interface AutoSubscription extends Subscription {}
+  sealed interface AutoSubscription extends milena.streams.AutoSubscription {}
 
   /** The partitions are given. */
-  sealed interface ManualSubscription extends Subscription {}
+  sealed interface ManualSubscription extends milena.streams.ManualSubscription {}
 
   /** Topics by name. */
   record Topics(Set<String> names) implements AutoSubscription {
@@ -24,6 +26,28 @@ public sealed interface Subscription {
 
   /** All topics whose whole name matches, including future ones. */
   record TopicPattern(Pattern pattern) implements AutoSubscription {}
+
+  /**
+   * For internal use: topics with the observers of their rebalances.
+   *
+   * @param listener null if there is none
+   * @param handler null if there is none
+   */
+  record Observed(AutoSubscription topics, ActorRef listener, RebalanceHandler handler)
+      implements AutoSubscription {
+
+    /** The same subscription, taken apart. */
+    public static Observed of(milena.streams.AutoSubscription subscription) {
+      return subscription instanceof Observed observed
+          ? observed
+          : new Observed((AutoSubscription) subscription, null, null);
+    }
+
+    @Override
+    public Optional<Pattern> matching() {
+      return topics.matching();
+    }
+  }
 
   /** Partitions, each from the group's committed offset if there is one. */
   record Assignment(Set<TopicPartition> partitions) implements ManualSubscription {
@@ -45,6 +69,11 @@ public sealed interface Subscription {
     public AssignmentOffsetsForTimes {
       timestampsMs = Map.copyOf(timestampsMs);
     }
+  }
+
+  /** Has no effect on a subscription that names its partitions, since it never rebalances. */
+  default Subscription withRebalanceListener(ActorRef listener) {
+    return this;
   }
 
   /** The pattern, if the subscription has one. */

@@ -1,5 +1,6 @@
 package milena.streams;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -13,7 +14,7 @@ public final class Subscriptions {
 
   /** The group shares out the partitions of these topics. */
   public static AutoSubscription topics(String... names) {
-    return new Subscription.Topics(Set.of(names));
+    return new Subscription.Topics(Set.copyOf(List.of(names)));
   }
 
   /** The group shares out the partitions of these topics. */
@@ -28,7 +29,7 @@ public final class Subscriptions {
 
   /** Just these partitions. */
   public static ManualSubscription assignment(TopicPartition... partitions) {
-    return new Subscription.Assignment(Set.of(partitions));
+    return new Subscription.Assignment(Set.copyOf(List.of(partitions)));
   }
 
   /** Just these partitions. */

@@ -259,7 +259,8 @@ public class LayeringTest extends JUnitSuite {
                     "org\\.apache\\.kafka\\.clients\\."
                         + "(producer\\.(ProducerRecord|RecordMetadata"
                         + "|Partitioner|ProducerInterceptor|BufferExhaustedException)"
-                        + "|consumer\\.(ConsumerRecord|ConsumerGroupMetadata"
+                        + "|consumer\\.(ConsumerRecords?|ConsumerGroupMetadata|ConsumerInterceptor"
+                        + "|OffsetAndMetadata|OffsetAndTimestamp"
                         + "|ConsumerPartitionAssignor.*|internals\\.ConsumerProtocol"
                         + "|[A-Za-z]*Exception))"));
   }

@@ -1,6 +1,7 @@
 package milena.streams.core;
 
 import java.util.Map;
+import java.util.Set;
 import milena.record.RecordBatches;
 import milena.streams.link.ReadAnswer;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
@@ -82,6 +83,11 @@ public final class FetchPosition {
         : ListOffsetsRequest.LATEST_TIMESTAMP;
   }
 
+  /** The offset of the next read; negative while it must be looked up. */
+  public long offset() {
+    return offset;
+  }
+
   /**
    * The next request.
    *
@@ -146,6 +152,9 @@ public final class FetchPosition {
   }
 
   private Verdict failure(Errors error) {
+    if (error == Errors.TOPIC_AUTHORIZATION_FAILED) {
+      return new Fail(Denials.exception(error, "", Set.of(partition)));
+    }
     return error.exception() instanceof RetriableException && error != Errors.CORRUPT_MESSAGE
         ? new Retry(error)
         : new Fail(new KafkaException("Can't read " + partition, error.exception()));

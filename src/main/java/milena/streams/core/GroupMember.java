@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.common.Cluster;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -79,7 +79,7 @@ public final class GroupMember {
       implements Step {}
 
   /** The member can't go on. */
-  public record Failed(ApiException cause) implements Step {}
+  public record Failed(RuntimeException cause) implements Step {}
 
   private enum State {
     JOINING,
@@ -121,6 +121,16 @@ public final class GroupMember {
   /** Whether this member assigns the partitions, and so must watch for changes of topics. */
   public boolean isLeader() {
     return joined != null && memberId.equals(joined.leader());
+  }
+
+  /** Whether the member has its assignment and knows of no rebalance. */
+  public boolean isStable() {
+    return state == State.STABLE;
+  }
+
+  /** A heartbeat outside the steps, whose response must not be passed to {@link #answered}. */
+  public Ask heartbeat() {
+    return messages.beat(memberId, generation);
   }
 
   public List<Step> start() {
@@ -167,8 +177,8 @@ public final class GroupMember {
     if (state == State.LEFT) {
       return List.of();
     }
-    if (cause instanceof ApiException api && !(cause instanceof RetriableException)) {
-      return List.of(new Failed(api));
+    if (cause instanceof KafkaException && !(cause instanceof RetriableException)) {
+      return List.of(new Failed(cause));
     }
     if (state == State.SYNCING) {
       state = State.JOINING;
@@ -271,7 +281,7 @@ public final class GroupMember {
       return lost.isEmpty() ? join() : join(new Assigned(Set.of(), Set.of(), lost));
     }
     if (!(error.exception() instanceof RetriableException)) {
-      return List.of(new Failed(error.exception()));
+      return List.of(new Failed(Denials.exception(error, self.groupId(), owned)));
     }
     state = state == State.STABLE ? State.STABLE : State.JOINING;
     return error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE

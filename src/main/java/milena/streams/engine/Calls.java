@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import milena.streams.link.BrokerLink;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -39,6 +40,12 @@ final class Calls {
       return new TimeoutException(cause);
     }
     return cause instanceof RuntimeException known ? known : new CompletionException(cause);
+  }
+
+  /** Whether a retry of the failed call can't succeed, as after a rejected authentication. */
+  static boolean isFatal(Throwable failure) {
+    RuntimeException cause = cause(failure);
+    return cause instanceof KafkaException && !(cause instanceof RetriableException);
   }
 
   /** The error of a failed call; a retriable one if there was no response. */

@@ -3,6 +3,7 @@ package milena.streams.engine;
 import akka.Done;
 import akka.actor.NoSerializationVerificationNeeded;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -14,27 +15,38 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import milena.streams.AutoSubscription;
 import milena.streams.ConsumerSettings;
+import milena.streams.KafkaConnectionFailed;
+import milena.streams.ManualSubscription;
 import milena.streams.Subscription;
-import milena.streams.Subscription.AutoSubscription;
-import milena.streams.Subscription.Topics;
 import milena.streams.core.GroupMember;
 import milena.streams.core.Position;
+import milena.streams.source.ConnectionCheck;
+import milena.streams.source.ExternalOffsets;
+import milena.streams.source.RebalanceCallbacks;
+import milena.streams.source.SourceEnd;
+import milena.streams.source.SourcePlugins;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidGroupIdException;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The actor behind a source. It opens a {@link PartitionFeed} for each partition, is the consumer
  * group's member, and commits offsets. It outlives the stage, so that the stream can still commit
  * the last records.
+ *
+ * <pre>
+ *   OPEN --the time after the {@link SourceEnd} is over, or nothing is left to commit--> CLOSING
+ *   CLOSING --requested commits and transactions have ended, or commit-timeout--> LEAVING
+ *   LEAVING --last calls of the handler, LeaveGroup, or close-timeout--> CLOSED
+ * </pre>
  */
-final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
-    implements GroupMembership.Session {
-  private static final String TOPIC_CHECK = "topic check";
-  private static final Duration TOPIC_CHECK_INTERVAL = Duration.ofSeconds(5);
+final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> implements Owner {
+  private static final Logger LOG = LoggerFactory.getLogger(ConsumerSession.class);
+  private static final String PHASE_LIMIT = "phase limit";
 
   /** These never leave the JVM, and a host that checks all messages must know that. */
   sealed interface Command extends NoSerializationVerificationNeeded {}
@@ -47,7 +59,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       Collection<Position> positions, OpenTransaction to, CompletableFuture<Done> done)
       implements Command {}
 
-  /** A transactional sink requests the lease that it needs for the source's records. */
+  /** A sink requests the lease that it needs for the source's records. */
   record Lease(SourceLeases.Holder holder) implements Command {}
 
   /**
@@ -57,13 +69,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
    */
   record GiveBack(SourceLeases.Holder holder, boolean hasEnded) implements Command {}
 
-  /** Ends the session after all requested commits. */
-  enum Close implements Command {
-    INSTANCE
-  }
-
-  /** Ends the session after this time, unless it is closed before. */
-  record CloseIn(Duration time) implements Command {}
+  /** The stage has ended. */
+  record End(SourceEnd how) implements Command {}
 
   /** Runs the continuation of an asynchronous call on the actor. */
   private record Then(Runnable work) implements Command {}
@@ -76,115 +83,212 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     /** Revoked partitions, whose feeds are closed. */
     void gone(Set<TopicPartition> partitions);
 
+    /** All partitions have reached their end offsets. */
+    void completed();
+
     /** The session has failed. */
     void failed(Throwable cause);
   }
 
+  /**
+   * What a session shares with its stage. The session closes it.
+   *
+   * @param member null if the subscription names partitions
+   * @param external null if offsets are not stored outside Kafka
+   * @param closed completed when the session ends
+   */
+  record Parts(
+      ConsumerSettings<?, ?> settings,
+      Subscription subscription,
+      GroupMember member,
+      ExternalOffsets external,
+      MetadataQueries queries,
+      SourcePlugins<?, ?> plugins,
+      PartitionFeeds.Assigned assigned,
+      Listener listener,
+      CompletableFuture<Done> closed) {}
+
+  private enum Phase {
+    OPEN,
+    CLOSING,
+    LEAVING,
+    CLOSED
+  }
+
+  private final Parts parts;
   private final ConsumerSettings<?, ?> settings;
-  private final Listener listener;
-  private final CompletableFuture<Done> closed;
   private final TimerScheduler<Command> timers;
   private final GroupOffsets offsets;
   private final SourceLeases leases;
+  private final PartitionFeeds feeds;
+  private final Rebalances rebalances;
   private final GroupMembership membership;
-  private final PartitionFeeds partitionFeeds;
-  private boolean hasFailed;
-  private boolean isStopped;
-  private boolean isClosing;
-  private boolean hasLeft;
+  private Phase phase = Phase.OPEN;
+
+  /** Null while the stage runs. */
+  private SourceEnd end;
 
   private ConsumerSession(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      ConsumerSettings<?, ?> settings,
-      Subscription subscription,
-      Listener listener,
-      CompletableFuture<Done> closed) {
+      ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
     super(context);
     this.timers = timers;
-    this.settings = settings;
-    this.listener = listener;
-    this.closed = closed;
-    TopicDirectory topics =
-        new TopicDirectory(
-            settings.brokers().link(),
-            Boolean.parseBoolean(settings.property("allow.auto.create.topics")));
-    CoordinatorLink coordinator =
-        settings
-            .groupId()
-            .map(
-                group ->
-                    new CoordinatorLink(settings.brokers().link(), CoordinatorType.GROUP, group))
-            .orElse(null);
-    GroupMember member = subscription instanceof AutoSubscription auto ? memberFor(auto) : null;
-    this.membership =
-        member == null
-            ? null
-            : new GroupMembership(member, coordinator, topics, subscription, this);
-    this.offsets =
-        coordinator == null
-            ? null
-            : new GroupOffsets(coordinator, settings, member, this::isCurrent, this);
-    this.partitionFeeds = new PartitionFeeds(settings, topics, offsets, listener, this);
-    this.leases = new SourceLeases(this::isCurrent);
-    if (membership == null) {
-      partitionFeeds.begin(subscription);
+    this.parts = parts;
+    this.settings = parts.settings();
+    this.offsets = settings.groupId().isEmpty() ? null : new GroupOffsets(parts, this);
+    this.leases = new SourceLeases(parts.assigned()::isCurrent);
+    Runnable onEnd = settings.completesAtEndOffsets() ? () -> then(this::checkEnd) : () -> {};
+    this.feeds = new PartitionFeeds(parts, this, onEnd);
+    if (parts.subscription() instanceof AutoSubscription auto) {
+      this.rebalances = new Rebalances(parts, feeds, leases, offsets, callbacks(auto), this);
+      this.membership = new GroupMembership(parts, rebalances, this, onEnd);
     } else {
-      timers.startTimerWithFixedDelay(
-          TOPIC_CHECK, new Then(membership::checkTopics), TOPIC_CHECK_INTERVAL);
-      membership.begin();
+      this.rebalances = null;
+      this.membership = null;
+    }
+    then(this::start);
+  }
+
+  static Behavior<Command> create(Parts parts) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new ConsumerSession(context, timers, parts)));
+  }
+
+  private RebalanceCallbacks callbacks(AutoSubscription subscription) {
+    var dispatchers = getContext().getSystem().dispatchers();
+    Executor blocking =
+        task ->
+            dispatchers.lookup(DispatcherSelector.fromConfig(settings.dispatcher())).execute(task);
+    return new RebalanceCallbacks(
+        subscription,
+        parts.external(),
+        settings,
+        new HandlerConsumer(settings, parts.assigned(), parts.queries(), offsets, this),
+        blocking);
+  }
+
+  private void start() {
+    if (settings.connectionCheckerSettings().enable()) {
+      onChecked(new ConnectionCheck(settings.connectionCheckerSettings()), null);
+    }
+    if (offsets != null) {
+      offsets.startTimers();
+    }
+    Runnable begin =
+        membership == null
+            ? () -> feeds.begin((ManualSubscription) parts.subscription())
+            : membership::begin;
+    if (settings.completesAtEndOffsets()) {
+      feeds.findEndOffsets(parts.subscription(), begin);
+    } else {
+      begin.run();
     }
   }
 
-  /**
-   * @param closed completed when the session ends
-   */
-  static Behavior<Command> create(
-      ConsumerSettings<?, ?> settings,
-      Subscription subscription,
-      Listener listener,
-      CompletableFuture<Done> closed) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new ConsumerSession(
-                        context, timers, settings, subscription, listener, closed)));
+  private void onChecked(ConnectionCheck check, Throwable failure) {
+    RuntimeException cause = failure == null ? null : Calls.cause(failure);
+    Optional<Duration> wait = check.after(cause == null);
+    if (wait.isPresent()) {
+      later(
+          wait.get(),
+          () ->
+              parts
+                  .queries()
+                  .ping(settings.getMetadataRequestTimeout())
+                  .whenComplete((done, thrown) -> then(() -> onChecked(check, thrown))));
+    } else {
+      failed(
+          new KafkaConnectionFailed(
+              cause instanceof TimeoutException timeout ? timeout : new TimeoutException(cause),
+              settings.connectionCheckerSettings().maxRetries()));
+    }
   }
 
-  private GroupMember memberFor(AutoSubscription auto) {
-    return new GroupMember(
-        new GroupMember.Identity(
-            settings.groupId().orElseThrow(),
-            settings.groupInstanceId().orElse(null),
-            settings.number("session.timeout.ms"),
-            settings.number("heartbeat.interval.ms"),
-            settings.number("max.poll.interval.ms"),
-            settings.assignors()),
-        auto instanceof Topics named ? named.names() : Set.of());
+  /** Completes the source at its end offsets, unless a rebalance may give it further partitions. */
+  private void checkEnd() {
+    if (end != null || !feeds.areAtEnd()) {
+      return;
+    }
+    if (membership == null) {
+      complete();
+    } else {
+      membership.whenStable(
+          () -> {
+            if (feeds.areAtEnd()) {
+              complete();
+            }
+          });
+    }
+  }
+
+  private void complete() {
+    if (membership != null) {
+      membership.retire();
+    }
+    parts.listener().completed();
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Commit.class, this::onCommit)
-        .onMessage(AddOffsets.class, this::onAddOffsets)
-        .onMessage(Lease.class, this::onLease)
-        .onMessage(GiveBack.class, this::onGiveBack)
-        .onMessage(Then.class, this::onThen)
-        .onMessage(CloseIn.class, this::onCloseIn)
-        .onMessage(Close.class, close -> onClose())
+        .onAnyMessage(this::onCommand)
         .onSignal(PostStop.class, stop -> onStop())
         .build();
   }
 
-  private boolean isCurrent(Position position) {
-    return partitionFeeds.isCurrent(position);
+  private Behavior<Command> onCommand(Command command) {
+    try {
+      handle(command);
+    } catch (RuntimeException e) {
+      // An assignor is the application's code, and the stage must learn of its failure.
+      failed(e);
+    }
+    if (phase == Phase.OPEN && end != null && isNothingLeft()) {
+      close();
+    }
+    if (phase == Phase.CLOSING) {
+      // Each time, since a rebalance that was in progress may have granted leases again.
+      leases.recall();
+      if ((offsets == null || offsets.isIdle()) && leases.areReturned()) {
+        leave();
+      }
+    }
+    return phase == Phase.CLOSED ? Behaviors.stopped() : this;
+  }
+
+  private void handle(Command command) {
+    if (command instanceof Then then) {
+      then.work().run();
+    } else if (command instanceof Commit commit && hasGroup(commit.done())) {
+      offsets.commit(commit.positions(), commit.done());
+      if (end == SourceEnd.COMPLETED) {
+        limitCommitTime();
+      }
+    } else if (command instanceof AddOffsets add && hasGroup(add.done())) {
+      offsets.add(add.positions(), add.to(), add.done());
+    } else if (command instanceof Lease lease) {
+      leases.request(lease.holder());
+    } else if (command instanceof GiveBack lease) {
+      leases.giveBack(lease.holder(), lease.hasEnded());
+      if (end != null && end.endsWithCommitters() && leases.areReturned()) {
+        close();
+      }
+    } else if (command instanceof End ended) {
+      onEnd(ended.how());
+    }
+  }
+
+  private boolean hasGroup(CompletableFuture<Done> commit) {
+    if (offsets == null) {
+      commit.completeExceptionally(MetadataQueries.withoutGroup());
+    }
+    return offsets != null;
   }
 
   @Override
   public void then(Runnable task) {
-    getContext().getSelf().tell(new Then(task));
+    if (!parts.closed().isDone()) {
+      getContext().getSelf().tell(new Then(task));
+    }
   }
 
   @Override
@@ -193,120 +297,79 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   }
 
   @Override
-  public void pause() {
-    partitionFeeds.pause();
-  }
-
-  @Override
-  public void assigned(GroupMember.Assigned partitions) {
-    partitionFeeds.assigned(partitions);
-    leases.resume();
-    offsets.commitNext();
-  }
-
-  @Override
-  public CompletionStage<Done> endTransactions() {
-    return leases.recall();
-  }
-
-  private Behavior<Command> onThen(Then then) {
-    then.work().run();
-    return next();
-  }
-
-  private Behavior<Command> onCommit(Commit commit) {
-    if (offsets == null) {
-      commit.done().completeExceptionally(withoutGroup());
-    } else {
-      offsets.commit(commit.positions(), commit.done());
-    }
-    return next();
-  }
-
-  private static InvalidGroupIdException withoutGroup() {
-    return new InvalidGroupIdException(
-        "Commits need a consumer group: set ConsumerSettings.withGroupId");
-  }
-
-  private Behavior<Command> onAddOffsets(AddOffsets add) {
-    if (offsets == null) {
-      add.done().completeExceptionally(withoutGroup());
-    } else {
-      offsets.add(add.positions(), add.to(), add.done());
-    }
-    return this;
-  }
-
-  private Behavior<Command> onLease(Lease lease) {
-    leases.request(lease.holder());
-    return this;
-  }
-
-  private Behavior<Command> onGiveBack(GiveBack lease) {
-    leases.giveBack(lease.holder(), lease.hasEnded());
-    return isStopped && !isClosing && leases.areOver() ? onClose() : next();
-  }
-
-  private Behavior<Command> onCloseIn(CloseIn in) {
-    isStopped = true;
-    partitionFeeds.close();
-    timers.startSingleTimer(Close.INSTANCE, in.time());
-    return leases.areOver() ? onClose() : this;
-  }
-
-  private Behavior<Command> onClose() {
-    if (!isClosing) {
-      isClosing = true;
-      if (membership != null) {
-        timers.cancel(TOPIC_CHECK);
-        membership.close();
-      }
-      partitionFeeds.close();
-      leases.recall();
-      // Don't wait for ever for a missing coordinator.
-      timers.startSingleTimer(Close.INSTANCE, settings.commitTimeout());
-      return next();
-    }
-    return Behaviors.stopped();
-  }
-
-  /** Ends the session if it is closing, all commits are done and the member has left the group. */
-  private Behavior<Command> next() {
-    if (!isClosing || offsets != null && !offsets.isIdle() || !leases.areReturned()) {
-      return this;
-    }
-    if (!hasLeft) {
-      hasLeft = true;
-      Optional<CompletionStage<ApiMessage>> goodbye =
-          membership == null ? Optional.empty() : membership.leave();
-      if (goodbye.isPresent()) {
-        goodbye
-            .get()
-            .whenComplete((answer, failure) -> getContext().getSelf().tell(Close.INSTANCE));
-        return this;
-      }
-      return Behaviors.stopped();
-    }
-    return this;
-  }
-
-  @Override
   public void failed(Throwable cause) {
-    if (!isClosing && !hasFailed) {
-      // A second Close would cancel the first one's last commits.
-      hasFailed = true;
-      partitionFeeds.fail(cause);
-      listener.failed(cause);
-      getContext().getSelf().tell(Close.INSTANCE);
+    if (end == null) {
+      feeds.fail(cause);
+      parts.listener().failed(cause);
     }
+    onEnd(SourceEnd.FAILED);
+  }
+
+  private void onEnd(SourceEnd how) {
+    if (end != null && end.compareTo(how) >= 0) {
+      return;
+    }
+    end = how;
+    feeds.close();
+    if (membership != null && how.isLeaving()) {
+      membership.retire();
+    }
+    limitCommitTime();
+  }
+
+  private void limitCommitTime() {
+    if (phase == Phase.OPEN) {
+      timers.cancel(PHASE_LIMIT);
+      end.commitTime(settings.stopTimeout(), !leases.areReturned())
+          .ifPresent(time -> limitPhase(time, this::close));
+    }
+  }
+
+  private void limitPhase(Duration time, Runnable next) {
+    timers.startSingleTimer(PHASE_LIMIT, new Then(next), time);
+  }
+
+  private boolean isNothingLeft() {
+    return end == SourceEnd.DRAINED || leases.areOver() || end.isLeaving() && feeds.areCommitted();
+  }
+
+  private void close() {
+    if (phase == Phase.OPEN) {
+      phase = Phase.CLOSING;
+      if (offsets != null) {
+        offsets.flush();
+      }
+      if (membership != null) {
+        membership.retire();
+      }
+      limitPhase(settings.commitTimeout(), this::leave);
+    }
+  }
+
+  private void leave() {
+    if (membership == null) {
+      phase = Phase.CLOSED;
+      return;
+    }
+    phase = Phase.LEAVING;
+    Runnable stop = () -> phase = Phase.CLOSED;
+    limitPhase(settings.getCloseTimeout(), stop);
+    rebalances
+        .stop()
+        .exceptionally(
+            failure -> {
+              LOG.warn("The assignment handler of a closing source failed", Calls.cause(failure));
+              return null;
+            })
+        .thenComposeAsync(called -> membership.leave(), this::then)
+        .whenComplete((left, failure) -> then(stop));
   }
 
   private Behavior<Command> onStop() {
-    partitionFeeds.close();
-    if (offsets != null) {
-      offsets.failAll(new IllegalStateException("The source is closed"));
-    }
-    closed.complete(Done.getInstance());
+    feeds.close();
+    parts.queries().close();
+    parts.plugins().close();
+    parts.closed().complete(Done.getInstance());
     return this;
   }
 }

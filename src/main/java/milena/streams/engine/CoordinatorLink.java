@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.streams.core.Denials;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -12,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
-/** Sends requests to the coordinator of a group or a transactional id. Has one user. */
+/** Sends requests to the coordinator of a group or a transactional id. Thread-safe. */
 final class CoordinatorLink {
   private static final short FIND_VERSION = 4;
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(15);
@@ -50,7 +51,9 @@ final class CoordinatorLink {
         .thenApply(
             answer -> {
               Coordinator found = ((FindCoordinatorResponseData) answer).coordinators().get(0);
-              Errors.forCode(found.errorCode()).maybeThrow();
+              if (found.errorCode() != Errors.NONE.code()) {
+                throw Denials.exception(Errors.forCode(found.errorCode()), id, List.of());
+              }
               return found.nodeId();
             });
   }

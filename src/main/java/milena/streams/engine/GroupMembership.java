@@ -1,131 +1,239 @@
 package milena.streams.engine;
 
-import akka.Done;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import milena.streams.AutoSubscription;
+import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
+import milena.streams.Subscription.Observed;
+import milena.streams.Subscription.Topics;
 import milena.streams.core.GroupMember;
 import milena.streams.core.GroupMember.Step;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Carries out the steps of a {@link GroupMember}. Owned by the session's actor, which also runs all
  * continuations.
  */
 final class GroupMembership {
-  /** The session that owns this object. */
-  interface Session extends Owner {
+  private static final int TOPIC_CHECK_MS = 5_000;
 
-    /** Stop delivering records until the next assignment. */
-    void pause();
-
-    void assigned(GroupMember.Assigned partitions);
+  /** The source's side of a rebalance. The member waits for each stage, and keeps its session. */
+  interface Source {
+    /** An eager rebalance starts: stop delivering records until the next assignment. */
+    CompletionStage<?> revokeAll();
 
     /** Ends all transactions that have offsets of this member. */
-    CompletionStage<Done> endTransactions();
+    CompletionStage<?> endTransactions();
+
+    CompletionStage<?> assigned(GroupMember.Assigned partitions);
+
+    /** The group has removed the member. */
+    CompletionStage<?> lost(Set<TopicPartition> partitions);
   }
 
   private final GroupMember member;
+  private final MetadataQueries queries;
   private final CoordinatorLink coordinator;
   private final TopicDirectory topics;
   private final Subscription subscription;
-  private final Session owner;
+  private final Source source;
+  private final Owner owner;
+  private final Runnable onStable;
+  private final Duration heartbeatInterval;
+  private final Duration topicCheckInterval;
   private final Runnable waited = this::waited;
+  private final Runnable keepAlive = this::keepAlive;
 
   /** The topics' numbers of partitions at the last assignment by this member. */
   private Map<String, Integer> assignedBy = Map.of();
 
   private Set<String> described = Set.of();
   private long turn;
-  private boolean isClosing;
+
+  /** Whether the member's steps are held up, so that it sends no heartbeats of its own. */
+  private boolean isHeld;
+
+  private boolean isRetired;
   private boolean isOver;
 
-  GroupMembership(
-      GroupMember member,
-      CoordinatorLink coordinator,
-      TopicDirectory topics,
-      Subscription subscription,
-      Session owner) {
-    this.member = member;
-    this.coordinator = coordinator;
-    this.topics = topics;
-    this.subscription = subscription;
+  /**
+   * @param onStable called after each assignment and heartbeat outside a rebalance
+   */
+  GroupMembership(ConsumerSession.Parts parts, Source source, Owner owner, Runnable onStable) {
+    this.member = parts.member();
+    this.queries = parts.queries();
+    this.coordinator = queries.coordinator();
+    this.topics = queries.topics();
+    this.subscription = parts.subscription();
+    this.source = source;
     this.owner = owner;
+    this.onStable = onStable;
+    this.heartbeatInterval = Duration.ofMillis(parts.settings().number("heartbeat.interval.ms"));
+    this.topicCheckInterval =
+        Duration.ofMillis(
+            Math.max(
+                parts.settings().number("retry.backoff.ms"),
+                Math.min(TOPIC_CHECK_MS, parts.settings().number("metadata.max.age.ms"))));
+  }
+
+  /** The member for this subscription; null if it names partitions. */
+  static GroupMember memberFor(ConsumerSettings<?, ?> settings, Subscription subscription) {
+    if (!(subscription instanceof AutoSubscription auto)) {
+      return null;
+    }
+    return new GroupMember(
+        new GroupMember.Identity(
+            settings.groupId().orElseThrow(MetadataQueries::withoutGroup),
+            settings.groupInstanceId().orElse(null),
+            settings.number("session.timeout.ms"),
+            settings.number("heartbeat.interval.ms"),
+            settings.number("max.poll.interval.ms"),
+            settings.assignors()),
+        Observed.of(auto).topics() instanceof Topics named ? named.names() : Set.of());
   }
 
   void begin() {
-    if (subscription.matching().isPresent()) {
-      findTopics();
-    } else {
+    if (subscription.matching().isEmpty()) {
       carryOut(member.start());
     }
+    checkTopics();
   }
 
-  /** Sends no more heartbeats or repetitions, since the member is about to {@link #leave}. */
-  void close() {
-    isClosing = true;
+  /**
+   * Joins no further rebalance. The group then waits for this member to {@link #leave}, and takes
+   * its commits until then; it can't give it partitions that it would not read.
+   */
+  void retire() {
+    isRetired = true;
   }
 
   private void waited() {
-    if (!isClosing) {
-      carryOut(member.waited());
+    carryOut(member.waited());
+  }
+
+  /** Runs the task if the coordinator confirms that no rebalance has started. */
+  void whenStable(Runnable task) {
+    if (isStable()) {
+      int generation = member.generation();
+      ask(member.heartbeat())
+          .thenAccept(
+              answer ->
+                  owner.then(
+                      () -> {
+                        if (((HeartbeatResponseData) answer).errorCode() == Errors.NONE.code()
+                            && generation == member.generation()
+                            && isStable()) {
+                          task.run();
+                        }
+                      }));
     }
   }
 
-  /** Leaves the group; empty if the member hasn't joined one. */
-  Optional<CompletionStage<ApiMessage>> leave() {
+  private boolean isStable() {
+    return member.isStable() && !isHeld;
+  }
+
+  /** Leaves the group, if the member has joined one. */
+  CompletionStage<?> leave() {
     isOver = true;
     for (Step step : member.leave()) {
       if (step instanceof GroupMember.Ask goodbye) {
-        return Optional.of(ask(goodbye));
+        return ask(goodbye);
       }
     }
-    return Optional.empty();
+    return CompletableFuture.completedFuture(null);
   }
 
   private void carryOut(List<Step> steps) {
     long now = ++turn;
-    for (Step step : steps) {
-      if (step instanceof GroupMember.Ask ask) {
-        ask(ask)
-            .whenComplete(
-                (answer, failure) ->
-                    resume(
-                        now,
-                        () ->
-                            failure == null
-                                ? member.answered(answer)
-                                : member.unanswered(Calls.cause(failure))));
+    for (int i = 0; i < steps.size(); i++) {
+      Step step = steps.get(i);
+      List<Step> rest = steps.subList(i + 1, steps.size());
+      boolean isJoin =
+          step instanceof GroupMember.Ask ask && ask.request() instanceof JoinGroupRequestData;
+      if (isRetired && (isJoin || step instanceof GroupMember.Pause)) {
+        hold();
+        return;
+      } else if (step instanceof GroupMember.Pause) {
+        await(source.revokeAll(), () -> carryOut(rest));
+        return;
+      } else if (step instanceof GroupMember.Assigned assigned) {
+        await(
+            member.generation() < 0 ? source.lost(assigned.gone()) : source.assigned(assigned),
+            () -> carryOut(rest));
+        return;
+      } else if (step instanceof GroupMember.Ask ask && isJoin) {
+        // When a member has joined, the group may give its partitions to others.
+        await(source.endTransactions(), () -> send(ask, now));
+      } else if (step instanceof GroupMember.Ask ask) {
+        send(ask, now);
       } else if (step instanceof GroupMember.Describe describe) {
         describe(describe.topics(), now);
       } else if (step instanceof GroupMember.Wait wait) {
         owner.later(Duration.ofMillis(wait.millis()), waited);
+        if (isStable()) {
+          onStable.run();
+        }
       } else if (step instanceof GroupMember.ForgetCoordinator) {
         coordinator.forget();
-      } else if (step instanceof GroupMember.Pause) {
-        owner.pause();
-      } else if (step instanceof GroupMember.Assigned assigned) {
-        owner.assigned(assigned);
       } else if (step instanceof GroupMember.Failed failed) {
         owner.failed(failed.cause());
       }
     }
   }
 
-  /** When a member has joined, the group may give its partitions to others. */
+  private void await(CompletionStage<?> stage, Runnable next) {
+    hold();
+    stage.whenComplete(
+        (done, failure) ->
+            owner.then(
+                () -> {
+                  if (failure != null) {
+                    owner.failed(Calls.cause(failure));
+                  } else if (!isOver) {
+                    isHeld = false;
+                    next.run();
+                  }
+                }));
+  }
+
+  private void hold() {
+    isHeld = true;
+    owner.later(heartbeatInterval, keepAlive);
+  }
+
+  /** The member's next step finds out what these responses would say. */
+  private void keepAlive() {
+    if (isHeld && !isOver && member.generation() >= 0) {
+      ask(member.heartbeat());
+      owner.later(heartbeatInterval, keepAlive);
+    }
+  }
+
+  private void send(GroupMember.Ask ask, long now) {
+    ask(ask)
+        .whenComplete(
+            (answer, failure) ->
+                resume(
+                    now,
+                    () ->
+                        failure == null
+                            ? member.answered(answer)
+                            : member.unanswered(Calls.cause(failure))));
+  }
+
   private CompletionStage<ApiMessage> ask(GroupMember.Ask ask) {
-    Duration timeout = Duration.ofMillis(ask.timeoutMs());
-    return ask.request() instanceof JoinGroupRequestData
-        ? owner
-            .endTransactions()
-            .thenCompose(ended -> coordinator.ask(ask.request(), ask.version(), timeout))
-        : coordinator.ask(ask.request(), ask.version(), timeout);
+    return coordinator.ask(ask.request(), ask.version(), Duration.ofMillis(ask.timeoutMs()));
   }
 
   private void describe(Set<String> names, long now) {
@@ -155,7 +263,11 @@ final class GroupMembership {
   }
 
   /** Reassigns the partitions if the topics have changed. */
-  void checkTopics() {
+  private void checkTopics() {
+    if (isRetired) {
+      return;
+    }
+    owner.later(topicCheckInterval, this::checkTopics);
     if (subscription.matching().isPresent()) {
       findTopics();
     }
@@ -173,17 +285,19 @@ final class GroupMembership {
   }
 
   private void findTopics() {
-    topics
-        .matching(subscription.matching().orElseThrow())
+    queries
+        .matching(subscription.matching().orElseThrow(), Duration.ofMillis(TOPIC_CHECK_MS))
         .whenComplete(
             (names, failure) ->
                 owner.then(
                     () -> {
                       if (failure == null && !isOver) {
-                        member.subscribe(Set.copyOf(names));
+                        member.subscribe(names);
                         if (turn == 0) {
                           carryOut(member.start());
                         }
+                      } else if (failure != null && Calls.isFatal(failure)) {
+                        owner.failed(Calls.cause(failure));
                       }
                     }));
   }

@@ -7,74 +7,131 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import milena.common.LibraryBridge;
 import milena.streams.ConsumerSettings;
+import milena.streams.core.Denials;
 import milena.streams.core.GroupMember;
 import milena.streams.core.PendingCommits;
 import milena.streams.core.Position;
+import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.OffsetFetchRequestData;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
-import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads and commits one source's offsets, by themselves or in the transactions of sinks. Commits
- * are retried until their time limit while the group rebalances or its coordinator is missing.
- * Owned by the session's actor.
+ * Commits one source's offsets, by themselves or in the transactions of sinks. Commits are retried
+ * until their time limit while the group rebalances or its coordinator is missing. Owned by the
+ * session's actor.
  */
 final class GroupOffsets {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupOffsets.class);
   private static final short COMMIT_VERSION = 8;
-  private static final short FETCH_VERSION = 8;
 
   /** The first version with which the broker adds the group to the transaction. */
   private static final short TRANSACTIONAL_VERSION = 5;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  /** A member that was removed from its group can't commit until it has joined again. */
+  private static final long FLUSH_TIMEOUT_MS = 3_000;
+
   private final CoordinatorLink coordinator;
   private final ConsumerSettings<?, ?> settings;
   private final GroupMember member;
-  private final Predicate<Position> isCurrent;
+  private final PartitionFeeds.Assigned feeds;
+  private final SourcePlugins<?, ?> plugins;
   private final Owner owner;
   private final Duration backoff;
   private final Runnable commitNext = this::commitNext;
   private final PendingCommits<CompletableFuture<Done>> pending = new PendingCommits<>();
 
-  /**
-   * @param member null if the subscription names partitions
-   * @param isCurrent whether an offset belongs to the present assignment
-   */
-  GroupOffsets(
-      CoordinatorLink coordinator,
-      ConsumerSettings<?, ?> settings,
-      GroupMember member,
-      Predicate<Position> isCurrent,
-      Owner owner) {
-    this.coordinator = coordinator;
-    this.settings = settings;
-    this.member = member;
-    this.isCurrent = isCurrent;
+  GroupOffsets(ConsumerSession.Parts parts, Owner owner) {
+    this.coordinator = parts.queries().coordinator();
+    this.settings = parts.settings();
+    this.member = parts.member();
+    this.feeds = parts.assigned();
+    this.plugins = parts.plugins();
     this.owner = owner;
     this.backoff = Duration.ofMillis(settings.number("retry.backoff.ms"));
+  }
+
+  /** Starts the periodic commits, if the settings have any. */
+  void startTimers() {
+    if (settings.isEnabled("enable.auto.commit")) {
+      repeat(Duration.ofMillis(settings.number("auto.commit.interval.ms")), this::autoCommits);
+    }
+    if (!settings.commitRefreshInterval().isZero()) {
+      repeat(
+          settings.commitRefreshInterval(),
+          () ->
+              feeds.all().stream().map(PartitionFeed::committed).filter(Objects::nonNull).toList());
+    }
+  }
+
+  /** Skips a turn while another commit is in progress, which it could overwrite. */
+  private void repeat(Duration interval, Supplier<List<Position>> positions) {
+    owner.later(
+        interval,
+        () -> {
+          if (isIdle()) {
+            commitUnasked(positions.get());
+          }
+          repeat(interval, positions);
+        });
+  }
+
+  private List<Position> autoCommits() {
+    List<Position> positions = new ArrayList<>();
+    if (settings.isEnabled("enable.auto.commit")) {
+      for (PartitionFeed feed : feeds.all()) {
+        long offset = feed.position();
+        if (offset >= 0) {
+          positions.add(new Position(feed.partition(), feed.reading(), offset, -1, ""));
+        }
+      }
+    }
+    return positions;
+  }
+
+  /**
+   * Completes when the requested commits have ended, and with auto-commit the present positions.
+   */
+  CompletionStage<Done> flush() {
+    return commitUnasked(autoCommits())
+        .completeOnTimeout(Done.getInstance(), FLUSH_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private CompletableFuture<Done> commitUnasked(List<Position> positions) {
+    CompletableFuture<Done> done = new CompletableFuture<>();
+    commit(positions, done);
+    return done.exceptionally(
+        failure -> {
+          LOG.warn("A commit of the group {} failed: {}", groupId(), failure.toString());
+          return Done.getInstance();
+        });
+  }
+
+  private String groupId() {
+    return settings.groupId().orElseThrow();
   }
 
   /** Whether there is nothing to commit. */
@@ -90,7 +147,7 @@ final class GroupOffsets {
   /** Starts the next commit, unless one is in progress. */
   void commitNext() {
     while (pending.isReady()) {
-      Map<TopicPartition, Position> now = pending.begin(isCurrent);
+      Map<TopicPartition, Position> now = pending.begin(feeds::isCurrent);
       if (!now.isEmpty()) {
         send(now);
         return;
@@ -115,20 +172,28 @@ final class GroupOffsets {
     }
     OffsetCommitRequestData request =
         new OffsetCommitRequestData()
-            .setGroupId(settings.groupId().orElseThrow())
+            .setGroupId(groupId())
             .setMemberId(member == null ? "" : member.memberId())
             .setGenerationIdOrMemberEpoch(member == null ? -1 : member.generation())
             .setGroupInstanceId(settings.groupInstanceId().orElse(null))
             .setTopics(new ArrayList<>(topics.values()));
+    long startNanos = System.nanoTime();
     coordinator
         .ask(request, COMMIT_VERSION, TIMEOUT)
-        .whenComplete((answer, failure) -> owner.then(() -> onAnswer(answer, failure)));
+        .whenComplete(
+            (answer, failure) ->
+                owner.then(() -> onAnswer(positions, startNanos, answer, failure)));
   }
 
-  private void onAnswer(ApiMessage answer, Throwable failure) {
+  private void onAnswer(
+      Map<TopicPartition, Position> positions,
+      long startNanos,
+      ApiMessage answer,
+      Throwable failure) {
     Errors error =
         failure == null ? lastError((OffsetCommitResponseData) answer) : Calls.error(failure);
     if (error == Errors.NONE) {
+      onCommitted(positions, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
       pending.end().forEach(done -> done.complete(Done.getInstance()));
       commitNext();
     } else if (isRetriable(error)) {
@@ -145,9 +210,30 @@ final class GroupOffsets {
               ? new CommitFailedException(
                   "The group has active members, so a source with assigned partitions can't"
                       + " commit for it")
-              : error.exception();
+              : failure != null
+                  ? Calls.cause(failure)
+                  : Denials.exception(error, groupId(), positions.keySet());
       pending.end().forEach(done -> done.completeExceptionally(cause));
       commitNext();
+    }
+  }
+
+  private void onCommitted(Map<TopicPartition, Position> positions, long tookMs) {
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    positions.forEach(
+        (partition, each) -> {
+          if (feeds.isCurrent(each)) {
+            feeds.get(partition).committed(each);
+          }
+          offsets.put(
+              partition,
+              new OffsetAndMetadata(
+                  each.offset(), MetadataQueries.epoch(each.leaderEpoch()), each.metadata()));
+        });
+    plugins.metrics().committed(tookMs);
+    plugins.onCommit(offsets);
+    if (tookMs > settings.commitTimeWarning().toMillis()) {
+      LOG.warn("A commit of the group {} took {} ms (commit-time-warning)", groupId(), tookMs);
     }
   }
 
@@ -191,7 +277,7 @@ final class GroupOffsets {
     if (done.isDone()) {
       return;
     }
-    if (!positions.stream().allMatch(isCurrent)) {
+    if (!positions.stream().allMatch(feeds::isCurrent)) {
       done.completeExceptionally(lostPartitions());
       return;
     }
@@ -237,7 +323,7 @@ final class GroupOffsets {
         .setTransactionalId(to.transactionalId())
         .setProducerId(to.producer().producerId())
         .setProducerEpoch(to.producer().producerEpoch())
-        .setGroupId(settings.groupId().orElseThrow())
+        .setGroupId(groupId())
         .setMemberId(member == null ? "" : member.memberId())
         .setGroupInstanceId(settings.groupInstanceId().orElse(null))
         .setTopics(new ArrayList<>(topics.values()));
@@ -249,55 +335,8 @@ final class GroupOffsets {
   }
 
   /** Repeats a request after a pause, with the coordinator looked up again. */
-  void retryLater(Runnable again) {
+  private void retryLater(Runnable again) {
     coordinator.forget();
     owner.later(backoff, again);
-  }
-
-  /** Fetches the partitions' committed offsets, where there are any. */
-  CompletionStage<Map<TopicPartition, Long>> fetch(Set<TopicPartition> partitions) {
-    Map<String, OffsetFetchRequestTopics> topics = new HashMap<>();
-    for (TopicPartition each : partitions) {
-      topics
-          .computeIfAbsent(
-              each.topic(),
-              name ->
-                  new OffsetFetchRequestTopics()
-                      .setName(name)
-                      .setPartitionIndexes(new ArrayList<>()))
-          .partitionIndexes()
-          .add(each.partition());
-    }
-    OffsetFetchRequestData request =
-        new OffsetFetchRequestData()
-            .setRequireStable(settings.isReadCommitted())
-            .setGroups(
-                List.of(
-                    new OffsetFetchRequestGroup()
-                        .setGroupId(settings.groupId().orElseThrow())
-                        .setTopics(new ArrayList<>(topics.values()))));
-    return coordinator
-        .ask(request, FETCH_VERSION, TIMEOUT)
-        .thenApply(answer -> committed(((OffsetFetchResponseData) answer).groups().get(0)));
-  }
-
-  private static Map<TopicPartition, Long> committed(OffsetFetchResponseGroup group) {
-    Errors.forCode(group.errorCode()).maybeThrow();
-    Map<TopicPartition, Long> committed = new HashMap<>();
-    for (var topic : group.topics()) {
-      for (var partition : topic.partitions()) {
-        Errors.forCode(partition.errorCode()).maybeThrow();
-        if (partition.committedOffset() >= 0) {
-          committed.put(
-              new TopicPartition(topic.name(), partition.partitionIndex()),
-              partition.committedOffset());
-        }
-      }
-    }
-    return committed;
-  }
-
-  void failAll(RuntimeException cause) {
-    pending.endAll().forEach(done -> done.completeExceptionally(cause));
   }
 }

@@ -1,22 +1,28 @@
 package milena.streams.engine;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import milena.streams.ConsumerMessage.GroupTopicPartition;
 import milena.streams.core.Chunk;
 import milena.streams.core.FetchPosition;
 import milena.streams.core.FetchPosition.Deliver;
 import milena.streams.core.FetchPosition.Fail;
+import milena.streams.core.FetchPosition.FetchNext;
 import milena.streams.core.FetchPosition.Lookup;
 import milena.streams.core.FetchPosition.Question;
 import milena.streams.core.FetchPosition.Read;
 import milena.streams.core.FetchPosition.Retry;
 import milena.streams.core.FetchPosition.Verdict;
+import milena.streams.core.Position;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;
+import milena.streams.source.SourceMetrics;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -36,6 +42,8 @@ public final class PartitionFeed {
    * Settings for reading partitions.
    *
    * @param maxBytes size of a chunk
+   * @param onFailure called on any thread
+   * @param onEnd called on any thread when a feed has reached its end offset
    */
   record ReadSettings(
       BrokerLink link,
@@ -43,41 +51,77 @@ public final class PartitionFeed {
       int maxBytes,
       int maxWaitMs,
       int backoffMs,
-      boolean committedOnly) {}
+      boolean committedOnly,
+      SourceMetrics metrics,
+      Consumer<Throwable> onFailure,
+      Runnable onEnd) {}
+
+  /** The progress from one start offset. A seek replaces it, which makes its chunks void. */
+  static final class Cursor {
+    private final FetchPosition fetching;
+
+    /** The offset after the last emitted record. */
+    private final AtomicLong emitted = new AtomicLong(-1);
+
+    /** The offset up to which all was read, also what is no record for the stream. */
+    private long passedOffset;
+
+    private int unfinishedChunks;
+    private Chunk returned;
+    private Chunk ahead;
+    private boolean isAsking;
+
+    private Cursor(FetchPosition fetching) {
+      this.fetching = fetching;
+      this.passedOffset = fetching.offset();
+    }
+
+    /** Called for each record, so it takes no lock. */
+    void emitted(long nextOffset) {
+      emitted.setRelease(nextOffset);
+    }
+  }
+
+  record Fetched(Cursor cursor, Chunk chunk) {}
 
   private final TopicPartition partition;
   private final GroupTopicPartition key;
   private final long reading;
+  private final long endOffset;
   private final ReadSettings readSettings;
-  private final FetchPosition position;
-  private final Consumer<Throwable> onFailure;
-  private Runnable onReady = () -> {};
-  private Chunk returned;
-  private Chunk ahead;
+
+  /** Null while the stream doesn't read the feed. */
+  private Runnable onReady;
+
+  /** Null until the start is known. */
+  private Cursor cursor;
+
+  /** The cursor, unless the feed is paused or closed. */
+  private volatile Cursor delivering;
+
+  private volatile Position committed;
   private Throwable failure;
-  private boolean asking;
   private boolean isPaused;
   private boolean isClosed;
+  private long highWatermark = -1;
   private long workedNanos = System.nanoTime();
 
   /**
    * @param groupId empty without a group
    * @param reading number of this assignment of the partition
-   * @param onFailure called once, on any thread
+   * @param endOffset the first offset that is not delivered
    */
   PartitionFeed(
       TopicPartition partition,
       String groupId,
       long reading,
-      FetchPosition position,
-      ReadSettings readSettings,
-      Consumer<Throwable> onFailure) {
+      long endOffset,
+      ReadSettings readSettings) {
     this.partition = partition;
     this.key = new GroupTopicPartition(groupId, partition.topic(), partition.partition());
     this.reading = reading;
-    this.position = position;
+    this.endOffset = endOffset;
     this.readSettings = readSettings;
-    this.onFailure = onFailure;
   }
 
   TopicPartition partition() {
@@ -93,60 +137,41 @@ public final class PartitionFeed {
     return reading;
   }
 
+  long endOffset() {
+    return endOffset;
+  }
+
+  synchronized boolean hasStart() {
+    return cursor != null;
+  }
+
+  /** Sets the start, unless a seek has. */
+  void startAt(FetchPosition position) {
+    change(() -> cursor = cursor == null ? new Cursor(position) : cursor);
+  }
+
+  /** Drops what was fetched, and continues at this position. */
+  void seek(FetchPosition position) {
+    change(() -> cursor = new Cursor(position));
+  }
+
   /**
    * Starts reading.
    *
-   * @param onReady called on any thread when {@link #poll} may have a chunk, or the feed is closed
+   * @param ready called on any thread when {@link #poll} may have a chunk, or the feed has ended
    */
-  void start(Runnable onReady) {
-    synchronized (this) {
-      this.onReady = onReady;
-    }
-    fetchNext();
-    onReady.run();
+  void start(Runnable ready) {
+    change(() -> onReady = ready);
   }
 
-  /** The next chunk; if null, {@code onReady} is called when there is one. */
-  Chunk poll() {
-    Chunk chunk;
-    synchronized (this) {
-      if (isPaused || isClosed) {
-        return null;
-      }
-      if (returned != null) {
-        chunk = returned;
-        returned = null;
-        return chunk;
-      }
-      chunk = ahead;
-      ahead = null;
-    }
-    if (chunk != null) {
-      fetchNext();
-    }
-    return chunk;
-  }
-
-  /**
-   * The present consumer stops; the next one continues where it ended.
-   *
-   * @param rest the unread part of the last chunk, or null
-   */
-  synchronized void returnUnread(Chunk rest) {
-    onReady = () -> {};
-    if (!isClosed && rest != null) {
-      returned = rest;
-    }
+  /** The present reader stops; the next one continues where it ended. */
+  void stop() {
+    change(() -> onReady = null);
   }
 
   /** Pauses or resumes delivery. */
   void pause(boolean paused) {
-    Runnable ready;
-    synchronized (this) {
-      isPaused = paused;
-      ready = onReady;
-    }
-    ready.run();
+    change(() -> isPaused = paused);
   }
 
   /** Stops reading. */
@@ -160,17 +185,125 @@ public final class PartitionFeed {
    * @param cause why the source has failed, or null
    */
   void end(Throwable cause) {
+    change(
+        () -> {
+          failure = isClosed ? failure : cause;
+          isClosed = true;
+          if (cursor != null) {
+            cursor.returned = null;
+            cursor.ahead = null;
+          }
+        });
+  }
+
+  /** Changes the state under the lock, then fetches if that is due and wakes the reader. */
+  private void change(Runnable change) {
+    synchronized (this) {
+      change.run();
+      delivering = isPaused || isClosed ? null : cursor;
+    }
+    fetchNext();
+    wakeReader();
+  }
+
+  private void wakeReader() {
     Runnable ready;
     synchronized (this) {
-      if (!isClosed) {
-        failure = cause;
-      }
-      isClosed = true;
-      returned = null;
-      ahead = null;
       ready = onReady;
     }
-    ready.run();
+    if (ready != null) {
+      ready.run();
+    }
+  }
+
+  /** The next chunk; if null, the reader is called when there is one. */
+  Fetched poll() {
+    Fetched next;
+    synchronized (this) {
+      if (delivering == null || cursor.returned == null && cursor.ahead == null) {
+        return null;
+      }
+      if (cursor.returned != null) {
+        next = new Fetched(cursor, cursor.returned);
+        cursor.returned = null;
+      } else {
+        next = new Fetched(cursor, cursor.ahead);
+        cursor.ahead = null;
+      }
+    }
+    fetchNext();
+    return next;
+  }
+
+  /** Whether records of this cursor may be emitted now. */
+  boolean isDelivering(Cursor of) {
+    return delivering == of;
+  }
+
+  /** Takes back the unread part of the last chunk. */
+  synchronized void returnUnread(Fetched rest) {
+    if (!isClosed) {
+      rest.cursor().returned = rest.chunk();
+    }
+  }
+
+  /** The reader has emitted all of the last chunk. */
+  void finished(Cursor of) {
+    synchronized (this) {
+      of.unfinishedChunks--;
+      catchUp(of);
+      if (!isAtEnd()) {
+        return;
+      }
+    }
+    reachedEnd();
+  }
+
+  private void catchUp(Cursor of) {
+    if (of.unfinishedChunks == 0) {
+      of.passedOffset = Math.min(of.fetching.offset(), Math.max(endOffset, of.passedOffset));
+    }
+  }
+
+  /** Whether all records below the end offset are emitted. */
+  synchronized boolean isAtEnd() {
+    return cursor != null && cursor.unfinishedChunks == 0 && cursor.fetching.offset() >= endOffset;
+  }
+
+  /** The offset of the next record to emit; negative if it is not known yet. */
+  synchronized long position() {
+    if (cursor == null) {
+      return -1;
+    }
+    return cursor.unfinishedChunks == 0
+        ? cursor.passedOffset
+        : Math.max(cursor.passedOffset, cursor.emitted.get());
+  }
+
+  /** The offset after the last emitted record; negative if there is none. */
+  synchronized long emittedOffset() {
+    return cursor == null ? -1 : cursor.emitted.get();
+  }
+
+  /** The distance to the high watermark of the last response; NaN before the first. */
+  synchronized double lag() {
+    return highWatermark < 0 || position() < 0
+        ? Double.NaN
+        : Math.max(0, highWatermark - position());
+  }
+
+  /** The last successful commit, or null. */
+  Position committed() {
+    return committed;
+  }
+
+  void committed(Position position) {
+    committed = position;
+  }
+
+  /** Whether the records below this offset are committed. */
+  boolean isCommitted(long offset) {
+    return offset <= (committed == null ? 0 : committed.offset());
   }
 
   synchronized boolean isClosed() {
@@ -183,30 +316,37 @@ public final class PartitionFeed {
   }
 
   private void fetchNext() {
+    Cursor asking;
     Question question;
     synchronized (this) {
-      if (asking || isClosed || ahead != null) {
+      asking = cursor;
+      if (asking == null
+          || onReady == null
+          || isClosed
+          || asking.isAsking
+          || asking.ahead != null
+          || asking.fetching.offset() >= endOffset) {
         return;
       }
-      asking = true;
+      asking.isAsking = true;
       try {
-        question = position.next();
+        question = asking.fetching.next();
       } catch (RuntimeException e) {
-        onFailure.accept(e);
+        failed(e);
         return;
       }
     }
     Topic topic = readSettings.topics().cached(partition.topic());
     if (topic == null || topic.leader(partition.partition()) < 0) {
-      renewAndRest();
+      renewAndRest(asking);
     } else if (question instanceof Read read) {
-      ask(topic, read);
+      ask(asking, topic, read);
     } else {
-      ask(topic, (Lookup) question);
+      ask(asking, topic, (Lookup) question);
     }
   }
 
-  private void ask(Topic topic, Read read) {
+  private void ask(Cursor asking, Topic topic, Read read) {
     ReadRequest request =
         new ReadRequest(
             topic.partition(partition.partition()),
@@ -214,75 +354,107 @@ public final class PartitionFeed {
             readSettings.maxBytes(),
             readSettings.maxWaitMs(),
             readSettings.committedOnly());
-    await(readSettings.link().read(topic.leader(partition.partition()), request), position::read);
-  }
-
-  private void ask(Topic topic, Lookup lookup) {
     await(
+        asking,
+        readSettings.link().read(topic.leader(partition.partition()), request),
+        answer -> {
+          highWatermark = answer.highWatermark() < 0 ? highWatermark : answer.highWatermark();
+          readSettings.metrics().fetched(answer.records().remaining());
+          return asking.fetching.read(answer);
+        });
+  }
+
+  private void ask(Cursor asking, Topic topic, Lookup lookup) {
+    await(
+        asking,
         OffsetLookup.ask(
-            readSettings.link(),
-            topic.leader(partition.partition()),
-            partition,
-            lookup.timestamp(),
-            readSettings.committedOnly()),
-        found -> position.lookedUp(Errors.forCode(found.errorCode()), found.offset()));
+                readSettings.link(),
+                topic.leader(partition.partition()),
+                Map.of(partition, lookup.timestamp()),
+                readSettings.committedOnly())
+            .thenApply(all -> all.get(partition)),
+        found -> asking.fetching.lookedUp(Errors.forCode(found.errorCode()), found.offset()));
   }
 
-  private <A> void await(CompletionStage<A> asked, Function<A, Verdict> judge) {
+  private <A> void await(Cursor asking, CompletionStage<A> asked, Function<A, Verdict> judge) {
     asked.whenComplete(
-        (answer, failure) ->
-            carryOut(failure == null ? judge.apply(answer) : new Retry(Calls.error(failure))));
+        (answer, thrown) -> {
+          if (thrown == null) {
+            onAnswer(asking, () -> judge.apply(answer));
+          } else if (Calls.isFatal(thrown)) {
+            failed(Calls.cause(thrown));
+          } else {
+            renewAndRest(asking);
+          }
+        });
   }
 
-  private void carryOut(Verdict verdict) {
+  private void onAnswer(Cursor asking, Supplier<Verdict> judge) {
+    Verdict verdict;
+    boolean isAtEnd;
+    synchronized (this) {
+      if (asking != cursor || isClosed) {
+        return;
+      }
+      verdict = judge.get();
+      if (verdict instanceof Deliver deliver) {
+        asking.ahead = deliver.chunk();
+        asking.unfinishedChunks++;
+      }
+      if (verdict instanceof Deliver || verdict instanceof FetchNext) {
+        asking.isAsking = false;
+        workedNanos = System.nanoTime();
+        catchUp(asking);
+      }
+      isAtEnd = isAtEnd();
+    }
     if (verdict instanceof Fail fail) {
       failed(fail.cause());
     } else if (verdict instanceof Retry) {
-      renewAndRest();
+      renewAndRest(asking);
+    } else if (isAtEnd) {
+      reachedEnd();
+    } else if (verdict instanceof FetchNext) {
+      fetchNext();
     } else {
-      Runnable ready = null;
-      synchronized (this) {
-        asking = false;
-        workedNanos = System.nanoTime();
-        if (verdict instanceof Deliver deliver && !isClosed) {
-          ahead = deliver.chunk();
-          ready = onReady;
-        }
-      }
-      if (ready == null) {
-        fetchNext();
-      } else {
-        ready.run();
-      }
+      wakeReader();
     }
   }
 
+  private void reachedEnd() {
+    wakeReader();
+    readSettings.onEnd().run();
+  }
+
   /** Failures of a closed feed are ignored: another member may read the partition now. */
-  private void failed(Throwable cause) {
+  void failed(Throwable cause) {
     if (!isClosed()) {
-      onFailure.accept(cause);
+      readSettings.onFailure().accept(cause);
     }
   }
 
   /** Looks up the leader again, after a pause. */
-  private void renewAndRest() {
-    readSettings.topics().renew(partition.topic()).whenComplete((found, failure) -> rest(failure));
+  private void renewAndRest(Cursor asking) {
+    readSettings
+        .topics()
+        .renew(partition.topic())
+        .whenComplete((found, failure) -> rest(asking, failure));
   }
 
-  private void rest(Throwable failure) {
+  private void rest(Cursor asking, Throwable failure) {
     if (failure != null && !(Calls.cause(failure) instanceof RetriableException)) {
       failed(Calls.cause(failure));
       return;
     }
     CompletableFuture.delayedExecutor(
             readSettings.backoffMs(), TimeUnit.MILLISECONDS, Runnable::run)
-        .execute(this::rested);
+        .execute(() -> rested(asking));
   }
 
-  private void rested() {
+  private void rested(Cursor asking) {
     boolean isSilent;
     synchronized (this) {
-      asking = false;
+      asking.isAsking = false;
       isSilent = !isClosed && System.nanoTime() - workedNanos > SILENCE_NANOS;
       if (isSilent) {
         workedNanos = System.nanoTime();

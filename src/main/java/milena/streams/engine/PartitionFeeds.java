@@ -1,200 +1,262 @@
 package milena.streams.engine;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import milena.streams.ConsumerSettings;
+import milena.streams.ManualSubscription;
 import milena.streams.Subscription;
 import milena.streams.Subscription.Assignment;
 import milena.streams.Subscription.AssignmentOffsetsForTimes;
 import milena.streams.Subscription.AssignmentWithOffset;
+import milena.streams.Subscription.Observed;
+import milena.streams.Subscription.Topics;
 import milena.streams.core.FetchPosition;
-import milena.streams.core.GroupMember;
 import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
+import milena.streams.source.SourceMetrics;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The {@link PartitionFeed}s of a source's present partitions. Opens them at the subscription's or
- * the group's offsets, and closes them. Owned by the session's actor.
+ * The {@link PartitionFeed}s of a source's present partitions. Opens them, finds their start
+ * offsets, and closes them. Owned by the session's actor.
  */
 final class PartitionFeeds {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionFeeds.class);
+  private static final Duration WARN_AFTER = Duration.ofSeconds(30);
+
+  /** The feeds of the present assignment, also after they are closed. Thread-safe. */
+  static final class Assigned {
+    private final Map<TopicPartition, PartitionFeed> feeds = new ConcurrentHashMap<>();
+
+    /** Null if the partition is not assigned. */
+    PartitionFeed get(TopicPartition partition) {
+      return feeds.get(partition);
+    }
+
+    Set<TopicPartition> partitions() {
+      return Set.copyOf(feeds.keySet());
+    }
+
+    Collection<PartitionFeed> all() {
+      return feeds.values();
+    }
+
+    /** Whether the position belongs to the present assignment. */
+    boolean isCurrent(Position position) {
+      PartitionFeed feed = feeds.get(position.partition());
+      return feed != null && feed.reading() == position.reading();
+    }
+  }
+
   private final ConsumerSettings<?, ?> settings;
   private final PartitionFeed.ReadSettings readSettings;
   private final OffsetReset reset;
-  private final GroupOffsets offsets;
+  private final Assigned assigned;
+  private final MetadataQueries queries;
+  private final SourceMetrics metrics;
   private final ConsumerSession.Listener listener;
   private final Owner owner;
-  private final Map<TopicPartition, PartitionFeed> feeds = new ConcurrentHashMap<>();
+  private Function<TopicPartition, Long> endOffsets = partition -> Long.MAX_VALUE;
   private long readings;
-  private long assignment;
   private boolean isOver;
 
   /**
-   * @param offsets null without a group
+   * @param onEnd called on any thread when a feed has reached its end offset
    */
-  PartitionFeeds(
-      ConsumerSettings<?, ?> settings,
-      TopicDirectory topics,
-      GroupOffsets offsets,
-      ConsumerSession.Listener listener,
-      Owner owner) {
-    this.settings = settings;
+  PartitionFeeds(ConsumerSession.Parts parts, Owner owner, Runnable onEnd) {
+    this.settings = parts.settings();
+    this.queries = parts.queries();
+    this.metrics = parts.plugins().metrics();
+    this.assigned = parts.assigned();
+    this.listener = parts.listener();
+    this.owner = owner;
+    this.reset = settings.offsetReset();
     this.readSettings =
         new PartitionFeed.ReadSettings(
-            settings.brokers().link(),
-            topics,
-            settings.number("max.partition.fetch.bytes"),
+            queries.link(),
+            queries.topics(),
+            Math.min(
+                settings.number("max.partition.fetch.bytes"), settings.number("fetch.max.bytes")),
             settings.number("fetch.max.wait.ms"),
             settings.number("retry.backoff.ms"),
-            settings.isReadCommitted());
-    this.reset = settings.offsetReset();
-    this.offsets = offsets;
-    this.listener = listener;
-    this.owner = owner;
+            settings.isReadCommitted(),
+            metrics,
+            failure -> owner.then(() -> owner.failed(failure)),
+            onEnd);
   }
 
-  /** Opens the subscription's partitions; none if a group assigns them. */
-  void begin(Subscription subscription) {
-    Map<TopicPartition, FetchPosition> positions = new HashMap<>();
-    if (subscription instanceof AssignmentWithOffset with) {
-      with.offsets()
-          .forEach((each, offset) -> positions.put(each, FetchPosition.at(each, reset, offset)));
-      open(positions);
-    } else if (subscription instanceof AssignmentOffsetsForTimes at) {
-      at.timestampsMs()
-          .forEach((each, time) -> positions.put(each, FetchPosition.atTime(each, reset, time)));
-      open(positions);
-    } else if (subscription instanceof Assignment just) {
-      openAtCommitted(just.partitions());
+  /**
+   * Limits all feeds to the present end offsets. Partitions that are created later count as empty.
+   */
+  void findEndOffsets(Subscription subscription, Runnable next) {
+    lookUp(
+        limit ->
+            partitionsOf(subscription, limit).thenCompose(all -> queries.endOffsets(all, limit)),
+        ends -> {
+          endOffsets = partition -> ends.getOrDefault(partition, 0L);
+          next.run();
+        });
+  }
+
+  private CompletionStage<? extends Collection<TopicPartition>> partitionsOf(
+      Subscription subscription, Duration limit) {
+    if (subscription instanceof ManualSubscription manual) {
+      return CompletableFuture.completedFuture(partitionsOf(manual));
     }
+    CompletionStage<Set<String>> names =
+        Observed.of((Subscription.AutoSubscription) subscription).topics() instanceof Topics named
+            ? CompletableFuture.completedFuture(named.names())
+            : queries.matching(subscription.matching().orElseThrow(), limit);
+    return names
+        .thenCompose(all -> queries.partitionsFor(all, limit))
+        .thenApply(
+            all ->
+                all.stream()
+                    .map(each -> new TopicPartition(each.topic(), each.partition()))
+                    .toList());
   }
 
-  /** Opens and closes feeds for the group's new assignment. */
-  void assigned(GroupMember.Assigned assigned) {
-    assignment++;
-    close(assigned.gone());
-    // Includes kept partitions whose committed offset has not arrived yet.
-    Set<TopicPartition> missing = new HashSet<>(assigned.added());
-    for (TopicPartition each : assigned.kept()) {
-      PartitionFeed feed = feeds.get(each);
-      if (feed == null) {
-        missing.add(each);
-      } else {
-        feed.pause(false);
+  private static Set<TopicPartition> partitionsOf(ManualSubscription subscription) {
+    if (subscription instanceof AssignmentWithOffset with) {
+      return with.offsets().keySet();
+    }
+    return subscription instanceof AssignmentOffsetsForTimes at
+        ? at.timestampsMs().keySet()
+        : ((Assignment) subscription).partitions();
+  }
+
+  /** Starts to read the subscription's partitions. */
+  void begin(ManualSubscription subscription) {
+    List<PartitionFeed> opened = open(partitionsOf(subscription));
+    if (subscription instanceof AssignmentOffsetsForTimes at) {
+      at.timestampsMs()
+          .forEach(
+              (each, time) -> assigned.get(each).seek(FetchPosition.atTime(each, reset, time)));
+    }
+    start(opened, subscription instanceof AssignmentWithOffset with ? with.offsets() : Map.of());
+  }
+
+  /** Creates feeds, which the stream gets with {@link #start}. */
+  List<PartitionFeed> open(Set<TopicPartition> partitions) {
+    List<PartitionFeed> opened = new ArrayList<>();
+    for (TopicPartition each : partitions) {
+      PartitionFeed feed =
+          new PartitionFeed(
+              each,
+              settings.groupId().orElse(""),
+              ++readings,
+              endOffsets.apply(each),
+              readSettings);
+      if (isOver) {
+        feed.close();
+      }
+      assigned.feeds.put(each, feed);
+      metrics.assigned(each, feed::lag);
+      opened.add(feed);
+    }
+    return opened;
+  }
+
+  /**
+   * Hands feeds to the stream. Each starts at the first that exists of: the given offset, an
+   * earlier seek, the group's committed offset, and the offset of the reset policy.
+   */
+  void start(List<PartitionFeed> opened, Map<TopicPartition, Long> given) {
+    Set<TopicPartition> unknown = new HashSet<>();
+    for (PartitionFeed feed : opened) {
+      Long offset = given.get(feed.partition());
+      if (offset != null) {
+        feed.seek(FetchPosition.at(feed.partition(), reset, offset));
+      } else if (!feed.hasStart() && !feed.isClosed()) {
+        unknown.add(feed.partition());
       }
     }
-    openAtCommitted(missing);
+    if (unknown.isEmpty() || settings.groupId().isEmpty()) {
+      startAt(opened, Map.of());
+    } else {
+      lookUp(limit -> queries.committed(unknown, limit), committed -> startAt(opened, committed));
+    }
   }
 
-  /** Whether the position belongs to the present assignment. Thread-safe. */
-  boolean isCurrent(Position position) {
-    PartitionFeed feed = feeds.get(position.partition());
-    return feed != null && feed.reading() == position.reading();
+  private void startAt(
+      List<PartitionFeed> opened, Map<TopicPartition, OffsetAndMetadata> committed) {
+    for (PartitionFeed feed : opened) {
+      OffsetAndMetadata offset = committed.get(feed.partition());
+      feed.startAt(
+          offset == null
+              ? FetchPosition.unknown(feed.partition(), reset)
+              : FetchPosition.at(feed.partition(), reset, offset.offset()));
+    }
+    listener.added(opened.stream().filter(feed -> !feed.isClosed()).toList());
+    readSettings.onEnd().run();
   }
 
-  /** Stops delivery until the next assignment. */
-  void pause() {
-    feeds.values().forEach(feed -> feed.pause(true));
+  /** Repeats a lookup for as long as the source runs and the failure is retriable. */
+  private <T> void lookUp(Function<Duration, CompletionStage<T>> lookup, Consumer<T> next) {
+    lookup
+        .apply(WARN_AFTER)
+        .whenCompleteAsync(
+            (found, failure) -> {
+              if (isOver) {
+                return;
+              }
+              if (failure == null) {
+                owner.then(() -> next.accept(found));
+              } else if (Calls.cause(failure) instanceof RetriableException cause) {
+                LOG.warn("A source still waits for its offsets", cause);
+                lookUp(lookup, next);
+              } else {
+                owner.failed(Calls.cause(failure));
+              }
+            },
+            owner::then);
+  }
+
+  /** Stops or resumes the delivery of all feeds. */
+  void pause(boolean isPaused) {
+    assigned.all().forEach(feed -> feed.pause(isPaused));
+  }
+
+  /** Whether the stream has got all records below the end offsets. */
+  boolean areAtEnd() {
+    return assigned.all().stream().allMatch(PartitionFeed::isAtEnd);
+  }
+
+  /** Whether all emitted records are committed. */
+  boolean areCommitted() {
+    return assigned.all().stream().allMatch(feed -> feed.isCommitted(feed.emittedOffset()));
   }
 
   /** Closes all feeds; read records can still be committed. */
   void close() {
-    isOver = true;
-    feeds.values().forEach(PartitionFeed::close);
+    fail(null);
   }
 
   /** Closes all feeds and fails the partitions' sources. */
   void fail(Throwable cause) {
     isOver = true;
-    feeds.values().forEach(feed -> feed.end(cause));
+    assigned.all().forEach(feed -> feed.end(cause));
   }
 
-  private void open(Map<TopicPartition, FetchPosition> positions) {
-    List<PartitionFeed> opened = new ArrayList<>();
-    positions.forEach(
-        (partition, position) -> {
-          PartitionFeed feed =
-              new PartitionFeed(
-                  partition,
-                  settings.groupId().orElse(""),
-                  ++readings,
-                  position,
-                  readSettings,
-                  failure -> owner.then(() -> owner.failed(failure)));
-          feeds.put(partition, feed);
-          opened.add(feed);
-        });
-    listener.added(opened);
-  }
-
-  /** Opens partitions at the group's committed offsets, or else where the reset policy says. */
-  private void openAtCommitted(Set<TopicPartition> partitions) {
-    if (partitions.isEmpty()) {
-      return;
-    }
-    if (offsets == null) {
-      openAt(partitions, Map.of());
-      return;
-    }
-    long turn = assignment;
-    Set<TopicPartition> wanted = Set.copyOf(partitions);
-    offsets
-        .fetch(wanted)
-        .whenComplete(
-            (committed, failure) ->
-                owner.then(() -> onCommittedKnown(turn, wanted, committed, failure)));
-  }
-
-  private void onCommittedKnown(
-      long turn,
-      Set<TopicPartition> wanted,
-      Map<TopicPartition, Long> committed,
-      Throwable failure) {
-    if (isOver || turn != assignment) {
-      return;
-    }
-    if (failure != null) {
-      RuntimeException cause = Calls.cause(failure);
-      if (cause instanceof RetriableException) {
-        offsets.retryLater(
-            () -> {
-              if (turn == assignment && !isOver) {
-                openAtCommitted(wanted);
-              }
-            });
-      } else {
-        owner.failed(cause);
-      }
-      return;
-    }
-    openAt(wanted, committed);
-  }
-
-  private void openAt(Set<TopicPartition> partitions, Map<TopicPartition, Long> committed) {
-    Map<TopicPartition, FetchPosition> positions = new HashMap<>();
+  /** Closes the feeds of revoked partitions, whose records can't be committed any more. */
+  void remove(Set<TopicPartition> partitions) {
     for (TopicPartition each : partitions) {
-      Long offset = committed.get(each);
-      positions.put(
-          each,
-          offset == null
-              ? FetchPosition.unknown(each, reset)
-              : FetchPosition.at(each, reset, offset));
-    }
-    open(positions);
-  }
-
-  private void close(Set<TopicPartition> partitions) {
-    for (TopicPartition each : partitions) {
-      PartitionFeed feed = feeds.remove(each);
-      if (feed != null) {
-        feed.close();
-      }
+      assigned.feeds.remove(each).close();
+      metrics.revoked(each);
     }
     listener.gone(partitions);
   }

@@ -7,37 +7,39 @@ import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
+import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * A source of one partition. It completes when the partition is revoked, and fails when the outer
- * source fails. When it is cancelled, another source can read the rest.
+ * A source of one partition. It completes when the partition is revoked or at its end offset, and
+ * fails when the outer source fails. When it is cancelled, another source can read the rest.
  */
 final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
-  private final ConsumerSettings<K, V> settings;
+  /**
+   * What all partitions of one outer source share.
+   *
+   * @param resumes the outer source's supervision strategy
+   * @param onCancelled called on any thread when a feed is free again
+   */
+  record Outer<K, V, M>(
+      ConsumerSettings<K, V> settings,
+      SourcePlugins<K, V> plugins,
+      OffsetKeeper keeper,
+      Emission<K, V, M> emission,
+      Predicate<Throwable> resumes,
+      Consumer<PartitionFeed> onCancelled) {}
+
+  private final Outer<K, V, M> outer;
   private final PartitionFeed feed;
-  private final OffsetKeeper keeper;
-  private final Emission<K, V, M> emission;
-  private final Consumer<PartitionFeed> onCancelled;
   private final Outlet<M> out = Outlet.create("records");
   private final SourceShape<M> shape = SourceShape.of(out);
 
-  /**
-   * @param onCancelled called on any thread when the feed is free again
-   */
-  PartitionSource(
-      ConsumerSettings<K, V> settings,
-      PartitionFeed feed,
-      OffsetKeeper keeper,
-      Emission<K, V, M> emission,
-      Consumer<PartitionFeed> onCancelled) {
-    this.settings = settings;
+  PartitionSource(Outer<K, V, M> outer, PartitionFeed feed) {
+    this.outer = outer;
     this.feed = feed;
-    this.keeper = keeper;
-    this.emission = emission;
-    this.onCancelled = onCancelled;
   }
 
   @Override
@@ -47,16 +49,18 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
 
   @Override
   public GraphStageLogic createLogic(Attributes inherited) {
-    return new Logic();
+    return new Logic(outer.resumes().or(failure -> CommitterStage.resumes(inherited, failure)));
   }
 
   private final class Logic extends GraphStageLogic implements OutHandler {
-    private final FeedReader<K, V> reader =
-        new FeedReader<>(settings, createAsyncCallback(now -> onReady()));
+    private final FeedReader<K, V> reader;
     private boolean isGivenBack;
 
-    Logic() {
+    Logic(Predicate<Throwable> resumes) {
       super(shape);
+      reader =
+          new FeedReader<>(
+              outer.settings(), outer.plugins(), resumes, createAsyncCallback(now -> onReady()));
       setHandler(out, this);
     }
 
@@ -69,7 +73,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       reader.heard();
       if (feed.failure() != null) {
         failStage(feed.failure());
-      } else if (feed.isClosed()) {
+      } else if (feed.isClosed() || feed.isAtEnd()) {
         completeStage();
       } else if (isAvailable(out)) {
         onPull();
@@ -78,17 +82,24 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
 
     @Override
     public void onPull() {
-      ConsumerRecord<K, V> record = reader.next();
-      if (record != null) {
-        push(out, emission.of(record, feed, keeper));
+      try {
+        ConsumerRecord<K, V> record = reader.next();
+        if (record != null) {
+          push(out, outer.emission().of(record, feed, outer.keeper()));
+        }
+      } catch (RuntimeException e) {
+        // Otherwise the member would keep a partition that nobody reads.
+        feed.failed(e);
+        failStage(e);
       }
     }
 
     @Override
     public void onDownstreamFinish(Throwable cause) {
       isGivenBack = true;
-      feed.returnUnread(reader.rest());
-      onCancelled.accept(feed);
+      reader.returnUnread();
+      feed.stop();
+      outer.onCancelled().accept(feed);
       cancelStage(cause);
     }
 

@@ -9,8 +9,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
+import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
+import milena.streams.source.ExternalOffsets;
+import milena.streams.source.SourcePlugins;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -20,19 +24,39 @@ import org.apache.kafka.common.TopicPartition;
 public final class PartitionedSource<K, V, M>
     extends SourceStage<K, V, M, Pair<TopicPartition, Source<M, NotUsed>>> {
 
+  /**
+   * @param external null if offsets are not stored outside Kafka
+   */
   public PartitionedSource(
-      ConsumerSettings<K, V> settings, Subscription subscription, Emission<K, V, M> emission) {
-    super("partitions", settings, subscription, emission);
+      ConsumerSettings<K, V> settings,
+      Subscription subscription,
+      ExternalOffsets external,
+      Emission<K, V, M> emission) {
+    super("partitions", settings, subscription, external, emission);
   }
 
   @Override
-  SessionLogic logic() {
-    return new Logic();
+  SessionLogic logic(Predicate<Throwable> resumes) {
+    return new Logic(resumes);
   }
 
   private final class Logic extends SessionLogic {
     private final Queue<PartitionFeed> waiting = new ArrayDeque<>();
     private final AsyncCallback<PartitionFeed> cancelled = createAsyncCallback(this::onCancelled);
+    private final Predicate<Throwable> resumes;
+    private PartitionSource.Outer<K, V, M> outer;
+
+    Logic(Predicate<Throwable> resumes) {
+      this.resumes = resumes;
+    }
+
+    @Override
+    void onBegun(
+        ConsumerSettings<K, V> settings, SourcePlugins<K, V> plugins, OffsetKeeper keeper) {
+      outer =
+          new PartitionSource.Outer<>(
+              settings, plugins, keeper, emission, resumes, cancelled::invoke);
+    }
 
     @Override
     public void onPull() {
@@ -40,10 +64,7 @@ public final class PartitionedSource<K, V, M>
       if (next != null) {
         push(
             out,
-            Pair.create(
-                next.partition(),
-                Source.fromGraph(
-                    new PartitionSource<>(settings, next, keeper(), emission, cancelled::invoke))));
+            Pair.create(next.partition(), Source.fromGraph(new PartitionSource<>(outer, next))));
       }
     }
 
@@ -56,7 +77,7 @@ public final class PartitionedSource<K, V, M>
     }
 
     private void onCancelled(PartitionFeed feed) {
-      if (!feed.isClosed()) {
+      if (!feed.isClosed() && !feed.isAtEnd()) {
         onAdded(List.of(feed));
       }
     }

@@ -1,9 +1,14 @@
 package milena.streams.engine;
 
+import akka.Done;
+import akka.stream.stage.AsyncCallback;
 import java.util.Collection;
 import java.util.Set;
+import java.util.function.Predicate;
+import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
+import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -12,17 +17,33 @@ public final class RecordSource<K, V, M> extends SourceStage<K, V, M, M> {
 
   public RecordSource(
       ConsumerSettings<K, V> settings, Subscription subscription, Emission<K, V, M> emission) {
-    super("records", settings, subscription, emission);
+    super("records", settings, subscription, null, emission);
   }
 
   @Override
-  SessionLogic logic() {
-    return new Logic();
+  SessionLogic logic(Predicate<Throwable> resumes) {
+    return new Logic(resumes);
   }
 
   private final class Logic extends SessionLogic {
-    private final FeedReader<K, V> reader =
-        new FeedReader<>(settings, createAsyncCallback(now -> onReady()));
+    private final Predicate<Throwable> resumes;
+    private final AsyncCallback<Done> ready = createAsyncCallback(now -> onReady());
+
+    /** Null until the session has begun. */
+    private FeedReader<K, V> reader;
+
+    private OffsetKeeper keeper;
+
+    Logic(Predicate<Throwable> resumes) {
+      this.resumes = resumes;
+    }
+
+    @Override
+    void onBegun(
+        ConsumerSettings<K, V> settings, SourcePlugins<K, V> plugins, OffsetKeeper offsets) {
+      reader = new FeedReader<>(settings, plugins, resumes, ready);
+      keeper = offsets;
+    }
 
     private void onReady() {
       reader.heard();
@@ -33,9 +54,9 @@ public final class RecordSource<K, V, M> extends SourceStage<K, V, M, M> {
 
     @Override
     public void onPull() {
-      ConsumerRecord<K, V> record = reader.next();
+      ConsumerRecord<K, V> record = reader == null ? null : reader.next();
       if (record != null) {
-        push(out, emission.of(record, reader.feed(), keeper()));
+        push(out, emission.of(record, reader.feed(), keeper));
       }
     }
 
@@ -51,7 +72,9 @@ public final class RecordSource<K, V, M> extends SourceStage<K, V, M, M> {
 
     @Override
     public void postStop() {
-      reader.close();
+      if (reader != null) {
+        reader.close();
+      }
       super.postStop();
     }
   }

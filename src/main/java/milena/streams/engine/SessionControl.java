@@ -2,33 +2,48 @@ package milena.streams.engine;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import milena.streams.source.SourceEnd;
+import milena.streams.source.SourceMetrics;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 
 /** Stops a running source and ends its session. Thread-safe. */
 public final class SessionControl {
-  private final Runnable stopStage;
+  private final Consumer<SourceEnd> stopStage;
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
-  private final CompletableFuture<ActorRef<ConsumerSession.Command>> session =
-      new CompletableFuture<>();
+  private final CompletableFuture<SourceMetrics> metrics = new CompletableFuture<>();
+  private volatile ActorRef<ConsumerSession.Command> session;
 
   /**
    * @param stopStage completes the stage soon; does nothing after its end
    */
-  SessionControl(Runnable stopStage) {
+  SessionControl(Consumer<SourceEnd> stopStage) {
     this.stopStage = stopStage;
   }
 
   /** The session has begun. */
-  void began(ActorRef<ConsumerSession.Command> with) {
-    session.complete(with);
+  void began(ActorRef<ConsumerSession.Command> with, SourceMetrics itsMetrics) {
+    session = with;
+    metrics.complete(itsMetrics);
   }
 
-  void stageEnded() {
-    stopped.complete(Done.getInstance());
-    if (!session.isDone()) {
+  void stageEnded(SourceEnd how) {
+    if (session == null) {
+      metrics.completeExceptionally(new IllegalStateException("The source has not started"));
       closed.complete(Done.getInstance());
+    }
+    tell(how);
+    stopped.complete(Done.getInstance());
+  }
+
+  private void tell(SourceEnd how) {
+    if (!closed.isDone()) {
+      session.tell(new ConsumerSession.End(how));
     }
   }
 
@@ -37,28 +52,19 @@ public final class SessionControl {
     return closed;
   }
 
-  /** Completes the source; its session can still commit. */
-  public CompletionStage<Done> stop() {
-    stopStage.run();
+  /** Completes the source, unless it has ended; the result completes with the source's stage. */
+  public CompletionStage<Done> end(SourceEnd how) {
+    stopStage.accept(how);
+    stopped.thenRun(() -> tell(how));
     return stopped.copy();
-  }
-
-  /** Completes the source, finishes requested commits, and leaves the group. */
-  public CompletionStage<Done> shutdown() {
-    stopStage.run();
-    stopped.thenRun(
-        () ->
-            session.thenAccept(
-                running -> {
-                  if (!closed.isDone()) {
-                    running.tell(ConsumerSession.Close.INSTANCE);
-                  }
-                }));
-    return closed.copy();
   }
 
   /** Completes when the session is over. */
   public CompletionStage<Done> isShutdown() {
     return closed.copy();
+  }
+
+  public CompletionStage<Map<MetricName, Metric>> metrics() {
+    return metrics.thenApply(SourceMetrics::all);
   }
 }

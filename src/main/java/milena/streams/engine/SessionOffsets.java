@@ -4,41 +4,87 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.concurrent.TimeoutException;
+import milena.streams.CommitTimeoutException;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.core.Position;
 
 /**
  * Commits offsets through their source's session, by themselves or in transactions. Thread-safe.
- *
- * @param closed completed when the session is over
- * @param timeout time limit of a commit
  */
-record SessionOffsets(
-    ActorRef<ConsumerSession.Command> session, CompletableFuture<Done> closed, Duration timeout)
-    implements OffsetKeeper {
+final class SessionOffsets implements OffsetKeeper {
+  private final ActorRef<ConsumerSession.Command> session;
+  private final CompletableFuture<Done> closed;
+  private final PartitionFeeds.Assigned feeds;
+  private final Duration timeout;
+
+  /** What to do with each open request if the session ends without a response. */
+  private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
+
+  SessionOffsets(ActorRef<ConsumerSession.Command> session, ConsumerSession.Parts parts) {
+    this.session = session;
+    this.closed = parts.closed();
+    this.feeds = parts.assigned();
+    this.timeout = parts.settings().commitTimeout();
+    closed.thenRun(() -> unanswered.forEach(Runnable::run));
+  }
 
   @Override
   public CompletionStage<Done> commit(Collection<Position> positions) {
-    return ask(done -> new ConsumerSession.Commit(positions, done));
+    CompletableFuture<Done> done = new CompletableFuture<>();
+    Runnable ifClosed =
+        () -> {
+          // A source closes once its last offsets are committed; earlier ones may arrive later.
+          if (positions.stream().allMatch(this::needsNoCommit)) {
+            done.complete(Done.getInstance());
+          } else {
+            fail(done);
+          }
+        };
+    return ask(new ConsumerSession.Commit(positions, done), done, ifClosed)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    failure instanceof TimeoutException
+                        ? new CommitTimeoutException(
+                            "The commit did not finish within " + timeout.toMillis() + " ms")
+                        : failure));
+  }
+
+  private boolean needsNoCommit(Position position) {
+    return !isCurrent(position) || feeds.get(position.partition()).isCommitted(position.offset());
   }
 
   /** Adds offsets to a transaction. */
   CompletableFuture<Done> add(Collection<Position> positions, OpenTransaction to) {
-    return ask(done -> new ConsumerSession.AddOffsets(positions, to, done));
+    CompletableFuture<Done> done = new CompletableFuture<>();
+    return ask(new ConsumerSession.AddOffsets(positions, to, done), done, () -> fail(done));
+  }
+
+  private static void fail(CompletableFuture<Done> done) {
+    done.completeExceptionally(new IllegalStateException("The source is closed"));
   }
 
   private CompletableFuture<Done> ask(
-      Function<CompletableFuture<Done>, ConsumerSession.Command> command) {
+      ConsumerSession.Command command, CompletableFuture<Done> done, Runnable ifClosed) {
+    unanswered.add(ifClosed);
+    done.whenComplete((result, failure) -> unanswered.remove(ifClosed));
     if (closed.isDone()) {
-      return CompletableFuture.failedFuture(new IllegalStateException("The source is closed"));
+      ifClosed.run();
+    } else {
+      session.tell(command);
     }
-    CompletableFuture<Done> done = new CompletableFuture<>();
-    session.tell(command.apply(done));
     return done.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public boolean isCurrent(Position position) {
+    return feeds.isCurrent(position);
   }
 
   /** Requests a lease. When the session is over, it is granted, but no offset is current. */

@@ -15,12 +15,17 @@ import akka.stream.stage.OutHandler;
 import java.util.Collection;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
-import milena.streams.Subscription.AutoSubscription;
+import milena.streams.core.GroupMember;
+import milena.streams.source.ExternalOffsets;
+import milena.streams.source.SourceEnd;
+import milena.streams.source.SourcePlugins;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidGroupIdException;
+import org.apache.kafka.common.config.ConfigException;
 
 /**
  * A source with a {@link ConsumerSession}. Subclasses say how the session's partitions become
@@ -32,25 +37,26 @@ import org.apache.kafka.common.errors.InvalidGroupIdException;
 abstract class SourceStage<K, V, M, T>
     extends AbstractGraphStageWithMaterializedValue<SourceShape<T>, SessionControl> {
 
-  final ConsumerSettings<K, V> settings;
+  private static final AtomicInteger CLIENTS = new AtomicInteger();
+
   final Emission<K, V, M> emission;
   final Outlet<T> out;
+  private final ConsumerSettings<K, V> given;
   private final SourceShape<T> shape;
   private final Subscription subscription;
+  private final ExternalOffsets external;
 
   /**
-   * @throws InvalidGroupIdException when the subscription needs a group and there is none
+   * @param external null if offsets are not stored outside Kafka
    */
   SourceStage(
       String outlet,
       ConsumerSettings<K, V> settings,
       Subscription subscription,
+      ExternalOffsets external,
       Emission<K, V, M> emission) {
-    if (subscription instanceof AutoSubscription && settings.groupId().isEmpty()) {
-      throw new InvalidGroupIdException(
-          "This subscription needs a consumer group: set ConsumerSettings.withGroupId");
-    }
-    this.settings = settings;
+    this.given = settings;
+    this.external = external;
     this.subscription = subscription;
     this.emission = emission;
     this.out = Outlet.create(outlet);
@@ -65,47 +71,102 @@ abstract class SourceStage<K, V, M, T>
   @Override
   public Pair<GraphStageLogic, SessionControl> createLogicAndMaterializedValuePair(
       Attributes inherited) {
-    SessionLogic logic = logic();
+    SessionLogic logic = logic(failure -> CommitterStage.resumes(inherited, failure));
     return Pair.create(logic, logic.control);
   }
 
-  abstract SessionLogic logic();
+  /**
+   * @param resumes whether the source's supervision strategy continues after a failure
+   */
+  abstract SessionLogic logic(Predicate<Throwable> resumes);
 
   /** One run of the source: it starts the session, and ends it. */
   abstract class SessionLogic extends GraphStageLogic
       implements OutHandler, ConsumerSession.Listener {
-    private final SessionControl control;
     private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
-    private ActorRef<ConsumerSession.Command> session;
-    private OffsetKeeper keeper;
-    private boolean hasFailed;
+    private final SessionControl control = new SessionControl(this::complete);
+
+    /** Stays so if a deserializer or the stage itself throws. */
+    private SourceEnd end = SourceEnd.FAILED;
 
     SessionLogic() {
       super(shape);
-      this.control = new SessionControl(() -> tasks.invoke(this::completeStage));
       setHandler(out, this);
     }
 
     @Override
     public void onDownstreamFinish(Throwable cause) {
-      hasFailed = !(cause instanceof SubscriptionWithCancelException.NonFailureCancellation);
+      if (cause instanceof SubscriptionWithCancelException.NonFailureCancellation) {
+        end = SourceEnd.CANCELLED;
+      }
       cancelStage(cause);
     }
 
-    OffsetKeeper keeper() {
-      return keeper;
+    private void complete(SourceEnd how) {
+      tasks.invoke(
+          () -> {
+            end = how;
+            completeStage();
+          });
     }
 
     @Override
     public void preStart() {
-      session =
+      given
+          .enriched()
+          .whenComplete(
+              (settings, failure) -> {
+                if (failure == null) {
+                  tasks.invoke(() -> begin(settings));
+                } else {
+                  failed(Calls.unwrapped(failure));
+                }
+              });
+    }
+
+    private void begin(ConsumerSettings<K, V> settings) {
+      if (settings.isEnabled("enable.auto.commit")
+          && (emission.commits() || settings.groupId().isEmpty())) {
+        throw new ConfigException(
+            "enable.auto.commit",
+            true,
+            "It needs a group, and a source without committable offsets");
+      }
+      GroupMember member = GroupMembership.memberFor(settings, subscription);
+      SourcePlugins<K, V> plugins = new SourcePlugins<>(named(settings));
+      ConsumerSession.Parts parts;
+      try {
+        parts =
+            new ConsumerSession.Parts(
+                settings,
+                subscription,
+                member,
+                external,
+                new MetadataQueries(settings),
+                plugins,
+                new PartitionFeeds.Assigned(),
+                this,
+                control.closed());
+      } catch (RuntimeException e) {
+        plugins.close();
+        throw e;
+      }
+      ActorRef<ConsumerSession.Command> session =
           Adapter.toTyped(materializer().system())
               .systemActorOf(
-                  ConsumerSession.create(settings, subscription, this, control.closed()),
+                  ConsumerSession.create(parts),
                   "milena-consumer-" + UUID.randomUUID(),
                   Props.empty());
-      keeper = new SessionOffsets(session, control.closed(), settings.commitTimeout());
-      control.began(session);
+      control.began(session, plugins.metrics());
+      onBegun(settings, plugins, new SessionOffsets(session, parts));
+    }
+
+    /** Metrics and plugins need a client id; this is the default of Kafka's consumer. */
+    private ConsumerSettings<K, V> named(ConsumerSettings<K, V> settings) {
+      return settings.getProperty("client.id") != null
+          ? settings
+          : settings.withClientId(
+              "consumer-" + settings.getProperty("group.id") + "-" + CLIENTS.incrementAndGet());
     }
 
     @Override
@@ -119,13 +180,18 @@ abstract class SourceStage<K, V, M, T>
     }
 
     @Override
-    public void failed(Throwable cause) {
-      tasks.invoke(
-          () -> {
-            hasFailed = true;
-            failStage(cause);
-          });
+    public void completed() {
+      complete(SourceEnd.COMPLETED);
     }
+
+    @Override
+    public void failed(Throwable cause) {
+      tasks.invoke(() -> failStage(cause));
+    }
+
+    /** Called before the first partition is added. */
+    abstract void onBegun(
+        ConsumerSettings<K, V> settings, SourcePlugins<K, V> plugins, OffsetKeeper keeper);
 
     abstract void onAdded(Collection<PartitionFeed> feeds);
 
@@ -133,12 +199,7 @@ abstract class SourceStage<K, V, M, T>
 
     @Override
     public void postStop() {
-      // After a failure nothing is left to commit; otherwise elements may still be in progress.
-      session.tell(
-          hasFailed || !emission.commits()
-              ? ConsumerSession.Close.INSTANCE
-              : new ConsumerSession.CloseIn(settings.stopTimeout()));
-      control.stageEnded();
+      control.stageEnded(emission.commits() ? end : SourceEnd.DRAINED);
     }
   }
 }

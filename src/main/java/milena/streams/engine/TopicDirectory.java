@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Node;
@@ -86,15 +87,33 @@ final class TopicDirectory {
     return fresh;
   }
 
-  /** The names of all matching topics, except internal ones. */
-  CompletionStage<List<String>> matching(Pattern pattern) {
+  /** The names of all matching topics. */
+  CompletionStage<Set<String>> matching(Pattern pattern, boolean includesInternal) {
     return ask(null)
         .thenApply(
             answer ->
                 answer.topics().stream()
-                    .filter(topic -> !topic.isInternal() && pattern.matcher(topic.name()).matches())
+                    .filter(topic -> includesInternal || !topic.isInternal())
                     .map(MetadataResponseTopic::name)
-                    .toList());
+                    .filter(pattern.asMatchPredicate())
+                    .collect(Collectors.toSet()));
+  }
+
+  /** The partitions of all topics. */
+  CompletionStage<Map<String, List<PartitionInfo>>> all() {
+    return ask(null)
+        .thenApply(
+            answer ->
+                answer.topics().stream()
+                    .collect(
+                        Collectors.toMap(
+                            MetadataResponseTopic::name,
+                            topic -> clusterOf(topic, answer).partitionsForTopic(topic.name()))));
+  }
+
+  /** Succeeds if any broker responds. */
+  CompletionStage<MetadataResponseData> ping() {
+    return ask(List.of());
   }
 
   private CompletionStage<MetadataResponseData> ask(List<MetadataRequestTopic> topics) {

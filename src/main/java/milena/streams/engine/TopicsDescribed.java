@@ -3,8 +3,10 @@ package milena.streams.engine;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Cluster;
@@ -14,12 +16,25 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Topic metadata in the form that Kafka's assignors need. */
 final class TopicsDescribed {
-  private static final Node[] NONE = {};
-
   private TopicsDescribed() {}
 
   /** Looks up these topics; missing ones are left out. */
   static CompletableFuture<Cluster> by(TopicDirectory directory, Collection<String> names) {
+    return partitions(directory, names)
+        .thenApply(
+            all -> {
+              Set<Node> leaders = new HashSet<>();
+              all.stream()
+                  .map(PartitionInfo::leader)
+                  .filter(Objects::nonNull)
+                  .forEach(leaders::add);
+              return new Cluster(null, leaders, all, Set.of(), Set.of());
+            });
+  }
+
+  /** The partitions of those topics that exist. */
+  static CompletableFuture<List<PartitionInfo>> partitions(
+      TopicDirectory directory, Collection<String> names) {
     List<CompletableFuture<Topic>> asked = new ArrayList<>();
     for (String name : names) {
       asked.add(
@@ -43,11 +58,11 @@ final class TopicsDescribed {
               List<PartitionInfo> partitions = new ArrayList<>();
               for (CompletableFuture<Topic> each : asked) {
                 Topic topic = each.join();
-                for (int i = 0; topic != null && i < topic.partitions(); i++) {
-                  partitions.add(new PartitionInfo(topic.name(), i, Node.noNode(), NONE, NONE));
+                if (topic != null) {
+                  partitions.addAll(topic.cluster().partitionsForTopic(topic.name()));
                 }
               }
-              return new Cluster(null, List.of(), partitions, Set.of(), Set.of());
+              return partitions;
             });
   }
 

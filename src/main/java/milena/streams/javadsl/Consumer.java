@@ -5,19 +5,24 @@ import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
 import akka.stream.javadsl.SourceWithContext;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import milena.streams.AutoSubscription;
 import milena.streams.ConsumerMessage.CommittableMessage;
 import milena.streams.ConsumerMessage.CommittableOffset;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
-import milena.streams.Subscription.AutoSubscription;
 import milena.streams.engine.Emission;
 import milena.streams.engine.PartitionedSource;
 import milena.streams.engine.RecordSource;
+import milena.streams.source.ExternalOffsets;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -68,7 +73,16 @@ public final class Consumer {
   public static <K, V>
       SourceWithContext<ConsumerRecord<K, V>, CommittableOffset, Control> sourceWithOffsetContext(
           ConsumerSettings<K, V> settings, Subscription subscription) {
-    return committableSource(settings, subscription)
+    return sourceWithOffsetContext(settings, subscription, record -> "");
+  }
+
+  /** The same, with metadata from each record that is committed with its offset. */
+  public static <K, V>
+      SourceWithContext<ConsumerRecord<K, V>, CommittableOffset, Control> sourceWithOffsetContext(
+          ConsumerSettings<K, V> settings,
+          Subscription subscription,
+          Function<ConsumerRecord<K, V>, String> metadata) {
+    return commitWithMetadataSource(settings, subscription, metadata)
         .asSourceWithContext(CommittableMessage::committableOffset)
         .map(CommittableMessage::record);
   }
@@ -77,8 +91,15 @@ public final class Consumer {
   public static <K, V>
       Source<Pair<TopicPartition, Source<ConsumerRecord<K, V>, NotUsed>>, Control>
           plainPartitionedSource(ConsumerSettings<K, V> settings, AutoSubscription subscription) {
-    return Source.fromGraph(new PartitionedSource<>(settings, subscription, Emission.plain()))
-        .mapMaterializedValue(SourceControl::new);
+    return partitioned(settings, subscription, null, Emission.plain());
+  }
+
+  /** The same; applications that were compiled against earlier releases link to this method. */
+  public static <K, V>
+      Source<Pair<TopicPartition, Source<ConsumerRecord<K, V>, NotUsed>>, Control>
+          plainPartitionedSource(
+              ConsumerSettings<K, V> settings, Subscription.AutoSubscription subscription) {
+    return plainPartitionedSource(settings, (AutoSubscription) subscription);
   }
 
   /**
@@ -90,20 +111,115 @@ public final class Consumer {
       Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>
           committablePartitionedSource(
               ConsumerSettings<K, V> settings, AutoSubscription subscription) {
-    return Source.fromGraph(
-            new PartitionedSource<>(settings, subscription, Emission.committable(record -> "")))
+    return commitWithMetadataPartitionedSource(settings, subscription, record -> "");
+  }
+
+  /** The same; applications that were compiled against earlier releases link to this method. */
+  public static <K, V>
+      Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>
+          committablePartitionedSource(
+              ConsumerSettings<K, V> settings, Subscription.AutoSubscription subscription) {
+    return committablePartitionedSource(settings, (AutoSubscription) subscription);
+  }
+
+  /**
+   * Like {@link #committablePartitionedSource}, with metadata that is committed with the offsets.
+   */
+  public static <K, V>
+      Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>
+          commitWithMetadataPartitionedSource(
+              ConsumerSettings<K, V> settings,
+              AutoSubscription subscription,
+              Function<ConsumerRecord<K, V>, String> metadata) {
+    return partitioned(settings, subscription, null, Emission.committable(metadata));
+  }
+
+  /**
+   * Like {@link #plainPartitionedSource}, for offsets that the application stores itself. Before
+   * the source reads new partitions, {@code getOffsetsOnAssign} returns the offset of the next
+   * record of each, as a {@code Long}. A partition without one starts at its committed offset.
+   */
+  public static <K, V>
+      Source<Pair<TopicPartition, Source<ConsumerRecord<K, V>, NotUsed>>, Control>
+          plainPartitionedManualOffsetSource(
+              ConsumerSettings<K, V> settings,
+              AutoSubscription subscription,
+              Function<
+                      Set<TopicPartition>,
+                      ? extends CompletionStage<? extends Map<TopicPartition, ?>>>
+                  getOffsetsOnAssign) {
+    return plainPartitionedManualOffsetSource(
+        settings, subscription, getOffsetsOnAssign, revoked -> {});
+  }
+
+  /** The same, and calls {@code onRevoke} with the partitions that the source has given up. */
+  public static <K, V>
+      Source<Pair<TopicPartition, Source<ConsumerRecord<K, V>, NotUsed>>, Control>
+          plainPartitionedManualOffsetSource(
+              ConsumerSettings<K, V> settings,
+              AutoSubscription subscription,
+              Function<
+                      Set<TopicPartition>,
+                      ? extends CompletionStage<? extends Map<TopicPartition, ?>>>
+                  getOffsetsOnAssign,
+              java.util.function.Consumer<Set<TopicPartition>> onRevoke) {
+    return partitioned(
+        settings,
+        subscription,
+        new ExternalOffsets(getOffsetsOnAssign, onRevoke),
+        Emission.plain());
+  }
+
+  /** Like {@link #plainPartitionedManualOffsetSource}, with offsets that can also be committed. */
+  public static <K, V>
+      Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>
+          committablePartitionedManualOffsetSource(
+              ConsumerSettings<K, V> settings,
+              AutoSubscription subscription,
+              Function<
+                      Set<TopicPartition>,
+                      ? extends CompletionStage<? extends Map<TopicPartition, ?>>>
+                  getOffsetsOnAssign) {
+    return committablePartitionedManualOffsetSource(
+        settings, subscription, getOffsetsOnAssign, revoked -> {});
+  }
+
+  /** The same, and calls {@code onRevoke} with the partitions that the source has given up. */
+  public static <K, V>
+      Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>
+          committablePartitionedManualOffsetSource(
+              ConsumerSettings<K, V> settings,
+              AutoSubscription subscription,
+              Function<
+                      Set<TopicPartition>,
+                      ? extends CompletionStage<? extends Map<TopicPartition, ?>>>
+                  getOffsetsOnAssign,
+              java.util.function.Consumer<Set<TopicPartition>> onRevoke) {
+    return partitioned(
+        settings,
+        subscription,
+        new ExternalOffsets(getOffsetsOnAssign, onRevoke),
+        Emission.committable(record -> ""));
+  }
+
+  private static <K, V, M> Source<Pair<TopicPartition, Source<M, NotUsed>>, Control> partitioned(
+      ConsumerSettings<K, V> settings,
+      AutoSubscription subscription,
+      ExternalOffsets external,
+      Emission<K, V, M> emission) {
+    return Source.fromGraph(new PartitionedSource<>(settings, subscription, external, emission))
         .mapMaterializedValue(SourceControl::new);
   }
 
   /** Controls a running source. Thread-safe. */
   public interface Control {
     /**
-     * Completes the source. Records in progress can still be committed, for {@code stopTimeout} or
-     * until {@link #shutdown}.
+     * Completes the source. Records in progress can still be committed until {@link #shutdown}, for
+     * {@code stopTimeout} but at least 30 seconds.
      */
     CompletionStage<Done> stop();
 
-    /** Stops the source, finishes requested commits, and leaves the group. */
+    /** Stops the source, waits for its committers' last commits, and leaves the group. */
     CompletionStage<Done> shutdown();
 
     /**
@@ -117,6 +233,11 @@ public final class Consumer {
 
     /** Completes when the source is shut down. */
     CompletionStage<Done> isShutdown();
+
+    /** The source's metrics, under the names of Kafka's consumer, such as {@code records-lag}. */
+    default CompletionStage<Map<MetricName, Metric>> getMetrics() {
+      return CompletableFuture.completedFuture(Map.of());
+    }
   }
 
   /** A control that includes the stream's completion. */
@@ -153,6 +274,11 @@ public final class Consumer {
     @Override
     public CompletionStage<Done> isShutdown() {
       return control.isShutdown();
+    }
+
+    @Override
+    public CompletionStage<Map<MetricName, Metric>> getMetrics() {
+      return control.getMetrics();
     }
 
     /** The stream's result. */

@@ -1,0 +1,12 @@
+package milena.streams;
+
+/** A source can't continue, for a reason that is not one of Kafka's errors. */
+public class ConsumerFailed extends RuntimeException {
+  public ConsumerFailed(String message) {
+    super(message);
+  }
+
+  public ConsumerFailed(String message, Throwable cause) {
+    super(message, cause);
+  }
+}

@@ -1,0 +1,301 @@
+package milena.streams.engine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import milena.streams.ConsumerSettings;
+import milena.streams.core.Denials;
+import milena.streams.link.BrokerLink;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidGroupIdException;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/**
+ * Looks up topics and offsets, over a link of its own. Each lookup is retried until its time limit,
+ * and then fails with Kafka's {@link TimeoutException}. Thread-safe; stages complete on any thread.
+ */
+public final class MetadataQueries implements AutoCloseable {
+  private static final short FETCH_VERSION = 8;
+  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(10);
+
+  private final ConsumerSettings<?, ?> settings;
+  private final BrokerLink link;
+  private final TopicDirectory topics;
+  private final CoordinatorLink coordinator;
+  private final Executor afterBackoff;
+  private volatile boolean isClosed;
+
+  public MetadataQueries(ConsumerSettings<?, ?> settings) {
+    this.settings = settings;
+    this.link = settings.brokers().link().open(settings.properties());
+    this.topics = new TopicDirectory(link, settings.isEnabled("allow.auto.create.topics"));
+    this.coordinator =
+        settings
+            .groupId()
+            .map(id -> new CoordinatorLink(link, CoordinatorType.GROUP, id))
+            .orElse(null);
+    this.afterBackoff =
+        CompletableFuture.delayedExecutor(
+            settings.number("retry.backoff.ms"), TimeUnit.MILLISECONDS, Runnable::run);
+  }
+
+  BrokerLink link() {
+    return link;
+  }
+
+  TopicDirectory topics() {
+    return topics;
+  }
+
+  /** Null without a group. */
+  CoordinatorLink coordinator() {
+    return coordinator;
+  }
+
+  static InvalidGroupIdException withoutGroup() {
+    return new InvalidGroupIdException(
+        "Committed offsets and topic subscriptions need a consumer group: set"
+            + " ConsumerSettings.withGroupId");
+  }
+
+  public CompletableFuture<Map<String, List<PartitionInfo>>> listTopics(Duration limit) {
+    return retried(topics::all, limit);
+  }
+
+  CompletableFuture<Set<String>> matching(Pattern pattern, Duration limit) {
+    return retried(
+        () -> topics.matching(pattern, !settings.isEnabled("exclude.internal.topics")), limit);
+  }
+
+  /** Succeeds if any broker responds. */
+  CompletableFuture<?> ping(Duration limit) {
+    return retried(topics::ping, limit);
+  }
+
+  /** The partitions of those topics that exist. */
+  public CompletableFuture<List<PartitionInfo>> partitionsFor(Set<String> names, Duration limit) {
+    return retried(() -> TopicsDescribed.partitions(topics, names), limit);
+  }
+
+  public CompletableFuture<Map<TopicPartition, Long>> beginningOffsets(
+      Collection<TopicPartition> partitions, Duration limit) {
+    return offsetsAt(partitions, ListOffsetsRequest.EARLIEST_TIMESTAMP, limit);
+  }
+
+  /** The high watermarks; with {@code read_committed}, the last stable offsets. */
+  public CompletableFuture<Map<TopicPartition, Long>> endOffsets(
+      Collection<TopicPartition> partitions, Duration limit) {
+    return offsetsAt(partitions, ListOffsetsRequest.LATEST_TIMESTAMP, limit);
+  }
+
+  private CompletableFuture<Map<TopicPartition, Long>> offsetsAt(
+      Collection<TopicPartition> partitions, long timestamp, Duration limit) {
+    Map<TopicPartition, Long> timestamps = new HashMap<>();
+    partitions.forEach(each -> timestamps.put(each, timestamp));
+    return retried(() -> lookUp(timestamps), limit)
+        .thenApply(
+            found -> {
+              Map<TopicPartition, Long> offsets = new HashMap<>();
+              found.forEach((partition, each) -> offsets.put(partition, each.offset()));
+              return offsets;
+            });
+  }
+
+  /** The value is null for a partition without a record that new. */
+  CompletableFuture<Map<TopicPartition, OffsetAndTimestamp>> offsetsForTimes(
+      Map<TopicPartition, Long> timestampsMs, Duration limit) {
+    return retried(() -> lookUp(timestampsMs), limit)
+        .thenApply(
+            found -> {
+              Map<TopicPartition, OffsetAndTimestamp> offsets = new HashMap<>();
+              found.forEach(
+                  (partition, each) ->
+                      offsets.put(
+                          partition,
+                          each.offset() < 0
+                              ? null
+                              : new OffsetAndTimestamp(
+                                  each.offset(), each.timestamp(), epoch(each.leaderEpoch()))));
+              return offsets;
+            });
+  }
+
+  private CompletionStage<Map<TopicPartition, ListOffsetsPartitionResponse>> lookUp(
+      Map<TopicPartition, Long> timestamps) {
+    List<String> names =
+        timestamps.keySet().stream().map(TopicPartition::topic).distinct().toList();
+    return TopicsDescribed.partitions(topics, names).thenCompose(known -> askLeaders(timestamps));
+  }
+
+  private CompletionStage<Map<TopicPartition, ListOffsetsPartitionResponse>> askLeaders(
+      Map<TopicPartition, Long> timestamps) {
+    Map<Integer, Map<TopicPartition, Long>> byLeader = new HashMap<>();
+    timestamps.forEach(
+        (partition, timestamp) -> {
+          Topic topic = topics.cached(partition.topic());
+          int leader = topic == null ? -1 : topic.leader(partition.partition());
+          if (leader < 0) {
+            throw new LeaderNotAvailableException(partition + " doesn't exist or has no leader");
+          }
+          byLeader.computeIfAbsent(leader, id -> new HashMap<>()).put(partition, timestamp);
+        });
+    CompletableFuture<Map<TopicPartition, ListOffsetsPartitionResponse>> all =
+        CompletableFuture.completedFuture(new HashMap<>());
+    for (var each : byLeader.entrySet()) {
+      all =
+          all.thenCombine(
+              OffsetLookup.ask(link, each.getKey(), each.getValue(), settings.isReadCommitted()),
+              (found, more) -> {
+                more.forEach((partition, one) -> check(one.errorCode(), Set.of(partition)));
+                found.putAll(more);
+                return found;
+              });
+    }
+    return all;
+  }
+
+  /** The group's committed offsets, for the partitions that have one. */
+  public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(
+      Set<TopicPartition> partitions, Duration limit) {
+    return coordinator == null
+        ? CompletableFuture.failedFuture(withoutGroup())
+        : retried(() -> fetchCommitted(partitions), limit);
+  }
+
+  private CompletionStage<Map<TopicPartition, OffsetAndMetadata>> fetchCommitted(
+      Set<TopicPartition> partitions) {
+    Map<String, OffsetFetchRequestTopics> wanted = new HashMap<>();
+    for (TopicPartition each : partitions) {
+      wanted
+          .computeIfAbsent(
+              each.topic(),
+              name ->
+                  new OffsetFetchRequestTopics()
+                      .setName(name)
+                      .setPartitionIndexes(new ArrayList<>()))
+          .partitionIndexes()
+          .add(each.partition());
+    }
+    OffsetFetchRequestData request =
+        new OffsetFetchRequestData()
+            .setRequireStable(settings.isReadCommitted())
+            .setGroups(
+                List.of(
+                    new OffsetFetchRequestGroup()
+                        .setGroupId(settings.groupId().orElseThrow())
+                        .setTopics(new ArrayList<>(wanted.values()))));
+    return coordinator
+        .ask(request, FETCH_VERSION, FETCH_TIMEOUT)
+        .thenApply(response -> committed(((OffsetFetchResponseData) response).groups().get(0)))
+        .whenComplete(
+            (offsets, failure) -> {
+              if (failure != null) {
+                coordinator.forget();
+              }
+            });
+  }
+
+  private Map<TopicPartition, OffsetAndMetadata> committed(OffsetFetchResponseGroup group) {
+    check(group.errorCode(), Set.of());
+    Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
+    for (var topic : group.topics()) {
+      for (var each : topic.partitions()) {
+        TopicPartition partition = new TopicPartition(topic.name(), each.partitionIndex());
+        check(each.errorCode(), Set.of(partition));
+        if (each.committedOffset() >= 0) {
+          committed.put(
+              partition,
+              new OffsetAndMetadata(
+                  each.committedOffset(), epoch(each.committedLeaderEpoch()), each.metadata()));
+        }
+      }
+    }
+    return committed;
+  }
+
+  static Optional<Integer> epoch(int leaderEpoch) {
+    return leaderEpoch < 0 ? Optional.empty() : Optional.of(leaderEpoch);
+  }
+
+  private void check(short errorCode, Set<TopicPartition> partitions) {
+    if (errorCode != Errors.NONE.code()) {
+      throw Denials.exception(Errors.forCode(errorCode), settings.groupId().orElse(""), partitions);
+    }
+  }
+
+  private <T> CompletableFuture<T> retried(Supplier<CompletionStage<T>> lookup, Duration limit) {
+    Attempts<T> attempts = new Attempts<>(lookup);
+    attempts.result.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+    attempts.run();
+    return attempts.result.exceptionally(
+        failure -> {
+          throw failure instanceof java.util.concurrent.TimeoutException
+              ? new TimeoutException(
+                  "The lookup did not succeed within " + limit.toMillis() + " ms", attempts.last)
+              : Calls.cause(failure);
+        });
+  }
+
+  private final class Attempts<T> implements Runnable {
+    final CompletableFuture<T> result = new CompletableFuture<>();
+    final Supplier<CompletionStage<T>> lookup;
+    volatile RuntimeException last;
+
+    Attempts(Supplier<CompletionStage<T>> lookup) {
+      this.lookup = lookup;
+    }
+
+    @Override
+    public void run() {
+      if (isClosed) {
+        result.completeExceptionally(new IllegalStateException("The consumer is closed"));
+      } else if (!result.isDone()) {
+        lookup.get().whenComplete(this::onResult);
+      }
+    }
+
+    private void onResult(T found, Throwable failure) {
+      if (failure == null) {
+        result.complete(found);
+        return;
+      }
+      last = Calls.cause(failure);
+      if (last instanceof RetriableException) {
+        afterBackoff.execute(this);
+      } else {
+        result.completeExceptionally(last);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    link.close();
+  }
+}

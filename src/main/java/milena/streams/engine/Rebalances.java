@@ -1,0 +1,154 @@
+package milena.streams.engine;
+
+import akka.Done;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import milena.streams.core.GroupMember.Assigned;
+import milena.streams.source.RebalanceCallbacks;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Applies a group's decisions to a source, and calls the application in the order of Kafka's
+ * consumer. Nothing is emitted during a call. Owned by the session's actor.
+ */
+final class Rebalances implements GroupMembership.Source {
+  private static final CompletionStage<Done> DONE = CompletableFuture.completedFuture(Done.done());
+
+  private final ConsumerSession.Parts parts;
+  private final PartitionFeeds feeds;
+  private final SourceLeases leases;
+  private final GroupOffsets offsets;
+  private final RebalanceCallbacks callbacks;
+  private final Owner owner;
+
+  /**
+   * The application's view: partitions from {@code onAssign} until {@code onRevoke}. An eager
+   * rebalance revokes them all, while their feeds stay open in case the member keeps them.
+   */
+  private final Set<TopicPartition> announced = new HashSet<>();
+
+  private CompletionStage<?> running = DONE;
+
+  Rebalances(
+      ConsumerSession.Parts parts,
+      PartitionFeeds feeds,
+      SourceLeases leases,
+      GroupOffsets offsets,
+      RebalanceCallbacks callbacks,
+      Owner owner) {
+    this.parts = parts;
+    this.feeds = feeds;
+    this.leases = leases;
+    this.offsets = offsets;
+    this.callbacks = callbacks;
+    this.owner = owner;
+  }
+
+  @Override
+  public CompletionStage<?> revokeAll() {
+    feeds.pause(true);
+    running = after(leases.recall(), () -> revoke(announced));
+    return running;
+  }
+
+  @Override
+  public CompletionStage<?> endTransactions() {
+    return leases.recall();
+  }
+
+  @Override
+  public CompletionStage<?> assigned(Assigned assignment) {
+    feeds.pause(true);
+    Set<TopicPartition> gone = assignment.gone();
+    // After an eager rebalance, other members already read them: no commit may get in between.
+    CompletionStage<?> released =
+        Collections.disjoint(gone, announced)
+            ? release(gone)
+            : after(revoke(gone), () -> release(gone));
+    running = after(released, () -> assign(assignment));
+    return running;
+  }
+
+  @Override
+  public CompletionStage<?> lost(Set<TopicPartition> partitions) {
+    Set<TopicPartition> lost = withdraw(partitions);
+    feeds.remove(partitions);
+    offsets.commitNext();
+    running =
+        after(lost.isEmpty() ? DONE : callbacks.lost(lost), () -> callbacks.released(partitions));
+    return running;
+  }
+
+  /** Makes the last calls of a closing source, after those of a rebalance that is in progress. */
+  CompletionStage<?> stop() {
+    CompletionStage<?> stopped =
+        after(
+            running.handle((done, failure) -> null),
+            () -> callbacks.stopped(Set.copyOf(announced)));
+    return after(stopped, () -> revoke(announced));
+  }
+
+  private CompletionStage<?> revoke(Set<TopicPartition> partitions) {
+    Set<TopicPartition> revoked = withdraw(partitions);
+    return revoked.isEmpty() ? DONE : after(offsets.flush(), () -> callbacks.revoked(revoked));
+  }
+
+  /** Removes partitions from the application's view, and returns those that were in it. */
+  private Set<TopicPartition> withdraw(Set<TopicPartition> partitions) {
+    Set<TopicPartition> withdrawn = new HashSet<>(partitions);
+    withdrawn.retainAll(announced);
+    announced.removeAll(withdrawn);
+    return Set.copyOf(withdrawn);
+  }
+
+  private CompletionStage<?> release(Set<TopicPartition> partitions) {
+    feeds.remove(partitions);
+    offsets.commitNext();
+    return callbacks.released(partitions);
+  }
+
+  private CompletionStage<?> assign(Assigned assignment) {
+    List<PartitionFeed> opened = feeds.open(assignment.added());
+    Set<TopicPartition> fresh = new HashSet<>(parts.assigned().partitions());
+    fresh.removeAll(announced);
+    announced.addAll(fresh);
+    return after(
+        callbacks.assigned(Set.copyOf(fresh)),
+        () -> {
+          parts.plugins().metrics().rebalanced();
+          leases.resume();
+          feeds.pause(false);
+          start(opened, assignment.added());
+          return DONE;
+        });
+  }
+
+  /** The group doesn't wait for stored offsets; only their partitions do. */
+  private void start(List<PartitionFeed> opened, Set<TopicPartition> partitions) {
+    if (opened.isEmpty()) {
+      return;
+    }
+    callbacks
+        .storedOffsets(partitions)
+        .whenComplete(
+            (stored, failure) ->
+                owner.then(
+                    () -> {
+                      if (failure == null) {
+                        feeds.start(opened, stored);
+                      } else {
+                        owner.failed(Calls.cause(failure));
+                      }
+                    }));
+  }
+
+  /** Continues on the actor. */
+  private CompletionStage<?> after(CompletionStage<?> stage, Supplier<CompletionStage<?>> next) {
+    return stage.thenComposeAsync(done -> next.get().thenApply(any -> Done.done()), owner::then);
+  }
+}

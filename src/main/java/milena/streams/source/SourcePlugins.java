@@ -1,0 +1,130 @@
+package milena.streams.source;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import milena.streams.ConsumerSettings;
+import org.apache.kafka.clients.consumer.ConsumerInterceptor;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.Type;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.metrics.MetricsReporter;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.utils.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The deserializers, interceptors and metrics of one run of a source. It creates and configures the
+ * classes that the properties name, and closes only those. Thread-safe.
+ */
+public final class SourcePlugins<K, V> implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SourcePlugins.class);
+  private static final String INTERCEPTORS = "interceptor.classes";
+  private static final String REPORTERS = "metric.reporters";
+  private static final ConfigDef LISTS =
+      new ConfigDef()
+          .define(INTERCEPTORS, Type.LIST, "", Importance.LOW, "")
+          .define(REPORTERS, Type.LIST, "", Importance.LOW, "");
+
+  private final List<AutoCloseable> created = new ArrayList<>();
+  private final Deserializer<K> keys;
+  private final Deserializer<V> values;
+  private final List<ConsumerInterceptor<K, V>> interceptors = new ArrayList<>();
+  private final SourceMetrics metrics;
+
+  /**
+   * @throws org.apache.kafka.common.KafkaException when a class is missing or can't be configured
+   */
+  @SuppressWarnings("unchecked") // the properties name classes, whose type arguments are unknown
+  public SourcePlugins(ConsumerSettings<K, V> settings) {
+    try {
+      AbstractConfig config = new AbstractConfig(LISTS, settings.properties(), false);
+      keys = deserializer(settings.keyDeserializer(), config, true);
+      values = deserializer(settings.valueDeserializer(), config, false);
+      config
+          .getConfiguredInstances(INTERCEPTORS, ConsumerInterceptor.class)
+          .forEach(interceptors::add);
+      created.addAll(interceptors);
+      metrics =
+          new SourceMetrics(
+              settings, config.getConfiguredInstances(REPORTERS, MetricsReporter.class));
+      created.add(metrics);
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  @SuppressWarnings("unchecked")
+  private <T> Deserializer<T> deserializer(
+      Deserializer<T> given, AbstractConfig config, boolean isKey) {
+    if (given != null) {
+      return given;
+    }
+    String name = isKey ? "key.deserializer" : "value.deserializer";
+    Class<?> type = (Class<?>) ConfigDef.parseType(name, config.originals().get(name), Type.CLASS);
+    if (type == null || !Deserializer.class.isAssignableFrom(type)) {
+      throw new ConfigException(name, type, "It must name a Deserializer, or one must be passed");
+    }
+    Deserializer<T> made = (Deserializer<T>) Utils.newInstance(type);
+    created.add(made);
+    made.configure(config.originals(), isKey);
+    return made;
+  }
+
+  public Deserializer<K> keys() {
+    return keys;
+  }
+
+  public Deserializer<V> values() {
+    return values;
+  }
+
+  public SourceMetrics metrics() {
+    return metrics;
+  }
+
+  public boolean hasInterceptors() {
+    return !interceptors.isEmpty();
+  }
+
+  /** What the interceptors make of a record. As in Kafka, one that throws is skipped. */
+  public synchronized Iterable<ConsumerRecord<K, V>> onConsume(ConsumerRecord<K, V> record) {
+    TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+    ConsumerRecords<K, V> records =
+        new ConsumerRecords<>(
+            Map.of(partition, List.of(record)),
+            Map.of(
+                partition, new OffsetAndMetadata(record.offset() + 1, record.leaderEpoch(), "")));
+    for (ConsumerInterceptor<K, V> each : interceptors) {
+      try {
+        records = each.onConsume(records);
+      } catch (RuntimeException e) {
+        LOG.warn("The interceptor {} failed in onConsume", each.getClass().getName(), e);
+      }
+    }
+    return records;
+  }
+
+  public synchronized void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+    for (ConsumerInterceptor<K, V> each : interceptors) {
+      try {
+        each.onCommit(offsets);
+      } catch (RuntimeException e) {
+        LOG.warn("The interceptor {} failed in onCommit", each.getClass().getName(), e);
+      }
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    created.forEach(each -> Utils.closeQuietly(each, each.getClass().getName()));
+  }
+}
