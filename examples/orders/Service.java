@@ -49,7 +49,7 @@ final class Service {
                   .onSignal(
                       PreRestart.class,
                       signal -> {
-                        // Nothing is drained: what was not committed comes again.
+                        // The next stream reads again whatever this one has not committed.
                         stream.shutdown();
                         return Behaviors.same();
                       })

@@ -20,6 +20,10 @@ record Assignment(OffsetKeeper source, Position position) {
 
   /** Whether its offsets can't be committed any more, so that its records will be read again. */
   boolean isLost() {
-    return source.isClosed() || !source.isCurrent(position);
+    return source.isClosed() || isRevoked();
+  }
+
+  boolean isRevoked() {
+    return !source.isCurrent(position);
   }
 }

@@ -68,7 +68,7 @@ public class ByKeyStage<K, V>
     /** Fails the stream when the window is drained. */
     private Throwable failure;
 
-    /** Whether records were dropped that no later source has replaced. */
+    /** Whether a closed source has left records unprocessed, and no later source has followed. */
     private boolean isCutShort;
 
     Logic(Attributes inherited) {
@@ -151,8 +151,7 @@ public class ByKeyStage<K, V>
     }
 
     private void dropLost() {
-      isCutShort |=
-          window.drop(Assignment::isLost).stream().anyMatch(lost -> lost.source().isClosed());
+      isCutShort |= window.drop(Assignment::isLost).stream().anyMatch(lost -> !lost.isRevoked());
     }
 
     /** Waits, so that finished work is committed and a restart doesn't overlap running steps. */

@@ -28,7 +28,8 @@ public record RecordDeserializer<K, V>(Deserializer<K> keys, Deserializer<V> val
         part(DeserializationExceptionOrigin.KEY, keys, raw.key(), raw, headers),
         part(DeserializationExceptionOrigin.VALUE, values, raw.value(), raw, headers),
         headers,
-        raw.leaderEpoch());
+        raw.leaderEpoch(),
+        raw.deliveryCount());
   }
 
   private static <T> T part(
