@@ -87,7 +87,11 @@ public final class Placement {
     if (Files.isDirectory(from)) {
       Files.createDirectory(to);
       for (String name : LogFiles.namesIn(from)) {
-        DurableFiles.forceFile(Files.copy(from.resolve(name), to.resolve(name)));
+        Files.copy(from.resolve(name), to.resolve(name));
+      }
+      SkippedOffsets.fill(to);
+      for (String name : LogFiles.namesIn(to)) {
+        DurableFiles.forceFile(to.resolve(name));
       }
       DurableFiles.forceDirectory(to);
     }
