@@ -5,6 +5,10 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
+import akka.actor.ActorSystem;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akka.testkit.javadsl.TestKit;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,9 +30,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import milena.node.MilenaNode;
+import milena.streams.Brokers;
+import milena.streams.ConsumerSettings;
+import milena.streams.ProducerSettings;
+import milena.streams.Subscriptions;
+import milena.streams.javadsl.Consumer;
+import milena.streams.javadsl.Producer;
 import milena.testing.TestKerberos;
 import milena.testing.TestKeys;
 import milena.testing.TokenServer;
@@ -41,6 +52,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.AfterClass;
@@ -171,6 +183,48 @@ public class SecureListenersIT extends JUnitSuite {
     for (Login login : LOGINS) {
       String topic = login.topic("java");
       assertEquals(topic, writeAndRead(java(login), topic));
+    }
+  }
+
+  @Test
+  public void streamsLogIn() throws Exception {
+    ActorSystem system = ActorSystem.create("program");
+    try {
+      for (Login login : LOGINS) {
+        String topic = login.topic("streams");
+        assertEquals(topic, stream(login.address(), java(login), topic, system));
+      }
+      Login login = LOGINS.get(0);
+      Map<String, Object> distrustful = java(login);
+      distrustful.keySet().removeIf(name -> name.startsWith("ssl.truststore"));
+      Throwable failure =
+          Assert.assertThrows(
+              ExecutionException.class, () -> stream(login.address(), distrustful, "any", system));
+      assertEquals(SslAuthenticationException.class, failure.getCause().getClass());
+    } finally {
+      TestKit.shutdownActorSystem(system);
+    }
+  }
+
+  private static String stream(
+      String address, Map<String, Object> client, String topic, ActorSystem system)
+      throws Exception {
+    try (Brokers brokers = Brokers.connect(address, client)) {
+      return Source.single(new ProducerRecord<String, String>(topic, topic))
+          .runWith(
+              Producer.plainSink(
+                  ProducerSettings.create(brokers, new StringSerializer(), new StringSerializer())),
+              system)
+          .thenCompose(
+              written ->
+                  Consumer.plainSource(
+                          ConsumerSettings.create(
+                              brokers, new StringDeserializer(), new StringDeserializer()),
+                          Subscriptions.assignmentWithOffset(new TopicPartition(topic, 0), 0))
+                      .runWith(Sink.head(), system))
+          .toCompletableFuture()
+          .get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)
+          .value();
     }
   }
 

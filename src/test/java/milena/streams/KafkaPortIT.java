@@ -6,6 +6,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import akka.Done;
+import akka.actor.ActorSystem;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
@@ -22,6 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigException;
@@ -115,6 +118,51 @@ public class KafkaPortIT extends JUnitSuite {
     assertClosed(running);
     assertClosed(write(brokers, new ProducerRecord<>(topic, "two")));
     until("the threads have ended", () -> before.containsAll(linkThreads()));
+  }
+
+  @Test
+  public void threadsEndWithTheActorSystemOfTheirStreams() throws Exception {
+    String topic = STREAMS.topic(1);
+    Set<Thread> before = linkThreads();
+    ActorSystem own = ActorSystem.create("own");
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    Source.single(new ProducerRecord<String, String>(topic, "one"))
+        .concat(Source.never())
+        .runWith(Producer.plainSink(STREAMS.producing(brokers)), own);
+    Consumer.committableSource(consuming(brokers, topic), Subscriptions.topics(topic))
+        .runForeach(message -> seen.add(message.record().value()), own);
+    assertEquals("one", seen.poll(3, TimeUnit.MINUTES));
+
+    own.terminate();
+
+    until("the threads have ended", () -> before.containsAll(linkThreads()));
+  }
+
+  @Test
+  public void theBrokerSeesTheClientIdOverEveryLink() throws Exception {
+    try (MilenaClient member = MilenaClient.join(STREAMS.node().memberAddress());
+        Admin admin = STREAMS.admin()) {
+      for (Brokers each : List.of(brokers, STREAMS.node().brokers(), member.brokers())) {
+        String topic = STREAMS.topic(1);
+        await(write(each, new ProducerRecord<>(topic, "one")));
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        Consumer.Control running =
+            Consumer.plainSource(
+                    consuming(each, topic).withProperty("client.id", "billing-7"),
+                    Subscriptions.topics(topic))
+                .to(Sink.foreach(record -> seen.add(record.value())))
+                .run(STREAMS.system());
+        assertEquals("one", seen.poll(3, TimeUnit.MINUTES));
+
+        String group = topic + "-group";
+        assertEquals(
+            List.of("billing-7"),
+            admin.describeConsumerGroups(List.of(group)).all().get().get(group).members().stream()
+                .map(MemberDescription::clientId)
+                .toList());
+        await(running.shutdown());
+      }
+    }
   }
 
   @Test

@@ -16,6 +16,7 @@ import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -75,9 +76,13 @@ final class TopicDirectory {
               if (error != Errors.NONE) {
                 known.remove(topic);
                 fresh.completeExceptionally(
-                    error == Errors.UNKNOWN_TOPIC_OR_PARTITION
-                        ? new UnknownTopicOrPartitionException("There is no topic " + topic)
-                        : error.exception());
+                    switch (error) {
+                      case UNKNOWN_TOPIC_OR_PARTITION ->
+                          new UnknownTopicOrPartitionException("There is no topic " + topic);
+                      case TOPIC_AUTHORIZATION_FAILED ->
+                          new TopicAuthorizationException(Set.of(topic));
+                      default -> error.exception();
+                    });
                 return;
               }
               Topic now = topicOf(found, answer);

@@ -4,14 +4,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.common.TopicIdPartition;
 import milena.streams.link.ReadAnswer;
 import milena.streams.port.FetchSchedule.Fetch;
 import milena.streams.port.FetchSchedule.Read;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -125,12 +123,7 @@ final class FetchLane implements Lane {
         }
         ReadAnswer answer = FetchedRecords.answer(data);
         hadRecords |= answer.records().hasRemaining();
-        if (answer.error() == Errors.TOPIC_AUTHORIZATION_FAILED) {
-          read.answer()
-              .completeExceptionally(new TopicAuthorizationException(Set.of(topics.name(id))));
-        } else {
-          read.answer().complete(answer);
-        }
+        read.answer().complete(answer);
       }
     }
     // A throttled or failed fetch names no partitions.

@@ -1,0 +1,76 @@
+package milena.it;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import milena.testing.OldestKafka;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/**
+ * Streams against Apache Kafka, in an application that has only Akka Streams and the oldest
+ * supported kafka-clients.
+ */
+public class LeanStreamsIT extends JUnitSuite {
+  private static final String LIBRARIES =
+      "(akka-(actor|stream|slf4j|protobuf)|scala-|config-|ssl-config|reactive-streams|slf4j-api"
+          + "|snappy-java|lz4-java|zstd-jni).*";
+
+  @Test
+  public void theyNeedNoClassOfTheBroker() throws Exception {
+    try (TestBroker kafka =
+        TestBroker.start(
+            TestBroker.Kind.APACHE_KAFKA,
+            Map.of(
+                "num.partitions", "3",
+                "offsets.topic.num.partitions", "1",
+                "transaction.state.log.num.partitions", "1"))) {
+      Path output = kafka.scratchDir().resolve("program.log");
+      Path classes = kafka.scratchDir().resolve("classes.log");
+      Process program =
+          new ProcessBuilder(
+                  TestBroker.kafkaCommand(
+                      List.of("-Xmx256m", "-Xlog:class+load:file=" + classes + ":none"),
+                      classPath(),
+                      LeanStreamsProgram.class.getName(),
+                      new String[] {kafka.bootstrapServers()}))
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile())
+              .start();
+      try {
+        program.waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
+      } finally {
+        program.destroyForcibly();
+      }
+
+      assertTrue(Files.readString(output), Files.readAllLines(output).contains("sum 50005000"));
+      assertEquals(
+          List.of(),
+          Files.readAllLines(classes).stream()
+              .filter(line -> line.startsWith("milena."))
+              .filter(line -> !line.matches("milena\\.(it|streams|common|record)\\..*"))
+              .filter(line -> !line.startsWith("milena.log.LogView$AbortedTransaction"))
+              .toList());
+    }
+  }
+
+  private static String classPath() throws Exception {
+    Path target = TestBroker.PROJECT.resolve("target");
+    try (Stream<Path> libraries = Files.list(target.resolve("lib"))) {
+      return Stream.of(
+              Stream.of(target.resolve("classes"), target.resolve("test-classes")),
+              libraries.filter(jar -> jar.getFileName().toString().matches(LIBRARIES)),
+              OldestKafka.jars().stream().filter(jar -> jar.getName().startsWith("kafka-clients")))
+          .flatMap(entries -> entries.map(Object::toString))
+          .collect(Collectors.joining(File.pathSeparator));
+    }
+  }
+}
