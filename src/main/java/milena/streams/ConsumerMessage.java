@@ -67,7 +67,7 @@ public final class ConsumerMessage {
       return Map.of(offset.keeper, List.of(offset.next));
     }
     if (committable instanceof PartitionOffset offset) {
-      return positions(offset.committable());
+      throw offset.withoutSource();
     }
     Map<OffsetKeeper, List<Position>> all = new HashMap<>();
     ((CommittableOffsetBatch) committable)
@@ -82,7 +82,7 @@ public final class ConsumerMessage {
       return List.of(offset);
     }
     if (committable instanceof PartitionOffset offset) {
-      return List.of(offset.committable());
+      throw offset.withoutSource();
     }
     List<CommittableOffset> all = new ArrayList<>();
     ((CommittableOffsetBatch) committable).offsets.values().forEach(of -> all.addAll(of.values()));
@@ -97,27 +97,29 @@ public final class ConsumerMessage {
   }
 
   /**
-   * A record's offset, with its partition and consumer group. One that comes from {@link
-   * CommittableOffset#partitionOffset} can be passed through to a transaction.
-   *
-   * @param origin the offset that this one describes, or null; not compared by {@link #equals}
+   * A record's offset, with its partition and consumer group. Only those that sources emit, which
+   * are {@link CommittableOffset}s, can be committed.
    */
-  public record PartitionOffset(GroupTopicPartition key, long offset, CommittableOffset origin)
-      implements Committable {
-    /** An offset that can't be committed, since it comes from no source. */
+  public static sealed class PartitionOffset implements Committable {
+    private final GroupTopicPartition key;
+    private final long offset;
+
     public PartitionOffset(GroupTopicPartition key, long offset) {
-      this(key, offset, null);
+      this.key = key;
+      this.offset = offset;
+    }
+
+    public GroupTopicPartition key() {
+      return key;
+    }
+
+    /** The record's own offset; the committed one is the next. */
+    public long offset() {
+      return offset;
     }
 
     public PartitionOffsetMetadata withMetadata(String metadata) {
       return new PartitionOffsetMetadata(key, offset, metadata);
-    }
-
-    private CommittableOffset committable() {
-      if (origin == null) {
-        throw new IllegalArgumentException(this + " can't be committed: it is not from a source");
-      }
-      return origin;
     }
 
     @Override
@@ -127,7 +129,11 @@ public final class ConsumerMessage {
 
     @Override
     public CompletionStage<Done> commitInternal() {
-      return committable().commitInternal();
+      throw withoutSource();
+    }
+
+    private IllegalArgumentException withoutSource() {
+      return new IllegalArgumentException(this + " can't be committed: it is not from a source");
     }
 
     @Override
@@ -160,41 +166,27 @@ public final class ConsumerMessage {
   }
 
   /** The offset of one record. */
-  public static final class CommittableOffset implements Committable, CommittableOffsetMetadata {
-    private final GroupTopicPartition key;
+  public static final class CommittableOffset extends PartitionOffset
+      implements Committable, CommittableOffsetMetadata {
     private final Position next;
     private final OffsetKeeper keeper;
 
     /** For internal use. */
     public CommittableOffset(GroupTopicPartition key, Position next, OffsetKeeper keeper) {
-      this.key = key;
+      super(key, next.offset() - 1);
       this.next = next;
       this.keeper = keeper;
     }
 
-    public GroupTopicPartition key() {
-      return key;
-    }
-
-    /** The record's own offset; the committed one is the next. */
-    public long offset() {
-      return next.offset() - 1;
-    }
-
-    /** The {@link #key} and the {@link #offset}. */
+    /** Only the {@link #key} and the {@link #offset}. */
     @Override
     public PartitionOffset partitionOffset() {
-      return new PartitionOffset(key, offset(), this);
+      return new PartitionOffset(key(), offset());
     }
 
     @Override
     public String metadata() {
       return next.metadata();
-    }
-
-    @Override
-    public long batchSize() {
-      return 1;
     }
 
     @Override
@@ -238,7 +230,7 @@ public final class ConsumerMessage {
     public Map<GroupTopicPartition, Long> offsets() {
       Map<GroupTopicPartition, Long> all = new HashMap<>();
       for (Map<Reading, CommittableOffset> each : offsets.values()) {
-        each.values().forEach(last -> all.put(last.key, last.offset()));
+        each.values().forEach(last -> all.put(last.key(), last.offset()));
       }
       return all;
     }

@@ -305,7 +305,7 @@ public class SinksIT extends JUnitSuite {
                 message ->
                     ProducerMessage.single(
                         new ProducerRecord<>(out, message.record().key(), message.record().value()),
-                        message.partitionOffset().partitionOffset()))
+                        message.partitionOffset()))
             .runWith(Transactional.sink(withPlugins(out), in), STREAMS.system()));
     assertEquals(List.of("a!", "b!"), values(out, 2));
     assertEquals(

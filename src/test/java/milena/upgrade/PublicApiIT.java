@@ -8,11 +8,13 @@ import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibilityChange;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javassist.CtClass;
 import javassist.bytecode.AnnotationDefaultAttribute;
 import org.junit.Test;
@@ -49,8 +51,26 @@ public class PublicApiIT extends JUnitSuite {
     List<JApiClass> broken = new ArrayList<>(compared);
     broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
     broken.removeIf(PublicApiIT::onlyGainedElementsWithDefaults);
+    broken.removeIf(PublicApiIT::isPartitionOffsetThatOnlyLostItsSuperclass);
     assertTrue(
         new StdoutOutputGenerator(options, new ArrayList<>(broken)).generate(), broken.isEmpty());
+  }
+
+  /**
+   * PartitionOffset was a record, and is a class with the same members, so that CommittableOffset
+   * can extend it: Alpakka Kafka's transactional code names that type.
+   */
+  private static boolean isPartitionOffsetThatOnlyLostItsSuperclass(JApiClass type) {
+    return type.getFullyQualifiedName().equals("milena.streams.ConsumerMessage$PartitionOffset")
+        && type.getSuperclass().getOldSuperclassName().equals(Optional.of("java.lang.Record"))
+        && type.getCompatibilityChanges().stream().allMatch(PublicApiIT::isCompatible)
+        && Stream.of(type.getConstructors(), type.getMethods(), type.getInterfaces())
+            .flatMap(List::stream)
+            .allMatch(each -> each.isBinaryCompatible() && each.isSourceCompatible());
+  }
+
+  private static boolean isCompatible(JApiCompatibilityChange change) {
+    return change.isBinaryCompatible() && change.isSourceCompatible();
   }
 
   /** The library takes a new element of an annotation for a new abstract method. */
