@@ -83,6 +83,20 @@ final class LiveBrokers {
         .orElse(ClusterImage.EMPTY);
   }
 
+  /** Waits until no broker lacks what another knows now: a client may ask any of them. */
+  void awaitSameMetadata() {
+    long newest = image().lastSequence();
+    Wait wait = new Wait("the metadata to reach all brokers");
+    for (int id : latestRuns.keySet()) {
+      wait.until(
+          () -> {
+            if (latestRuns.get(id).core().images().current().lastSequence() < newest) {
+              throw new NotYet("broker " + id + " is still behind");
+            }
+          });
+    }
+  }
+
   /**
    * @throws IllegalArgumentException when there is no such topic
    */

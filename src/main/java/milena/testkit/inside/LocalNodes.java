@@ -62,6 +62,7 @@ final class LocalNodes implements Nodes {
     security.createCertificate();
     startNodes(nodeIds());
     createMissingTopics();
+    brokers.awaitSameMetadata();
   }
 
   /** Of two topics with one name, the first counts. */
