@@ -260,7 +260,7 @@ public class LayeringTest extends JUnitSuite {
                         + "(producer\\.(ProducerRecord|RecordMetadata"
                         + "|Partitioner|ProducerInterceptor|BufferExhaustedException)"
                         + "|consumer\\.(ConsumerRecords?|ConsumerGroupMetadata|ConsumerInterceptor"
-                        + "|OffsetAndMetadata|OffsetAndTimestamp"
+                        + "|OffsetAndMetadata|OffsetAndTimestamp|AcknowledgeType"
                         + "|ConsumerPartitionAssignor.*|internals\\.ConsumerProtocol"
                         + "|[A-Za-z]*Exception))"));
   }

@@ -201,7 +201,7 @@ public final class BrokerNetwork {
     return new LocalBroker(
         config.nodeId(),
         parts.registry(),
-        (clientId, version, request) -> streams.send(unchecked::find, clientId, version, request),
+        new StreamRequests(streams, api -> unchecked.find(api), parts.core().forRequests()),
         config.network().fetchMaxBytes(),
         parts.core().forRequests());
   }

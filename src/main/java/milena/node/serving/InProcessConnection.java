@@ -18,10 +18,25 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Stands for the connection of requests from inside this JVM.
  *
  * @param id also names the client's software
+ * @param closed its owner completes it on the event loop, if ever
  */
 record InProcessConnection(
-    String id, String listenerName, Requester requester, ScheduledExecutorService eventLoop)
+    String id,
+    String listenerName,
+    Requester requester,
+    ScheduledExecutorService eventLoop,
+    CompletableFuture<Void> closed)
     implements Connection {
+
+  InProcessConnection(
+      String id, String listenerName, Requester requester, ScheduledExecutorService eventLoop) {
+    this(id, listenerName, requester, eventLoop, new CompletableFuture<>());
+  }
+
+  /** A further connection of the same client. */
+  InProcessConnection another(String itsId) {
+    return new InProcessConnection(itsId, listenerName, requester, eventLoop);
+  }
 
   /**
    * Hands a request to its handler. Never throws: the stage fails instead.
@@ -48,6 +63,11 @@ record InProcessConnection(
 
   RequestContext context(ApiKeys api, short version, String clientId) {
     return new RequestContext(this, api, version, 0, clientId, System.nanoTime(), RequestBody.NONE);
+  }
+
+  @Override
+  public void onClose(Runnable action) {
+    closed.thenRun(action);
   }
 
   @Override

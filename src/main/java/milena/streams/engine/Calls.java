@@ -12,11 +12,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Calls to brokers that always end, and their failures as Kafka's exceptions. */
-final class Calls {
+public final class Calls {
   private Calls() {}
 
   /** Calls a broker with a time limit, which also holds for the broker in this JVM. */
-  static CompletableFuture<ApiMessage> call(
+  public static CompletableFuture<ApiMessage> call(
       BrokerLink link, int broker, ApiMessage request, short version, Duration timeout) {
     return link.call(broker, request, version, timeout)
         .toCompletableFuture()
@@ -25,7 +25,7 @@ final class Calls {
   }
 
   /** The exception that has failed a future. */
-  static Throwable unwrapped(Throwable failure) {
+  public static Throwable unwrapped(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
@@ -34,7 +34,7 @@ final class Calls {
   }
 
   /** The underlying cause as one of Kafka's exceptions. */
-  static RuntimeException cause(Throwable failure) {
+  public static RuntimeException cause(Throwable failure) {
     Throwable cause = unwrapped(failure);
     if (cause instanceof java.util.concurrent.TimeoutException) {
       return new TimeoutException(cause);
@@ -49,7 +49,7 @@ final class Calls {
   }
 
   /** The error of a failed call; a retriable one if there was no response. */
-  static Errors error(Throwable failure) {
+  public static Errors error(Throwable failure) {
     RuntimeException cause = cause(failure);
     Errors error = Errors.forException(cause);
     boolean isUnnamed = error == Errors.UNKNOWN_SERVER_ERROR;

@@ -50,7 +50,7 @@ public final class CommitterStage<C extends Committable>
   }
 
   /** Whether a stage's supervision strategy continues after this failure. */
-  static boolean resumes(Attributes attributes, Throwable failure) {
+  public static boolean resumes(Attributes attributes, Throwable failure) {
     return attributes
         .getAttribute(ActorAttributes.SupervisionStrategy.class)
         .filter(strategy -> strategy.decider().apply(failure) != Supervision.stop())

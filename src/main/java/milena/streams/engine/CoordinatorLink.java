@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** Sends requests to the coordinator of a group or a transactional id. Thread-safe. */
-final class CoordinatorLink {
+public final class CoordinatorLink {
   private static final short FIND_VERSION = 4;
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(15);
 
@@ -23,19 +23,19 @@ final class CoordinatorLink {
   private final String id;
   private volatile CompletableFuture<Integer> coordinator;
 
-  CoordinatorLink(BrokerLink link, CoordinatorType type, String id) {
+  public CoordinatorLink(BrokerLink link, CoordinatorType type, String id) {
     this.link = link;
     this.type = type;
     this.id = id;
   }
 
   /** The coordinator has moved: look it up again. */
-  void forget() {
+  public void forget() {
     coordinator = null;
   }
 
   /** Sends a request to the coordinator, after looking it up if necessary. */
-  CompletionStage<ApiMessage> ask(ApiMessage request, short version, Duration timeout) {
+  public CompletionStage<ApiMessage> ask(ApiMessage request, short version, Duration timeout) {
     CompletableFuture<Integer> at = coordinator;
     if (at == null || at.isCompletedExceptionally()) {
       at = find();

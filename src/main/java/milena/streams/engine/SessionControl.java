@@ -1,7 +1,6 @@
 package milena.streams.engine;
 
 import akka.Done;
-import akka.actor.typed.ActorRef;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,22 +16,24 @@ public final class SessionControl {
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private final CompletableFuture<SourceMetrics> metrics = new CompletableFuture<>();
-  private volatile ActorRef<ConsumerSession.Command> session;
+  private volatile Consumer<SourceEnd> session;
 
   /**
    * @param stopStage completes the stage soon; does nothing after its end
    */
-  SessionControl(Consumer<SourceEnd> stopStage) {
+  public SessionControl(Consumer<SourceEnd> stopStage) {
     this.stopStage = stopStage;
   }
 
-  /** The session has begun. */
-  void began(ActorRef<ConsumerSession.Command> with, SourceMetrics itsMetrics) {
+  /**
+   * @param with tells the session that has begun how the source has ended
+   */
+  public void began(Consumer<SourceEnd> with, SourceMetrics itsMetrics) {
     session = with;
     metrics.complete(itsMetrics);
   }
 
-  void stageEnded(SourceEnd how) {
+  public void stageEnded(SourceEnd how) {
     if (session == null) {
       metrics.completeExceptionally(new IllegalStateException("The source has not started"));
       closed.complete(Done.getInstance());
@@ -43,12 +44,12 @@ public final class SessionControl {
 
   private void tell(SourceEnd how) {
     if (!closed.isDone()) {
-      session.tell(new ConsumerSession.End(how));
+      session.accept(how);
     }
   }
 
   /** Completed when the session is over. */
-  CompletableFuture<Done> closed() {
+  public CompletableFuture<Done> closed() {
     return closed;
   }
 

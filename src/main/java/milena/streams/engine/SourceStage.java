@@ -15,7 +15,6 @@ import akka.stream.stage.OutHandler;
 import java.util.Collection;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
@@ -36,8 +35,6 @@ import org.apache.kafka.common.config.ConfigException;
  */
 abstract class SourceStage<K, V, M, T>
     extends AbstractGraphStageWithMaterializedValue<SourceShape<T>, SessionControl> {
-
-  private static final AtomicInteger CLIENTS = new AtomicInteger();
 
   final Emission<K, V, M> emission;
   final Outlet<T> out;
@@ -133,7 +130,7 @@ abstract class SourceStage<K, V, M, T>
             "It needs a group, and a source without committable offsets");
       }
       GroupMember member = GroupMembership.memberFor(settings, subscription);
-      SourcePlugins<K, V> plugins = new SourcePlugins<>(named(settings));
+      SourcePlugins<K, V> plugins = new SourcePlugins<>(settings);
       ConsumerSession.Parts parts;
       try {
         parts =
@@ -157,16 +154,8 @@ abstract class SourceStage<K, V, M, T>
                   ConsumerSession.create(parts),
                   "milena-consumer-" + UUID.randomUUID(),
                   Props.empty());
-      control.began(session, plugins.metrics());
+      control.began(how -> session.tell(new ConsumerSession.End(how)), plugins.metrics());
       onBegun(settings, plugins, new SessionOffsets(session, parts));
-    }
-
-    /** Metrics and plugins need a client id; this is the default of Kafka's consumer. */
-    private ConsumerSettings<K, V> named(ConsumerSettings<K, V> settings) {
-      return settings.getProperty("client.id") != null
-          ? settings
-          : settings.withClientId(
-              "consumer-" + settings.getProperty("group.id") + "-" + CLIENTS.incrementAndGet());
     }
 
     @Override

@@ -11,8 +11,8 @@ import org.apache.kafka.common.Uuid;
  * @param leaders the leading broker of each partition, -1 if there is none
  * @param cluster the brokers and this topic's partitions, in the form that Kafka's plugins take
  */
-record Topic(String name, Uuid id, List<Integer> leaders, Cluster cluster) {
-  Topic {
+public record Topic(String name, Uuid id, List<Integer> leaders, Cluster cluster) {
+  public Topic {
     leaders = List.copyOf(leaders);
   }
 
@@ -21,7 +21,7 @@ record Topic(String name, Uuid id, List<Integer> leaders, Cluster cluster) {
   }
 
   /** The partition's leader; -1 if there is none or the partition doesn't exist. */
-  int leader(int partition) {
+  public int leader(int partition) {
     return partition < leaders.size() ? leaders.get(partition) : -1;
   }
 

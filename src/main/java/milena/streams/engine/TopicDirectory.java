@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
  * One stream's cache of topic metadata. It asks the brokers when a topic is missing or outdated,
  * with one request at a time for each topic. Thread-safe.
  */
-final class TopicDirectory {
+public final class TopicDirectory {
   private static final short VERSION = 12;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -42,7 +42,7 @@ final class TopicDirectory {
   /**
    * @param mayCreate whether lookups may create a missing topic, if the brokers allow it
    */
-  TopicDirectory(BrokerLink link, boolean mayCreate) {
+  public TopicDirectory(BrokerLink link, boolean mayCreate) {
     this.link = link;
     this.mayCreate = mayCreate;
   }
@@ -52,7 +52,7 @@ final class TopicDirectory {
   }
 
   /** Requests new metadata; fails if the topic doesn't exist. */
-  CompletionStage<Topic> renew(String topic) {
+  public CompletionStage<Topic> renew(String topic) {
     CompletableFuture<Topic> fresh = new CompletableFuture<>();
     CompletableFuture<Topic> underWay = asked.putIfAbsent(topic, fresh);
     if (underWay != null) {

@@ -3,6 +3,7 @@ package milena.streams.source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import milena.streams.ConsumerSettings;
 import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -28,6 +29,7 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SourcePlugins.class);
   private static final String INTERCEPTORS = "interceptor.classes";
   private static final String REPORTERS = "metric.reporters";
+  private static final AtomicInteger CLIENTS = new AtomicInteger();
   private static final ConfigDef LISTS =
       new ConfigDef()
           .define(INTERCEPTORS, Type.LIST, "", Importance.LOW, "")
@@ -43,7 +45,8 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
    * @throws org.apache.kafka.common.KafkaException when a class is missing or can't be configured
    */
   @SuppressWarnings("unchecked") // the properties name classes, whose type arguments are unknown
-  public SourcePlugins(ConsumerSettings<K, V> settings) {
+  public SourcePlugins(ConsumerSettings<K, V> given) {
+    ConsumerSettings<K, V> settings = named(given);
     try {
       AbstractConfig config = new AbstractConfig(LISTS, settings.properties(), false);
       keys = deserializer(settings.keyDeserializer(), config, true);
@@ -60,6 +63,14 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  /** Metrics and plugins need a client id; this is the default of Kafka's consumer. */
+  private ConsumerSettings<K, V> named(ConsumerSettings<K, V> settings) {
+    return settings.getProperty("client.id") != null
+        ? settings
+        : settings.withClientId(
+            "consumer-" + settings.getProperty("group.id") + "-" + CLIENTS.incrementAndGet());
   }
 
   @SuppressWarnings("unchecked")

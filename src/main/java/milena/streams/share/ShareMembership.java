@@ -1,0 +1,182 @@
+package milena.streams.share;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import milena.common.TopicIdPartition;
+import milena.streams.core.Denials;
+import milena.streams.engine.Calls;
+import milena.streams.engine.CoordinatorLink;
+import milena.streams.engine.Owner;
+import milena.streams.engine.Topic;
+import milena.streams.engine.TopicDirectory;
+import milena.streams.link.BrokerLink;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+
+/** A member of a share group: it sends heartbeats, and finds the leaders of its partitions. */
+final class ShareMembership {
+  private static final short VERSION = 1;
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final int JOINS = 0;
+  private static final int LEAVES = -1;
+
+  final String memberId = Uuid.randomUuid().toString();
+
+  private final ShareOptions options;
+  private final List<String> topics;
+  private final CoordinatorLink coordinator;
+  private final TopicDirectory directory;
+  private final Owner owner;
+  private final Runnable onChange;
+  private final Runnable heartbeat = this::heartbeat;
+  private final Runnable lookUp = this::lookUp;
+  private final Map<Uuid, Topic> known = new HashMap<>();
+  private Set<TopicIdPartition> assigned = Set.of();
+  private int epoch = JOINS;
+  private boolean isLookingUp;
+
+  /**
+   * @param onChange runs on the owner when {@link #byLeader} may have changed
+   */
+  ShareMembership(
+      ShareOptions options, Set<String> topics, BrokerLink link, Owner owner, Runnable onChange) {
+    this.options = options;
+    this.topics = List.copyOf(topics);
+    this.coordinator = new CoordinatorLink(link, CoordinatorType.GROUP, options.groupId());
+    this.directory = new TopicDirectory(link, options.mayCreateTopics());
+    this.owner = owner;
+    this.onChange = onChange;
+  }
+
+  void join() {
+    isLookingUp = true;
+    lookUp();
+    heartbeat();
+  }
+
+  CompletionStage<ApiMessage> leave() {
+    epoch = LEAVES;
+    return send();
+  }
+
+  /** The name of an assigned topic. */
+  String nameOf(Uuid topicId) {
+    return known.get(topicId).name();
+  }
+
+  /** The assigned partitions whose leader is known. */
+  Map<Integer, Set<TopicIdPartition>> byLeader() {
+    Map<Integer, Set<TopicIdPartition>> byLeader = new HashMap<>();
+    for (TopicIdPartition each : assigned) {
+      Topic topic = known.get(each.topicId());
+      int leader = topic == null ? -1 : topic.leader(each.partition());
+      if (leader < 0) {
+        lookUpSoon();
+      } else {
+        byLeader.computeIfAbsent(leader, first -> new HashSet<>()).add(each);
+      }
+    }
+    return byLeader;
+  }
+
+  /** A leader may have changed. */
+  void lookUpSoon() {
+    if (!isLookingUp) {
+      isLookingUp = true;
+      owner.later(Duration.ofMillis(options.retryBackoffMs()), lookUp);
+    }
+  }
+
+  private void lookUp() {
+    CompletableFuture<?>[] lookups =
+        topics.stream()
+            .map(
+                name ->
+                    directory
+                        .renew(name)
+                        .whenComplete((topic, failure) -> owner.then(() -> found(topic, failure)))
+                        .toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(lookups)
+        .whenComplete(
+            (all, failure) ->
+                owner.then(
+                    () -> {
+                      isLookingUp = false;
+                      onChange.run();
+                    }));
+  }
+
+  private void found(Topic topic, Throwable failure) {
+    if (failure == null) {
+      known.put(topic.id(), topic);
+    } else if (!(Calls.cause(failure) instanceof RetriableException)) {
+      owner.failed(Calls.cause(failure));
+    }
+  }
+
+  private void heartbeat() {
+    if (epoch != LEAVES) {
+      send().whenComplete((response, failure) -> owner.then(() -> answered(response, failure)));
+    }
+  }
+
+  /** With the topics in each request, each response has the whole assignment. */
+  private CompletionStage<ApiMessage> send() {
+    return coordinator.ask(
+        new ShareGroupHeartbeatRequestData()
+            .setGroupId(options.groupId())
+            .setMemberId(memberId)
+            .setMemberEpoch(epoch)
+            .setSubscribedTopicNames(topics),
+        VERSION,
+        TIMEOUT);
+  }
+
+  private void answered(ApiMessage message, Throwable failure) {
+    if (epoch == LEAVES) {
+      return;
+    }
+    ShareGroupHeartbeatResponseData response = (ShareGroupHeartbeatResponseData) message;
+    Errors error = failure != null ? Calls.error(failure) : Errors.forCode(response.errorCode());
+    if (error == Errors.NONE) {
+      epoch = response.memberEpoch();
+      assign(response.assignment());
+      owner.later(Duration.ofMillis(response.heartbeatIntervalMs()), heartbeat);
+      return;
+    }
+    if (error == Errors.FENCED_MEMBER_EPOCH || error == Errors.UNKNOWN_MEMBER_ID) {
+      epoch = JOINS;
+    } else if (error.exception() instanceof RetriableException) {
+      coordinator.forget();
+    } else {
+      owner.failed(
+          failure != null
+              ? Calls.cause(failure)
+              : Denials.exception(error, options.groupId(), List.of()));
+      return;
+    }
+    owner.later(Duration.ofMillis(options.retryBackoffMs()), heartbeat);
+  }
+
+  private void assign(ShareGroupHeartbeatResponseData.Assignment assignment) {
+    if (assignment != null) {
+      assigned = new HashSet<>();
+      for (var topic : assignment.topicPartitions()) {
+        topic.partitions().forEach(i -> assigned.add(new TopicIdPartition(topic.topicId(), i)));
+      }
+      onChange.run();
+    }
+  }
+}
