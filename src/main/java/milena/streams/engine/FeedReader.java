@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import milena.streams.ConsumerSettings;
 import milena.streams.core.ChunkReader;
-import milena.streams.engine.PartitionFeed.Cursor;
+import milena.streams.core.FeedCursor;
 import milena.streams.engine.PartitionFeed.Fetched;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -40,7 +40,7 @@ final class FeedReader<K, V> implements AutoCloseable {
   private PartitionFeed feed;
 
   /** Of the chunk that is being read; null between chunks. */
-  private Cursor cursor;
+  private FeedCursor cursor;
 
   private int recordsOfChunk;
   private Iterator<ConsumerRecord<K, V>> intercepted = Collections.emptyIterator();

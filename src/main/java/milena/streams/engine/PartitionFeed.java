@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.streams.ConsumerMessage.GroupTopicPartition;
 import milena.streams.core.Chunk;
+import milena.streams.core.FeedCursor;
 import milena.streams.core.FetchPosition;
 import milena.streams.core.FetchPosition.Deliver;
 import milena.streams.core.FetchPosition.Fail;
@@ -56,33 +56,7 @@ public final class PartitionFeed {
       Consumer<Throwable> onFailure,
       Runnable onEnd) {}
 
-  /** The progress from one start offset. A seek replaces it, which makes its chunks void. */
-  static final class Cursor {
-    private final FetchPosition fetching;
-
-    /** The offset after the last emitted record. */
-    private final AtomicLong emitted = new AtomicLong(-1);
-
-    /** The offset up to which all was read, also what is no record for the stream. */
-    private long passedOffset;
-
-    private int unfinishedChunks;
-    private Chunk returned;
-    private Chunk ahead;
-    private boolean isAsking;
-
-    private Cursor(FetchPosition fetching) {
-      this.fetching = fetching;
-      this.passedOffset = fetching.offset();
-    }
-
-    /** Called for each record, so it takes no lock. */
-    void emitted(long nextOffset) {
-      emitted.setRelease(nextOffset);
-    }
-  }
-
-  record Fetched(Cursor cursor, Chunk chunk) {}
+  record Fetched(FeedCursor cursor, Chunk chunk) {}
 
   private final TopicPartition partition;
   private final GroupTopicPartition key;
@@ -94,10 +68,10 @@ public final class PartitionFeed {
   private Runnable onReady;
 
   /** Null until the start is known. */
-  private Cursor cursor;
+  private FeedCursor cursor;
 
   /** The cursor, unless the feed is paused or closed. */
-  private volatile Cursor delivering;
+  private volatile FeedCursor delivering;
 
   private volatile Position committed;
   private Throwable failure;
@@ -147,12 +121,12 @@ public final class PartitionFeed {
 
   /** Sets the start, unless a seek has. */
   void startAt(FetchPosition position) {
-    change(() -> cursor = cursor == null ? new Cursor(position) : cursor);
+    change(() -> cursor = cursor == null ? new FeedCursor(position, endOffset) : cursor);
   }
 
   /** Drops what was fetched, and continues at this position. */
   void seek(FetchPosition position) {
-    change(() -> cursor = new Cursor(position));
+    change(() -> cursor = new FeedCursor(position, endOffset));
   }
 
   /**
@@ -190,8 +164,7 @@ public final class PartitionFeed {
           failure = isClosed ? failure : cause;
           isClosed = true;
           if (cursor != null) {
-            cursor.returned = null;
-            cursor.ahead = null;
+            cursor.clear();
           }
         });
   }
@@ -220,38 +193,32 @@ public final class PartitionFeed {
   Fetched poll() {
     Fetched next;
     synchronized (this) {
-      if (delivering == null || cursor.returned == null && cursor.ahead == null) {
+      Chunk chunk = delivering == null ? null : cursor.take();
+      if (chunk == null) {
         return null;
       }
-      if (cursor.returned != null) {
-        next = new Fetched(cursor, cursor.returned);
-        cursor.returned = null;
-      } else {
-        next = new Fetched(cursor, cursor.ahead);
-        cursor.ahead = null;
-      }
+      next = new Fetched(cursor, chunk);
     }
     fetchNext();
     return next;
   }
 
   /** Whether records of this cursor may be emitted now. */
-  boolean isDelivering(Cursor of) {
+  boolean isDelivering(FeedCursor of) {
     return delivering == of;
   }
 
   /** Takes back the unread part of the last chunk. */
   synchronized void returnUnread(Fetched rest) {
     if (!isClosed) {
-      rest.cursor().returned = rest.chunk();
+      rest.cursor().giveBack(rest.chunk());
     }
   }
 
   /** The reader has emitted all of the last chunk. */
-  void finished(Cursor of) {
+  void finished(FeedCursor of) {
     synchronized (this) {
-      of.unfinishedChunks--;
-      catchUp(of);
+      of.finish();
       if (!isAtEnd()) {
         return;
       }
@@ -259,30 +226,19 @@ public final class PartitionFeed {
     reachedEnd();
   }
 
-  private void catchUp(Cursor of) {
-    if (of.unfinishedChunks == 0) {
-      of.passedOffset = Math.min(of.fetching.offset(), Math.max(endOffset, of.passedOffset));
-    }
-  }
-
   /** Whether all records below the end offset are emitted. */
   synchronized boolean isAtEnd() {
-    return cursor != null && cursor.unfinishedChunks == 0 && cursor.fetching.offset() >= endOffset;
+    return cursor != null && cursor.isAtEnd();
   }
 
   /** The offset of the next record to emit; negative if it is not known yet. */
   synchronized long position() {
-    if (cursor == null) {
-      return -1;
-    }
-    return cursor.unfinishedChunks == 0
-        ? cursor.passedOffset
-        : Math.max(cursor.passedOffset, cursor.emitted.get());
+    return cursor == null ? -1 : cursor.position();
   }
 
   /** The offset after the last emitted record; negative if there is none. */
   synchronized long emittedOffset() {
-    return cursor == null ? -1 : cursor.emitted.get();
+    return cursor == null ? -1 : cursor.emittedOffset();
   }
 
   /** The distance to the high watermark of the last response; NaN before the first. */
@@ -316,25 +272,19 @@ public final class PartitionFeed {
   }
 
   private void fetchNext() {
-    Cursor asking;
+    FeedCursor asking;
     Question question;
     synchronized (this) {
       asking = cursor;
-      if (asking == null
-          || onReady == null
-          || isClosed
-          || asking.isAsking
-          || asking.ahead != null
-          || asking.fetching.offset() >= endOffset) {
-        return;
-      }
-      asking.isAsking = true;
       try {
-        question = asking.fetching.next();
+        question = asking == null || onReady == null || isClosed ? null : asking.ask();
       } catch (RuntimeException e) {
         failed(e);
         return;
       }
+    }
+    if (question == null) {
+      return;
     }
     Topic topic = readSettings.topics().cached(partition.topic());
     if (topic == null || topic.leader(partition.partition()) < 0) {
@@ -346,7 +296,7 @@ public final class PartitionFeed {
     }
   }
 
-  private void ask(Cursor asking, Topic topic, Read read) {
+  private void ask(FeedCursor asking, Topic topic, Read read) {
     ReadRequest request =
         new ReadRequest(
             topic.partition(partition.partition()),
@@ -360,11 +310,11 @@ public final class PartitionFeed {
         answer -> {
           highWatermark = answer.highWatermark() < 0 ? highWatermark : answer.highWatermark();
           readSettings.metrics().fetched(answer.records().remaining());
-          return asking.fetching.read(answer);
+          return asking.fetching().read(answer);
         });
   }
 
-  private void ask(Cursor asking, Topic topic, Lookup lookup) {
+  private void ask(FeedCursor asking, Topic topic, Lookup lookup) {
     await(
         asking,
         OffsetLookup.ask(
@@ -373,10 +323,10 @@ public final class PartitionFeed {
                 Map.of(partition, lookup.timestamp()),
                 readSettings.committedOnly())
             .thenApply(all -> all.get(partition)),
-        found -> asking.fetching.lookedUp(Errors.forCode(found.errorCode()), found.offset()));
+        found -> asking.fetching().lookedUp(Errors.forCode(found.errorCode()), found.offset()));
   }
 
-  private <A> void await(Cursor asking, CompletionStage<A> asked, Function<A, Verdict> judge) {
+  private <A> void await(FeedCursor asking, CompletionStage<A> asked, Function<A, Verdict> judge) {
     asked.whenComplete(
         (answer, thrown) -> {
           if (thrown == null) {
@@ -389,7 +339,7 @@ public final class PartitionFeed {
         });
   }
 
-  private void onAnswer(Cursor asking, Supplier<Verdict> judge) {
+  private void onAnswer(FeedCursor asking, Supplier<Verdict> judge) {
     Verdict verdict;
     boolean isAtEnd;
     synchronized (this) {
@@ -397,14 +347,9 @@ public final class PartitionFeed {
         return;
       }
       verdict = judge.get();
-      if (verdict instanceof Deliver deliver) {
-        asking.ahead = deliver.chunk();
-        asking.unfinishedChunks++;
-      }
       if (verdict instanceof Deliver || verdict instanceof FetchNext) {
-        asking.isAsking = false;
+        asking.answered(verdict);
         workedNanos = System.nanoTime();
-        catchUp(asking);
       }
       isAtEnd = isAtEnd();
     }
@@ -434,14 +379,14 @@ public final class PartitionFeed {
   }
 
   /** Looks up the leader again, after a pause. */
-  private void renewAndRest(Cursor asking) {
+  private void renewAndRest(FeedCursor asking) {
     readSettings
         .topics()
         .renew(partition.topic())
         .whenComplete((found, failure) -> rest(asking, failure));
   }
 
-  private void rest(Cursor asking, Throwable failure) {
+  private void rest(FeedCursor asking, Throwable failure) {
     if (failure != null && !(Calls.cause(failure) instanceof RetriableException)) {
       failed(Calls.cause(failure));
       return;
@@ -451,10 +396,10 @@ public final class PartitionFeed {
         .execute(() -> rested(asking));
   }
 
-  private void rested(Cursor asking) {
+  private void rested(FeedCursor asking) {
     boolean isSilent;
     synchronized (this) {
-      asking.isAsking = false;
+      asking.answered(new FetchNext());
       isSilent = !isClosed && System.nanoTime() - workedNanos > SILENCE_NANOS;
       if (isSilent) {
         workedNanos = System.nanoTime();

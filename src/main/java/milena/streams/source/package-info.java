@@ -1,5 +1,5 @@
 /**
- * The parts of a source that send no requests: deserializers, interceptors, metrics, and the calls
- * to rebalance handlers. For internal use.
+ * The parts of a source that send no requests: deserializers, interceptors, metrics, the calls to
+ * rebalance handlers, and the rules for its end. For internal use.
  */
 package milena.streams.source;

@@ -2,6 +2,7 @@ package milena.streams.core;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
 import java.nio.ByteBuffer;
@@ -97,6 +98,29 @@ public class PositionsTest extends JUnitSuite {
     assertTrue(
         FetchPosition.at(PARTITION, OffsetReset.NONE, 12).read(records(ByteBuffer.allocate(80)))
             instanceof Fail);
+  }
+
+  @Test
+  public void aCursorFetchesOneChunkAheadAndStopsAtItsEndOffset() {
+    FeedCursor cursor = new FeedCursor(FetchPosition.at(PARTITION, OffsetReset.NONE, 10), 17);
+    assertEquals(new Read(10), cursor.ask());
+    assertNull("one request at a time", cursor.ask());
+    cursor.answered(cursor.fetching().read(records(batch(10, 5))));
+    assertNull("a chunk waits", cursor.ask());
+    Chunk first = cursor.take();
+    assertEquals(new Read(15), cursor.ask());
+    cursor.answered(cursor.fetching().read(records(batch(15, 5))));
+    cursor.emitted(12);
+    assertEquals("fetched records don't count", 12, cursor.position());
+    cursor.giveBack(first);
+    assertEquals(first, cursor.take());
+    cursor.finish();
+    assertEquals(15, cursor.take().fromOffset());
+    assertNull("all is fetched", cursor.ask());
+    assertFalse(cursor.isAtEnd());
+    cursor.finish();
+    assertTrue(cursor.isAtEnd());
+    assertEquals("the chunk's records behind the end are not read", 17, cursor.position());
   }
 
   private static List<Long> offsets(Chunk chunk) {
