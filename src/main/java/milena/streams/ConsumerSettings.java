@@ -151,9 +151,16 @@ public final class ConsumerSettings<K, V> {
     return with(copy -> copy.timings.put(timing, time));
   }
 
-  /** Reads from these brokers. Their client properties replace properties of the same names. */
+  /**
+   * Reads from these brokers, with their {@code bootstrap.servers}. Their other client properties
+   * apply where these settings have no value.
+   */
   public ConsumerSettings<K, V> withBrokers(Brokers brokers) {
-    return with(copy -> copy.brokers = brokers).withProperties(brokers.clientProperties());
+    Map<String, String> defaults = new HashMap<>(brokers.clientProperties());
+    defaults
+        .keySet()
+        .removeIf(name -> !name.equals("bootstrap.servers") && getProperty(name) != null);
+    return with(copy -> copy.brokers = brokers).withProperties(defaults);
   }
 
   /** Sets {@code host:port} of some brokers, separated by commas. */
