@@ -70,9 +70,9 @@ public final class ConsumerSettings<K, V> {
     this.values = values;
   }
 
-  /** The HOCON section of sources. It falls back to {@code akka.kafka.consumer}. */
+  /** The HOCON section that always exists. {@code milena.streams.consumer} overrides it. */
   public static String configPath() {
-    return "milena.streams.consumer";
+    return "akka.kafka.consumer";
   }
 
   /** Settings with Kafka's defaults, and the client properties of these brokers. */

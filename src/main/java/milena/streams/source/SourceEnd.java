@@ -49,7 +49,8 @@ public enum SourceEnd {
       case STOPPED, COMPLETED -> Optional.of(longer(stopTimeout, AFTER_STOP));
       case DRAINING -> Optional.empty();
       case SHUT_DOWN -> Optional.of(hasCommitter ? longer(stopTimeout, least) : least);
-      case FAILED -> Optional.of(least);
+      // Even without a committer, since the first offsets may still wait for a producer's acks.
+      case FAILED -> Optional.of(WITH_COMMITTER);
       case DRAINED -> Optional.of(Duration.ZERO);
     };
   }
