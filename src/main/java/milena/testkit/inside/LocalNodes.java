@@ -235,10 +235,10 @@ final class LocalNodes implements Nodes {
     return builder;
   }
 
-  /** The listeners of a single broker at its first start. It adds the controller's itself. */
+  /** The listeners of a single broker at its first start. */
   private String singleListeners() {
-    String usual = plan.access().protocol() + "://127.0.0.1:" + plan.access().portsOf(1)[0];
-    return plan.settings().getOrDefault("listeners", usual);
+    String clients = plan.access().protocol() + "://127.0.0.1:" + plan.access().portsOf(1)[0];
+    return plan.settings().getOrDefault("listeners", clients + ",CONTROLLER://127.0.0.1:0");
   }
 
   private void onDown(int id) {
