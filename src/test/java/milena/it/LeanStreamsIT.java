@@ -12,6 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.testing.OldestKafka;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -32,7 +36,11 @@ public class LeanStreamsIT extends JUnitSuite {
             Map.of(
                 "num.partitions", "3",
                 "offsets.topic.num.partitions", "1",
+                "share.coordinator.state.topic.num.partitions", "1",
+                "group.share.min.heartbeat.interval.ms", "100",
+                "group.share.heartbeat.interval.ms", "100",
                 "transaction.state.log.num.partitions", "1"))) {
+      shareFromTheStart(kafka);
       Path output = kafka.scratchDir().resolve("program.log");
       Path classes = kafka.scratchDir().resolve("classes.log");
       Process program =
@@ -51,7 +59,9 @@ public class LeanStreamsIT extends JUnitSuite {
         program.destroyForcibly();
       }
 
-      assertTrue(Files.readString(output), Files.readAllLines(output).contains("sum 50005000"));
+      assertTrue(
+          Files.readString(output),
+          Files.readAllLines(output).containsAll(List.of("sum 50005000", "shared sum 50005000")));
       assertEquals(
           List.of(),
           Files.readAllLines(classes).stream()
@@ -59,6 +69,19 @@ public class LeanStreamsIT extends JUnitSuite {
               .filter(line -> !line.matches("milena\\.(it|streams|common|record)\\..*"))
               .filter(line -> !line.startsWith("milena.log.LogView$AbortedTransaction"))
               .toList());
+    }
+  }
+
+  private static void shareFromTheStart(TestBroker kafka) throws Exception {
+    ConfigEntry earliest = new ConfigEntry("share.auto.offset.reset", "earliest");
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
+      admin
+          .incrementalAlterConfigs(
+              Map.of(
+                  new ConfigResource(ConfigResource.Type.GROUP, "sharer"),
+                  List.of(new AlterConfigOp(earliest, AlterConfigOp.OpType.SET))))
+          .all()
+          .get();
     }
   }
 

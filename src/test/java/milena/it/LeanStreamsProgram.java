@@ -9,15 +9,20 @@ import milena.streams.Brokers;
 import milena.streams.ConsumerSettings;
 import milena.streams.ProducerMessage;
 import milena.streams.ProducerSettings;
+import milena.streams.ShareMessage;
 import milena.streams.Subscriptions;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
+import milena.streams.javadsl.ShareConsumer;
 import milena.streams.javadsl.Transactional;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Writes numbers, copies them in transactions, and prints the sum of the copies. */
+/**
+ * Writes numbers, copies them in transactions, and prints the sum of the copies, as a consumer
+ * group and a share group read them.
+ */
 public final class LeanStreamsProgram {
   private static final int COUNT = 10_000;
 
@@ -26,7 +31,9 @@ public final class LeanStreamsProgram {
   public static void main(String[] args) {
     int status = 1;
     try (Brokers brokers = Brokers.connect(args[0], Map.of())) {
-      System.out.println("sum " + copy(brokers, ActorSystem.create("lean")));
+      ActorSystem system = ActorSystem.create("lean");
+      System.out.println("sum " + copy(brokers, system));
+      System.out.println("shared sum " + share(brokers, system));
       status = 0;
     } catch (RuntimeException | LinkageError e) {
       e.printStackTrace();
@@ -62,6 +69,29 @@ public final class LeanStreamsProgram {
             .take(COUNT)
             .map(record -> Long.parseLong(record.value()))
             .runWith(Sink.<Long>reduce(Long::sum), system));
+  }
+
+  /** Releases some records once, rejects others, and adds up the stored acknowledgements. */
+  private static long share(Brokers brokers, ActorSystem system) {
+    ConsumerSettings<String, String> sharing =
+        ConsumerSettings.create(brokers, new StringDeserializer(), new StringDeserializer())
+            .withGroupId("sharer")
+            .withProperty("fetch.max.bytes", "10000");
+    return join(
+        ShareConsumer.source(sharing, "copies")
+            .mapAsyncUnordered(500, LeanStreamsProgram::acknowledge)
+            .filter(number -> number > 0)
+            .take(COUNT)
+            .runWith(Sink.<Long>reduce(Long::sum), system));
+  }
+
+  private static CompletionStage<Long> acknowledge(ShareMessage<String, String> message) {
+    long number = Long.parseLong(message.record().value());
+    if (number % 1_000 == 0 && message.record().deliveryCount().orElseThrow() == 1) {
+      return message.release().thenApply(isStored -> 0L);
+    }
+    return (number % 1_000 == 1 ? message.reject() : message.accept())
+        .thenApply(isStored -> isStored ? number : 0);
   }
 
   private static <T> T join(CompletionStage<T> stage) {

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,6 +19,7 @@ import milena.record.BatchBuilder;
 import milena.streams.ConsumerMessage.CommittableMessage;
 import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
+import milena.streams.javadsl.PartitionAssignmentHandler;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
@@ -201,5 +203,47 @@ public class EndOffsetsIT extends JUnitSuite {
       await(slow);
       assertEquals(assignor, numbers(0, 400), seen.stream().distinct().sorted().toList());
     }
+  }
+
+  @Test
+  public void aSeekInALaterRebalanceLeavesACompletedPartitionAtItsEnd() throws Exception {
+    String topic = STREAMS.topic(2);
+    await(STREAMS.write(topic, numbers(0, 100)));
+    PartitionAssignmentHandler rewinding =
+        new PartitionAssignmentHandler() {
+          @Override
+          public void onAssign(Set<TopicPartition> assigned, RestrictedConsumer consumer) {
+            consumer.seekToBeginning(assigned);
+          }
+
+          @Override
+          public void onRevoke(Set<TopicPartition> revoked, RestrictedConsumer consumer) {}
+
+          @Override
+          public void onLost(Set<TopicPartition> lost, RestrictedConsumer consumer) {}
+
+          @Override
+          public void onStop(Set<TopicPartition> current, RestrictedConsumer consumer) {}
+        };
+    CompletableFuture<Void> firstIsRead = new CompletableFuture<>();
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    CompletionStage<Done> running =
+        Consumer.plainPartitionedSource(
+                bounded(topic),
+                Subscriptions.topics(topic).withPartitionAssignmentHandler(rewinding))
+            .mapAsync(
+                1,
+                pair ->
+                    pair.second()
+                        .run(STREAMS.system())
+                        .thenRun(() -> firstIsRead.complete(null))
+                        .thenCombine(gate, (read, open) -> pair.first()))
+            .run(STREAMS.system());
+    await(firstIsRead);
+
+    read(bounded(topic), Subscriptions.topics(STREAMS.topic(1)));
+    gate.complete(null);
+
+    await(running);
   }
 }

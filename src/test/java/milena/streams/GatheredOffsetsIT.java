@@ -13,9 +13,11 @@ import akka.stream.javadsl.Source;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -25,6 +27,9 @@ import milena.streams.ProducerMessage.Envelope;
 import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
+import milena.streams.link.BrokerLink;
+import milena.streams.link.WriteAnswer;
+import milena.streams.link.WriteRequest;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.Assert;
@@ -94,15 +99,32 @@ public class GatheredOffsetsIT extends JUnitSuite {
 
   @Test
   public void committableSinkCommitsTheRecordsBeforeAFailingStep() throws Exception {
-    assertFailsAndCommits500(true, "small");
+    assertFailsAndCommits500(true, "small", STREAMS.producing());
   }
 
   @Test
   public void committableSinkCommitsTheRecordsBeforeOneThatCannotBeWritten() throws Exception {
-    assertFailsAndCommits500(false, "x".repeat(2_000_000));
+    assertFailsAndCommits500(false, "x".repeat(2_000_000), STREAMS.producing());
   }
 
-  private void assertFailsAndCommits500(boolean stepFails, String valueAt500) throws Exception {
+  @Test
+  public void aFailedSourceWaitsForSlowAcknowledgementsOfItsFirstRecords() throws Exception {
+    CompletableFuture<Void> acknowledged = new CompletableFuture<>();
+    BrokerLink slow =
+        new ForwardingLink(STREAMS.node().brokers()) {
+          @Override
+          public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+            // Longer than a failed source waits for a committer.
+            acknowledged.completeOnTimeout(null, 6, TimeUnit.SECONDS);
+            return super.write(broker, request).thenCombine(acknowledged, (answer, now) -> answer);
+          }
+        };
+    assertFailsAndCommits500(true, "small", STREAMS.producing(new Brokers(slow)));
+  }
+
+  private void assertFailsAndCommits500(
+      boolean stepFails, String valueAt500, ProducerSettings<String, String> producing)
+      throws Exception {
     String out = STREAMS.topic(2);
     CompletionStage<Done> stream =
         source()
@@ -114,7 +136,7 @@ public class GatheredOffsetsIT extends JUnitSuite {
                       new ProducerRecord<>(out, message.record().key(), value),
                       message.committableOffset());
                 })
-            .runWith(Producer.committableSink(STREAMS.producing(), NEVER_FULL), STREAMS.system());
+            .runWith(Producer.committableSink(producing, NEVER_FULL), STREAMS.system());
     Assert.assertThrows(ExecutionException.class, () -> await(stream));
     assertCommitted(500);
   }

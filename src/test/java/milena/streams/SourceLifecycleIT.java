@@ -28,6 +28,7 @@ import milena.streams.javadsl.Consumer.Control;
 import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.MetadataClient;
 import milena.streams.javadsl.PartitionAssignmentHandler;
+import milena.streams.javadsl.ShareConsumer;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.RangeAssignor;
@@ -204,6 +205,16 @@ public class SourceLifecycleIT extends JUnitSuite {
             .withConnectionChecker(ConnectionCheckerSettings.create(2, Duration.ofMillis(10), 2));
     assertEquals(
         2, ((KafkaConnectionFailed) failure(settings, Subscriptions.topics(topic))).attempts());
+    ConsumerSettings<String, String> sharing =
+        ConsumerSettings.create(
+                new Brokers(silent), new StringDeserializer(), new StringDeserializer())
+            .withGroupId(topic)
+            .withMetadataRequestTimeout(settings.getMetadataRequestTimeout())
+            .withConnectionChecker(settings.connectionCheckerSettings());
+    CompletionStage<Done> shared = ShareConsumer.source(sharing, topic).run(STREAMS.system());
+    assertEquals(
+        KafkaConnectionFailed.class,
+        Assert.assertThrows(ExecutionException.class, () -> await(shared)).getCause().getClass());
     try (MetadataClient client =
         MetadataClient.create(
             settings, Duration.ofMinutes(1), STREAMS.system(), STREAMS.system().dispatcher())) {

@@ -69,13 +69,4 @@ public final class PendingCommits<A> {
     underWay.values().forEach(this::gather);
     gatheringFor.addAll(0, end());
   }
-
-  /** Ends everything and returns all requests. */
-  public List<A> endAll() {
-    List<A> all = new ArrayList<>(end());
-    all.addAll(gatheringFor);
-    gathering = new HashMap<>();
-    gatheringFor = new ArrayList<>();
-    return all;
-  }
 }

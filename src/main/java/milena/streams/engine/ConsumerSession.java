@@ -12,24 +12,22 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import milena.streams.AutoSubscription;
 import milena.streams.ConsumerSettings;
-import milena.streams.KafkaConnectionFailed;
 import milena.streams.ManualSubscription;
 import milena.streams.Subscription;
 import milena.streams.core.GroupMember;
 import milena.streams.core.Position;
-import milena.streams.source.ConnectionCheck;
 import milena.streams.source.ExternalOffsets;
 import milena.streams.source.RebalanceCallbacks;
 import milena.streams.source.SourceEnd;
+import milena.streams.source.SourceEnd.Downstream;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +66,9 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> im
    * @param hasEnded whether the sink takes no more records
    */
   record GiveBack(SourceLeases.Holder holder, boolean hasEnded) implements Command {}
+
+  /** A producer whose input has ended still has offsets, until this stage completes. */
+  record Producing(CompletionStage<?> until) implements Command {}
 
   /** The stage has ended. */
   record End(SourceEnd how) implements Command {}
@@ -128,6 +129,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> im
   /** Null while the stage runs. */
   private SourceEnd end;
 
+  private int producers;
+
   private ConsumerSession(
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
     super(context);
@@ -167,9 +170,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> im
   }
 
   private void start() {
-    if (settings.connectionCheckerSettings().enable()) {
-      onChecked(new ConnectionCheck(settings.connectionCheckerSettings()), null);
-    }
+    parts.queries().watchConnection(this);
     if (offsets != null) {
       offsets.startTimers();
     }
@@ -181,25 +182,6 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> im
       feeds.findEndOffsets(parts.subscription(), begin);
     } else {
       begin.run();
-    }
-  }
-
-  private void onChecked(ConnectionCheck check, Throwable failure) {
-    RuntimeException cause = failure == null ? null : Calls.cause(failure);
-    Optional<Duration> wait = check.after(cause == null);
-    if (wait.isPresent()) {
-      later(
-          wait.get(),
-          () ->
-              parts
-                  .queries()
-                  .ping(settings.getMetadataRequestTimeout())
-                  .whenComplete((done, thrown) -> then(() -> onChecked(check, thrown))));
-    } else {
-      failed(
-          new KafkaConnectionFailed(
-              cause instanceof TimeoutException timeout ? timeout : new TimeoutException(cause),
-              settings.connectionCheckerSettings().maxRetries()));
     }
   }
 
@@ -236,11 +218,15 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> im
   }
 
   private Behavior<Command> onCommand(Command command) {
+    Downstream before = downstream();
     try {
       handle(command);
     } catch (RuntimeException e) {
       // An assignor is the application's code, and the stage must learn of its failure.
       failed(e);
+    }
+    if (end != null && downstream() != before) {
+      limitCommitTime();
     }
     if (phase == Phase.OPEN && end != null && isNothingLeft()) {
       close();
@@ -272,6 +258,9 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> im
       if (end != null && end.endsWithCommitters() && leases.areReturned()) {
         close();
       }
+    } else if (command instanceof Producing producing) {
+      producers++;
+      producing.until().thenRun(() -> then(() -> producers--));
     } else if (command instanceof End ended) {
       onEnd(ended.how());
     }
@@ -320,9 +309,16 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> im
   private void limitCommitTime() {
     if (phase == Phase.OPEN) {
       timers.cancel(PHASE_LIMIT);
-      end.commitTime(settings.stopTimeout(), !leases.areReturned())
+      end.commitTime(settings.stopTimeout(), downstream())
           .ifPresent(time -> limitPhase(time, this::close));
     }
+  }
+
+  private Downstream downstream() {
+    if (producers > 0) {
+      return Downstream.PRODUCER;
+    }
+    return leases.areWanted() ? Downstream.COMMITTER : Downstream.UNKNOWN;
   }
 
   private void limitPhase(Duration time, Runnable next) {

@@ -15,8 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import milena.streams.ConsumerSettings;
+import milena.streams.KafkaConnectionFailed;
 import milena.streams.core.Denials;
 import milena.streams.link.BrokerLink;
+import milena.streams.source.ConnectionCheck;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.PartitionInfo;
@@ -64,7 +66,7 @@ public final class MetadataQueries implements AutoCloseable {
             settings.number("retry.backoff.ms"), TimeUnit.MILLISECONDS, Runnable::run);
   }
 
-  BrokerLink link() {
+  public BrokerLink link() {
     return link;
   }
 
@@ -92,9 +94,29 @@ public final class MetadataQueries implements AutoCloseable {
         () -> topics.matching(pattern, !settings.isEnabled("exclude.internal.topics")), limit);
   }
 
-  /** Succeeds if any broker responds. */
-  CompletableFuture<?> ping(Duration limit) {
-    return retried(topics::ping, limit);
+  /** Fails the owner when no broker responds, if the settings enable the connection checker. */
+  public void watchConnection(Owner owner) {
+    if (settings.connectionCheckerSettings().enable()) {
+      onChecked(new ConnectionCheck(settings.connectionCheckerSettings()), null, owner);
+    }
+  }
+
+  private void onChecked(ConnectionCheck check, Throwable failure, Owner owner) {
+    Optional<Duration> wait = check.after(failure == null);
+    if (wait.isPresent()) {
+      owner.later(
+          wait.get(),
+          () ->
+              retried(topics::ping, settings.getMetadataRequestTimeout())
+                  .whenComplete(
+                      (done, thrown) -> owner.then(() -> onChecked(check, thrown, owner))));
+    } else {
+      RuntimeException cause = Calls.cause(failure);
+      owner.failed(
+          new KafkaConnectionFailed(
+              cause instanceof TimeoutException timeout ? timeout : new TimeoutException(cause),
+              settings.connectionCheckerSettings().maxRetries()));
+    }
   }
 
   /** The partitions of those topics that exist. */

@@ -124,9 +124,12 @@ public final class PartitionFeed {
     change(() -> cursor = cursor == null ? new FeedCursor(position, endOffset) : cursor);
   }
 
-  /** Drops what was fetched, and continues at this position. */
+  /**
+   * Drops what was fetched, and continues at this position. A partition whose own source has
+   * completed stays at its end, since nobody would read it again.
+   */
   void seek(FetchPosition position) {
-    change(() -> cursor = new FeedCursor(position, endOffset));
+    change(() -> cursor = isClosed && isAtEnd() ? cursor : new FeedCursor(position, endOffset));
   }
 
   /**

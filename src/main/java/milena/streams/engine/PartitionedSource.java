@@ -77,7 +77,9 @@ public final class PartitionedSource<K, V, M>
     }
 
     private void onCancelled(PartitionFeed feed) {
-      if (!feed.isClosed() && !feed.isAtEnd()) {
+      if (feed.isAtEnd()) {
+        feed.close();
+      } else if (!feed.isClosed()) {
         onAdded(List.of(feed));
       }
     }

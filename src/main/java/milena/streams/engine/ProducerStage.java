@@ -8,6 +8,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.common.ProducerIdAndEpoch;
+import milena.streams.ConsumerMessage;
+import milena.streams.ConsumerMessage.Committable;
+import milena.streams.ConsumerMessage.CommittableOffset;
+import milena.streams.ConsumerMessage.CommittableOffsetBatch;
 import milena.streams.ProducerMessage.Envelope;
 import milena.streams.ProducerMessage.Results;
 import milena.streams.ProducerSettings;
@@ -72,6 +76,7 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
 
     private final ArrayDeque<PendingEnvelope<K, V, P>> pendings = new ArrayDeque<>();
     private final Attributes attributes;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private boolean isIdentified;
 
     /** What the stage will fail with, or null. */
@@ -100,7 +105,8 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
 
     @Override
     public void postStop() {
-      release(CompletableFuture.completedFuture(null));
+      stopped.complete(null);
+      release(stopped);
     }
 
     /** Requests a producer id, with which leaders detect duplicates. */
@@ -230,14 +236,32 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
 
     @Override
     public void onUpstreamFinish() {
+      keepSourcesOpen();
       writer.flush();
       emit();
     }
 
     @Override
     public void onUpstreamFailure(Throwable cause) {
+      keepSourcesOpen();
       failAfterResults(cause);
       emit();
+    }
+
+    /** An ended source closes soon, and may not know yet that a committer follows this stage. */
+    private void keepSourcesOpen() {
+      pendings.stream()
+          .<Object>map(PendingEnvelope::passThrough)
+          .filter(
+              each -> each instanceof CommittableOffset || each instanceof CommittableOffsetBatch)
+          .flatMap(each -> ConsumerMessage.positions((Committable) each).keySet().stream())
+          .distinct()
+          .forEach(
+              keeper -> {
+                if (keeper instanceof SessionOffsets source) {
+                  source.awaitProducer(stopped);
+                }
+              });
     }
 
     /** Still writes the records that it has taken, as a producer does when it is closed. */
@@ -245,7 +269,8 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
     public void onDownstreamFinish(Throwable cause) {
       cancel(in, cause);
       later(settings.closeTimeout(), this::completeStage);
-      onUpstreamFinish();
+      writer.flush();
+      emit();
     }
   }
 }

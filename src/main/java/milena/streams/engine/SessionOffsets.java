@@ -104,6 +104,13 @@ final class SessionOffsets implements OffsetKeeper {
     }
   }
 
+  /** Keeps an ended source open for the offsets that a producer has, until the stage completes. */
+  void awaitProducer(CompletionStage<?> until) {
+    if (!closed.isDone()) {
+      session.tell(new ConsumerSession.Producing(until));
+    }
+  }
+
   /** Whether the session is over. */
   @Override
   public boolean isClosed() {

@@ -10,12 +10,12 @@ import java.util.function.Predicate;
 import milena.streams.core.Position;
 
 /**
- * The transactional sinks that may take a source's records. Before its group rebalances, the source
- * recalls all leases; a sink returns its lease when its transaction has ended. So no transaction
+ * The committers and transactional sinks that take a source's offsets. Before its group rebalances,
+ * the source recalls all leases; a sink returns its lease when it has committed. So no transaction
  * has offsets of partitions that another member reads. Owned by the session's actor.
  */
 final class SourceLeases {
-  /** A transactional sink. Called on any thread. */
+  /** A committer or a transactional sink. Called on any thread. */
   interface Holder {
     /**
      * The sink may take the source's records.
@@ -44,6 +44,7 @@ final class SourceLeases {
 
   /** Grants a lease, now or after the rebalance. */
   void request(Holder holder) {
+    hasSinkEnded = false;
     if (returned == null) {
       holders.add(holder);
       holder.granted(isCurrent);
@@ -76,9 +77,14 @@ final class SourceLeases {
     return holders.isEmpty();
   }
 
+  /** Whether a sink holds a lease or waits for one. */
+  boolean areWanted() {
+    return !holders.isEmpty() || !waiting.isEmpty();
+  }
+
   /** Whether all sinks of the source have ended, so that no offset is left to commit. */
   boolean areOver() {
-    return hasSinkEnded && holders.isEmpty() && waiting.isEmpty();
+    return hasSinkEnded && !areWanted();
   }
 
   /** Grants leases again, since the partitions are assigned. */

@@ -179,7 +179,8 @@ final class ShareFetcher {
     boolean hasWaited = ((ShareFetchRequestData) inFlight).maxWaitMs() > 0;
     inFlight = null;
     epoch = ShareRequestMetadata.nextEpoch(epoch);
-    lockMs = acquisitionLockMs;
+    // A response without records, such as a throttled one, need not have the duration.
+    lockMs = acquisitionLockMs > 0 ? acquisitionLockMs : lockMs;
     nextFetchMs = hasWaited ? nowMs : nowMs + options.retryBackoffMs();
   }
 

@@ -14,8 +14,8 @@ import milena.streams.ConsumerSettings;
 import milena.streams.core.ChunkReader;
 import milena.streams.core.Denials;
 import milena.streams.engine.Calls;
+import milena.streams.engine.MetadataQueries;
 import milena.streams.engine.Owner;
-import milena.streams.link.BrokerLink;
 import milena.streams.source.SourceMetrics;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicPartition;
@@ -33,7 +33,7 @@ final class ShareReader implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final ShareOptions options;
-  private final BrokerLink link;
+  private final MetadataQueries queries;
   private final ShareMembership membership;
   private final ChunkReader chunks;
   private final SourceMetrics metrics;
@@ -52,13 +52,14 @@ final class ShareReader implements AutoCloseable {
       Owner owner,
       Runnable onChange) {
     this.options = ShareOptions.of(settings);
-    this.link = settings.brokers().link().open(settings.properties());
-    this.membership = new ShareMembership(options, topics, link, owner, this::route);
+    this.queries = new MetadataQueries(settings);
+    this.membership = new ShareMembership(options, topics, queries.link(), owner, this::route);
     this.chunks = new ChunkReader(settings.isEnabled("check.crcs"));
     this.metrics = metrics;
     this.owner = owner;
     this.onChange = onChange;
     membership.join();
+    queries.watchConnection(owner);
   }
 
   private void route() {
@@ -127,7 +128,12 @@ final class ShareReader implements AutoCloseable {
 
   private void call(int broker, ApiMessage request) {
     if (request != null) {
-      Calls.call(link, broker, request, VERSION, TIMEOUT.plusMillis(options.fetchMaxWaitMs()))
+      Calls.call(
+              queries.link(),
+              broker,
+              request,
+              VERSION,
+              TIMEOUT.plusMillis(options.fetchMaxWaitMs()))
           .whenComplete(
               (response, failure) ->
                   owner.then(() -> answered(fetchers.get(broker), response, failure)));
@@ -198,6 +204,6 @@ final class ShareReader implements AutoCloseable {
   public void close() {
     fetchers.values().forEach(each -> each.reset(nowMs()));
     chunks.close();
-    link.close();
+    queries.close();
   }
 }

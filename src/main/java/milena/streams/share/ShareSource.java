@@ -23,6 +23,7 @@ import milena.streams.engine.Owner;
 import milena.streams.engine.SessionControl;
 import milena.streams.processing.RecordDeserializer;
 import milena.streams.source.SourceEnd;
+import milena.streams.source.SourceEnd.Downstream;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -204,7 +205,8 @@ public final class ShareSource<K, V>
         complete(out);
         control.stageEnded(how);
         cancelTimer(close);
-        how.commitTime(given.stopTimeout(), false).ifPresent(time -> later(time, close));
+        how.commitTime(given.stopTimeout(), Downstream.UNKNOWN)
+            .ifPresent(time -> later(time, close));
         stepSoon();
       }
     }

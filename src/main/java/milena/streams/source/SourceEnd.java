@@ -23,10 +23,22 @@ public enum SourceEnd {
   DRAINED;
 
   private static final Duration AFTER_STOP = Duration.ofSeconds(30);
-  private static final Duration WITH_COMMITTER = Duration.ofSeconds(5);
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
-  /** A committer is only known once an offset has reached it. */
-  private static final Duration WITHOUT_COMMITTER = Duration.ofSeconds(1);
+  /** What the source knows of the stages that have its offsets, and the least time they get. */
+  public enum Downstream {
+    /** A committer is only known once an offset has reached it. */
+    UNKNOWN(1),
+    COMMITTER(5),
+    /** A producer passes offsets on when their records are acknowledged. */
+    PRODUCER(30);
+
+    private final Duration least;
+
+    Downstream(int seconds) {
+      least = Duration.ofSeconds(seconds);
+    }
+  }
 
   /**
    * Whether the source takes part in no further rebalance, and closes as soon as all that it has
@@ -42,15 +54,15 @@ public enum SourceEnd {
   }
 
   /** How long the source accepts commits at most; empty if there is no limit. */
-  public Optional<Duration> commitTime(Duration stopTimeout, boolean hasCommitter) {
-    Duration least = hasCommitter ? WITH_COMMITTER : WITHOUT_COMMITTER;
+  public Optional<Duration> commitTime(Duration stopTimeout, Downstream downstream) {
+    Duration least = downstream.least;
     return switch (this) {
       case CANCELLED -> Optional.of(longer(stopTimeout, least));
       case STOPPED, COMPLETED -> Optional.of(longer(stopTimeout, AFTER_STOP));
       case DRAINING -> Optional.empty();
-      case SHUT_DOWN -> Optional.of(hasCommitter ? longer(stopTimeout, least) : least);
-      // Even without a committer, since the first offsets may still wait for a producer's acks.
-      case FAILED -> Optional.of(WITH_COMMITTER);
+      case SHUT_DOWN ->
+          Optional.of(downstream == Downstream.UNKNOWN ? least : longer(stopTimeout, least));
+      case FAILED -> Optional.of(longer(AFTER_FAILURE, least));
       case DRAINED -> Optional.of(Duration.ZERO);
     };
   }

@@ -82,6 +82,18 @@ public class ShareFetcherTest extends JUnitSuite {
   }
 
   @Test
+  public void aResponseWithoutTheLocksDurationDoesNotShortenThem() {
+    RecordLock lock = fetch(7).get(0);
+    fetcher.next(true, 0);
+    fetcher.fetched(0, 0);
+    fetcher.next(false, 10_000);
+    respond(Errors.NONE, 10_000);
+
+    assertEquals("7-7:4", sent(fetcher.next(false, 20_000)));
+    assertFalse(lock.result.isDone());
+  }
+
+  @Test
   public void locksEndWithTheirLeader() {
     List<RecordLock> locks = fetch(0, 1);
     fetcher.acknowledge(locks.get(0), ACCEPT);
