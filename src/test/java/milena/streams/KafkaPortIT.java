@@ -10,6 +10,10 @@ import akka.actor.ActorSystem;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -27,6 +31,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -83,6 +88,58 @@ public class KafkaPortIT extends JUnitSuite {
                   ConsumerRecord::partition,
                   Collectors.mapping(ConsumerRecord::value, Collectors.toList())))
           .forEach((partition, values) -> assertEquals("acks=" + acks, inOrder, values));
+    }
+  }
+
+  /** The broker's only sign of an error is that it closes the connection. */
+  @Test
+  public void aSinkWithoutAcksLooksItsTopicUpAgainAfterAnError() throws Exception {
+    String topic = STREAMS.topic(1);
+    Source.tick(
+            Duration.ZERO,
+            Duration.ofMillis(100),
+            new ProducerRecord<String, String>(topic, "tick"))
+        .runWith(
+            Producer.plainSink(
+                STREAMS
+                    .producing(brokers)
+                    .withProperties(
+                        Map.of(
+                            "acks",
+                            "0",
+                            "reconnect.backoff.ms",
+                            "0",
+                            "reconnect.backoff.max.ms",
+                            "0"))),
+            STREAMS.system());
+    Source<?, ?> records =
+        Consumer.plainSource(
+            consuming(brokers, topic),
+            Subscriptions.assignmentWithOffset(new TopicPartition(topic, 0), 0));
+    await(records.take(1).run(STREAMS.system()));
+    try (Admin admin = STREAMS.admin()) {
+      admin.deleteTopics(List.of(topic)).all().get();
+    }
+    await(records.take(1).run(STREAMS.system()));
+  }
+
+  @Test
+  public void aHandshakeThatHangsIsGivenUp() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        Brokers hanging =
+            Brokers.connect(
+                "127.0.0.1:" + silent.getLocalPort(),
+                Map.of(
+                    "security.protocol", "SSL",
+                    "socket.connection.setup.timeout.ms", 200,
+                    "socket.connection.setup.timeout.max.ms", 200))) {
+      silent.setSoTimeout(50_000);
+      write(hanging, new ProducerRecord<>("any", "one"));
+      try (Socket first = silent.accept()) {
+        first.setSoTimeout(50_000);
+        first.getInputStream().readAllBytes();
+      }
+      silent.accept().close();
     }
   }
 

@@ -37,7 +37,7 @@ final class BrokerConnections implements Connection.Peer {
       PortConfig config,
       ClusterCheck clusterCheck) {
     Function<String, Connection> connection =
-        purpose -> new Connection(client, node, purpose, this, config.getInt("request.timeout.ms"));
+        purpose -> new Connection(client, node, purpose, this, config);
     this.node = node;
     this.clusterCheck = clusterCheck;
     this.general = connection.apply("calls");

@@ -31,20 +31,22 @@ final class Connection {
   private final Node node;
   private final Peer peer;
   private final int timeoutMs;
+  private final long setupTimeoutMs;
   private final Deque<Sent> inFlight = new ArrayDeque<>();
   private boolean wasOpened;
   private boolean isAwaited;
+  private long awaitedSinceMs;
   private boolean isVerified;
 
   /**
    * @param purpose distinguishes the connections to one broker, also in the log
-   * @param timeoutMs of the request for the cluster's id
    */
-  Connection(NetworkClient client, Node broker, String purpose, Peer peer, int timeoutMs) {
+  Connection(NetworkClient client, Node broker, String purpose, Peer peer, PortConfig config) {
     String id = broker.id() + "/" + purpose;
     this.client = client;
     this.peer = peer;
-    this.timeoutMs = timeoutMs;
+    this.timeoutMs = config.getInt("request.timeout.ms");
+    this.setupTimeoutMs = config.getLong("socket.connection.setup.timeout.max.ms");
     this.node =
         new Node(broker.id(), broker.host(), broker.port()) {
           @Override
@@ -61,11 +63,16 @@ final class Connection {
    */
   boolean isReady(long nowMs) {
     wasOpened = true;
-    boolean isLost = client.connectionFailed(node);
+    boolean isLost = isLost();
     isVerified &= !isLost;
     // Without a backoff, connecting again at once would hide the failure of the last attempt.
     boolean isConnected = !(isLost && isAwaited) && client.ready(node, nowMs);
-    if (!isConnected && client.connectionFailed(node)) {
+    awaitedSinceMs = isAwaited && !isConnected ? awaitedSinceMs : nowMs;
+    if (!isVerified && inFlight.isEmpty() && nowMs - awaitedSinceMs > setupTimeoutMs) {
+      // The network client has no time limit for the handshakes of TLS and SASL.
+      client.disconnect(node.idString());
+    }
+    if (!isConnected && isLost()) {
       isAwaited = false;
       throw failure();
     }
@@ -74,6 +81,11 @@ final class Connection {
     }
     isAwaited = !isConnected || !isVerified;
     return !isAwaited;
+  }
+
+  /** Whether the connection was closed or has failed, and is not being opened again. */
+  boolean isLost() {
+    return client.connectionFailed(node);
   }
 
   private void verify(long nowMs) {

@@ -31,6 +31,7 @@ final class ProduceLane implements Lane {
   private final Connection connection;
   private final KnownTopics topics;
   private final ProduceQueue waiting;
+  private boolean hasSentWithoutAcks;
 
   ProduceLane(Connection connection, KnownTopics topics, PortConfig config) {
     this.connection = connection;
@@ -44,6 +45,13 @@ final class ProduceLane implements Lane {
 
   @Override
   public boolean send(long nowMs) {
+    if (hasSentWithoutAcks && !waiting.isEmpty() && connection.isLost()) {
+      // With acks=0, a broker reports an error by closing the connection. Unless the sink looks
+      // the leaders up again, it may lose all further records.
+      hasSentWithoutAcks = false;
+      WriteAnswer unsent = WriteAnswer.refused(Errors.LEADER_NOT_AVAILABLE);
+      waiting.takeAll().forEach(write -> write.answer().complete(unsent));
+    }
     while (!waiting.isEmpty() && connection.isReady(nowMs)) {
       send(waiting.take(), nowMs);
     }
@@ -72,6 +80,7 @@ final class ProduceLane implements Lane {
               failWaiting(new DisconnectException("An earlier write to this broker has failed"));
               return null;
             });
+    hasSentWithoutAcks = !request.expectsResponse();
     connection.send(request, nowMs);
   }
 
