@@ -17,6 +17,7 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import milena.streams.ConsumerMessage.CommittableOffset;
@@ -26,10 +27,15 @@ import milena.streams.ProducerMessage.Results;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.Transactional;
+import milena.streams.link.BrokerLink;
 import milena.testing.SeedRule;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.After;
@@ -117,6 +123,33 @@ public class TransactionalTest extends JUnitSuite {
     await(running.drainAndShutdown(system.dispatcher()));
     assertExactlyOnce(broker);
     assertEquals(0, broker.aborted());
+  }
+
+  @Test
+  public void aTransactionIsAbortedIfItsOffsetsFindNoCoordinator() {
+    FakeBroker broker = new FakeBroker(1, 10);
+    BrokerLink losingOffsets =
+        new ForwardingLink(new Brokers(broker)) {
+          @Override
+          public CompletionStage<ApiMessage> call(
+              int to, ApiMessage request, short version, Duration timeout) {
+            return request instanceof TxnOffsetCommitRequestData
+                ? CompletableFuture.failedFuture(new DisconnectException("lost"))
+                : super.call(to, request, version, timeout);
+          }
+        };
+    CompletionStage<Done> running =
+        Transactional.source(
+                consuming(broker).withBrokers(new Brokers(losingOffsets)),
+                Subscriptions.topics("in"))
+            .map(TransactionalTest::copy)
+            .runWith(
+                Transactional.sink(producing(broker).withProperty("max.block.ms", "1000"), "tx"),
+                system);
+    Throwable cause =
+        Assert.assertThrows(ExecutionException.class, () -> await(running)).getCause();
+    assertEquals(TimeoutException.class, cause.getClass());
+    assertEquals(0, broker.committedRecords());
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import milena.streams.ConsumerMessage;
 import milena.streams.ConsumerMessage.Committable;
@@ -147,12 +148,15 @@ final class TransactionSources {
     return sources.values().stream().anyMatch(each -> !each.offsets.isEmpty());
   }
 
-  /** Adds all offsets to the transaction. */
-  CompletableFuture<Void> addOffsets(OpenTransaction to) {
+  /** Adds all offsets to the transaction. The sources stop trying after the timeout. */
+  CompletableFuture<Void> addOffsets(OpenTransaction to, long timeoutMs) {
     List<CompletableFuture<Done>> added = new ArrayList<>();
     for (Source each : sources.values()) {
       if (!each.offsets.isEmpty()) {
-        added.add(each.session.add(List.copyOf(each.offsets.values()), to));
+        added.add(
+            each.session
+                .add(List.copyOf(each.offsets.values()), to)
+                .orTimeout(timeoutMs, TimeUnit.MILLISECONDS));
       }
     }
     return CompletableFuture.allOf(added.toArray(CompletableFuture[]::new));

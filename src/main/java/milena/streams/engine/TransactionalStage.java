@@ -138,7 +138,9 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
 
     private void addOffsets() {
       sources
-          .addOffsets(new OpenTransaction(transactionalId, producer.producer()))
+          .addOffsets(
+              new OpenTransaction(transactionalId, producer.producer()),
+              config.getLong("max.block.ms"))
           .whenComplete(
               (added, failure) ->
                   then(
