@@ -20,9 +20,10 @@ import org.apache.kafka.common.protocol.Errors;
  * </pre>
  *
  * Batches are never reordered: none is sent after one with an unknown result. The leader detects
- * duplicates among the last five batches, so at most five may be in flight. The first batch with a
- * producer id goes alone: a leader that doesn't know the producer yet may accept any sequence
- * number, and it adds the partition to a transaction before it appends the batch.
+ * duplicates among its last five batches, so at most four may follow an unacknowledged one, even if
+ * a new leader has acknowledged them. The first batch with a producer id goes alone: a leader that
+ * doesn't know the producer yet may accept any sequence number, and it adds the partition to a
+ * transaction before it appends the batch.
  *
  * @param <B> the owner's type of batch
  */
@@ -44,9 +45,11 @@ public final class ProducerWindow<B> {
   public static final class Entry<B> {
     private final B batch;
     private final ByteBuffer bytes;
+    private final long index;
     private int attempt;
 
-    Entry(B batch, ByteBuffer bytes) {
+    Entry(B batch, ByteBuffer bytes, long index) {
+      this.index = index;
       this.batch = batch;
       this.bytes = bytes;
     }
@@ -83,6 +86,8 @@ public final class ProducerWindow<B> {
   private boolean isFirstAlone;
   private final Deque<Entry<B>> waiting = new ArrayDeque<>();
   private final Deque<Entry<B>> inFlight = new ArrayDeque<>();
+  private long added;
+  private long newestAcknowledged = -1;
   private int unanswered;
   private int attempt = 1;
   private State state = State.FLOWING;
@@ -97,13 +102,16 @@ public final class ProducerWindow<B> {
 
   /** Adds a batch at the end. */
   public void add(B batch, ByteBuffer bytes) {
-    waiting.add(new Entry<>(batch, bytes));
+    waiting.add(new Entry<>(batch, bytes, added++));
   }
 
   /** Returns the next batch to send, now in flight; null if there is none. */
   public Entry<B> next() {
     int max = isFirstAlone ? 1 : inFlightMax;
     if (state != State.FLOWING || inFlight.size() >= max || waiting.isEmpty()) {
+      return null;
+    }
+    if (!inFlight.isEmpty() && waiting.peek().index - inFlight.peek().index >= IN_FLIGHT_MAX) {
       return null;
     }
     Entry<B> entry = waiting.poll();
@@ -139,6 +147,7 @@ public final class ProducerWindow<B> {
     Errors error = answer.error();
     if (isAcknowledged(answer)) {
       isFirstAlone = false;
+      newestAcknowledged = Math.max(newestAcknowledged, entry.index);
       inFlight.remove(entry);
       return state == State.SETTLING && unanswered == 0 ? settled() : Verdict.ACKNOWLEDGED;
     }
@@ -154,6 +163,11 @@ public final class ProducerWindow<B> {
   /** Whether no batch is in flight after an error, so that {@link #rested} must follow. */
   public boolean isResting() {
     return state == State.RESTING;
+  }
+
+  /** Whether the leader has acknowledged a batch behind the oldest one in flight. */
+  public boolean isOvertaken() {
+    return !inFlight.isEmpty() && newestAcknowledged > inFlight.peek().index;
   }
 
   /** Removes the batches that wait to be sent, so that the owner can replace some of them. */

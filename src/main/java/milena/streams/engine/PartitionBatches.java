@@ -10,12 +10,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A sink's batches for one partition: the open one and the closed ones. A batch is closed when it
  * is full, or when it is old enough and no other is in flight. Owned by its stage.
  */
 final class PartitionBatches {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionBatches.class);
+
   private final TopicPartition partition;
   private final int batchBytes;
   private final Compression compression;
@@ -128,15 +132,23 @@ final class PartitionBatches {
 
   /**
    * Ends the window's rest. If the oldest batch was rejected for its content, it is split, until
-   * only the offending records fail. If it can't be written for another reason, it fails whole. The
+   * only the offending records fail. If the leader has lost the batches before it, it starts a new
+   * epoch, as in Kafka's producer. If it can't be written for another reason, it fails whole. The
    * batches behind it get new sequence numbers, since the leader accepts no gap.
    *
    * @param expiry the failure of a batch that is out of time or retries; null for others
    * @return by how many bytes the unacknowledged batches have shrunk
    */
   int resume(Function<ProducerBatch, RuntimeException> expiry) {
+    boolean isOvertaken = window.isOvertaken();
     window.rested();
     ProducerBatch oldest = window.oldest();
+    if (oldest.isRejectedForGap() && !isTransactional && !isOvertaken) {
+      LOG.warn("The leader of {} has lost acknowledged records; starting a new epoch", partition);
+      restartNumbers(oldest, true);
+      window.takeWaiting().forEach(this::renumber);
+      return 0;
+    }
     RuntimeException cause = oldest.isRejected() ? oldest.lastError() : expiry.apply(oldest);
     if (cause == null) {
       return 0;
@@ -144,7 +156,10 @@ final class PartitionBatches {
     Deque<Entry<ProducerBatch>> behind = window.takeWaiting();
     ByteBuffer bytes = behind.remove().bytes();
     boolean isContent = oldest.isRejectedForContent();
-    restartNumbers(oldest, !isContent || oldest.failedAttempts() > 0);
+    boolean isAnyInDoubt =
+        oldest.failedAttempts() > 0
+            || behind.stream().anyMatch(each -> each.batch().failedAttempts() > 0);
+    restartNumbers(oldest, !isContent || isOvertaken || isAnyInDoubt);
     int freedBytes = oldest.plainBytes();
     if (isContent && oldest.recordCount() > 1) {
       for (ProducerBatch half : oldest.halves(bytes)) {
@@ -162,17 +177,21 @@ final class PartitionBatches {
         batch.failed(partition, cause);
         freedBytes += batch.plainBytes();
       } else {
-        number(batch);
-        window.add(batch, each.bytes());
+        renumber(each);
       }
     }
     return freedBytes;
   }
 
+  private void renumber(Entry<ProducerBatch> taken) {
+    number(taken.batch());
+    window.add(taken.batch(), taken.bytes());
+  }
+
   /**
    * Continues at the sequence number of a batch that is given up. If the leader may have seen that
-   * number, it would take other records for duplicates, so a new epoch starts at 0 (KIP-360). A
-   * transaction has one epoch, and is aborted when a record fails.
+   * number or a later one, it would take other records for duplicates, so a new epoch starts at 0
+   * (KIP-360). A transaction has one epoch, and is aborted when a record fails.
    */
   private void restartNumbers(ProducerBatch givenUp, boolean mayBeUsed) {
     nextSequence = givenUp.sequence();

@@ -157,6 +157,13 @@ final class ProducerBatch {
     return CONTENT_ERRORS.contains(rejection);
   }
 
+  /** Whether the leader lacks earlier batches, for example after an unclean election. */
+  boolean isRejectedForGap() {
+    return sequence > 0
+        && (rejection == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
+            || rejection == Errors.UNKNOWN_PRODUCER_ID);
+  }
+
   /** Fails all records. */
   void failed(TopicPartition partition, RuntimeException cause) {
     slots.forEach(slot -> slot.pending().failed(slot.index(), partition, cause));

@@ -95,7 +95,7 @@ public class ProducerWindowTest extends JUnitSuite {
   }
 
   @Test
-  public void atMostFiveBatchesAreInFlight() {
+  public void atMostFourBatchesFollowAnUnacknowledgedOne() {
     ProducerWindow<Integer> window = new ProducerWindow<>(100, false);
     IntStream.range(0, 10).forEach(i -> window.add(i, NOTHING));
     List<Entry<Integer>> sent = new ArrayList<>();
@@ -104,6 +104,8 @@ public class ProducerWindowTest extends JUnitSuite {
     }
     assertEquals(5, sent.size());
     assertEquals(Verdict.ACKNOWLEDGED, window.answered(sent.get(2), 1, DONE));
+    assertNull("the leader would forget the first batch, which may be sent again", window.next());
+    assertEquals(Verdict.ACKNOWLEDGED, window.answered(sent.get(0), 1, DONE));
     assertEquals(5, (int) window.next().batch());
     assertNull(window.next());
   }

@@ -3,9 +3,15 @@ package milena.streams.engine;
 import static org.junit.Assert.assertEquals;
 
 import milena.common.ProducerIdAndEpoch;
+import milena.record.RecordBatch;
+import milena.streams.core.ProducerWindow;
+import milena.streams.core.ProducerWindow.Entry;
+import milena.streams.link.WriteAnswer;
 import milena.testing.CountingCodec;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -22,6 +28,32 @@ public class PartitionBatchesTest extends JUnitSuite {
 
   private void append() {
     batches.append(1, null, new byte[600], new Header[0], null, 0);
+  }
+
+  /** A leader that has forgotten the producer accepts the batch behind a rejected one. */
+  @Test
+  public void aSplitBatchNeverReusesTheNumbersOfAnAcknowledgedOne() {
+    ProducerIdAndEpoch producer = new ProducerIdAndEpoch(7, (short) 0);
+    PartitionBatches numbered =
+        new PartitionBatches(
+            new TopicPartition("t", 0), 1_000, Compression.NONE, 5, producer, false);
+    for (int i = 0; i < 7; i++) {
+      numbered.append(1, null, new byte[400], new Header[0], null, 0);
+    }
+    ProducerWindow<ProducerBatch> window = numbered.window();
+    WriteAnswer done = new WriteAnswer(Errors.NONE, null, 0, -1);
+    window.answered(window.next(), 1, done);
+    Entry<ProducerBatch> rejected = window.next();
+    Entry<ProducerBatch> behind = window.next();
+    window.answered(rejected, 1, WriteAnswer.refused(Errors.MESSAGE_TOO_LARGE));
+    rejected.batch().refused(Errors.MESSAGE_TOO_LARGE, Errors.MESSAGE_TOO_LARGE.exception(), true);
+    window.answered(behind, 1, done);
+
+    numbered.resume(batch -> null);
+
+    RecordBatch half = RecordBatch.at(window.next().bytes(), 0);
+    assertEquals(1, half.producerEpoch());
+    assertEquals(0, half.baseSequence());
   }
 
   @Test
