@@ -10,6 +10,14 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 public final class ProducerMessage {
   private ProducerMessage() {}
 
+  /** For internal use: the records of any kind of envelope. */
+  public static <K, V> List<ProducerRecord<K, V>> recordsOf(Envelope<K, V, ?> envelope) {
+    if (envelope instanceof MultiMessage<K, V, ?> multi) {
+      return multi.records();
+    }
+    return envelope instanceof Message<K, V, ?> one ? List.of(one.record()) : List.of();
+  }
+
   /**
    * Any number of records to be written, with a value that is passed through.
    *

@@ -11,7 +11,6 @@ import akka.stream.ActorAttributes;
 import akka.stream.Supervision;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +32,6 @@ import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.SendProducer;
 import milena.streams.javadsl.Transactional;
-import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
-import milena.streams.link.ReadRequest;
 import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
 import org.apache.kafka.clients.admin.Admin;
@@ -52,7 +48,6 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -102,24 +97,12 @@ public class SinksIT extends JUnitSuite {
 
   /** Brokers whose responses to writes are lost while a condition holds. */
   private static Brokers losingResponses(BooleanSupplier isLost) {
-    BrokerLink real = STREAMS.node().brokers().link();
     return new Brokers(
-        new BrokerLink() {
-          @Override
-          public CompletionStage<ApiMessage> call(
-              int broker, ApiMessage request, short version, Duration timeout) {
-            return real.call(broker, request, version, timeout);
-          }
-
-          @Override
-          public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
-            return real.read(broker, request);
-          }
-
+        new ForwardingLink(STREAMS.node().brokers()) {
           @Override
           public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
             boolean loses = isLost.getAsBoolean();
-            return real.write(broker, request)
+            return super.write(broker, request)
                 .thenApply(
                     answer -> loses ? WriteAnswer.refused(Errors.REQUEST_TIMED_OUT) : answer);
           }
@@ -437,6 +420,62 @@ public class SinksIT extends JUnitSuite {
     isLost.set(false);
     assertEquals(0, await(first).offset());
     await(producer.close());
+  }
+
+  @Test
+  public void sendProducerLimitsUnfinishedBytesOfAnyType() throws Exception {
+    assertLimitsBytes(LARGE, new StringSerializer());
+    assertLimitsBytes(List.of(LARGE), (topic, list) -> list.get(0).getBytes(UTF_8));
+  }
+
+  private static <V> void assertLimitsBytes(V large, Serializer<V> serializer) throws Exception {
+    ProducerRecord<String, V> record = new ProducerRecord<>(STREAMS.topic(1), large);
+    AtomicBoolean isLost = new AtomicBoolean();
+    SendProducer<String, V> producer =
+        new SendProducer<>(
+            ProducerSettings.create(
+                    losingResponses(isLost::get), new StringSerializer(), serializer)
+                .withProperties(Map.of("buffer.memory", "9000", "max.block.ms", "1000")),
+            STREAMS.system());
+    await(producer.send(record));
+    isLost.set(true);
+    producer.send(record);
+    producer.send(record);
+    CompletionStage<RecordMetadata> last = producer.send(record);
+    assertEquals(BufferExhaustedException.class, failureOf(producer.send(record)).getClass());
+    isLost.set(false);
+    assertEquals(3, await(last).offset());
+    assertEquals(4, await(producer.send(record)).offset());
+    await(producer.close());
+  }
+
+  @Test
+  public void aSinkGoesOnWhenTheLeaderHasLostAnAcknowledgedBatch() throws Exception {
+    String topic = STREAMS.topic(1);
+    AtomicBoolean isLost = new AtomicBoolean();
+    Brokers forgetful =
+        new Brokers(
+            new ForwardingLink(STREAMS.node().brokers()) {
+              @Override
+              public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+                return isLost.getAndSet(false)
+                    ? CompletableFuture.completedFuture(new WriteAnswer(Errors.NONE, null, 1, -1))
+                    : super.write(broker, request);
+              }
+            });
+    SendProducer<String, String> producer =
+        new SendProducer<>(
+            STREAMS.producing(forgetful).withProperty("batch.size", "1"), STREAMS.system());
+    await(producer.send(new ProducerRecord<>(topic, "0")));
+    isLost.set(true);
+    await(producer.send(new ProducerRecord<>(topic, "lost")));
+    List<String> numbers = IntStream.range(0, 20).mapToObj(String::valueOf).toList();
+    for (CompletionStage<?> each :
+        numbers.stream().skip(1).map(i -> producer.send(new ProducerRecord<>(topic, i))).toList()) {
+      await(each);
+    }
+    await(producer.close());
+    assertEquals(numbers, values(topic, 20));
   }
 
   /** The leader has the lost record, so its sequence number must not be used again. */

@@ -3,6 +3,7 @@ package milena.streams.engine;
 import java.util.ArrayList;
 import java.util.List;
 import milena.record.RecordBatch;
+import milena.streams.ProducerMessage;
 import milena.streams.ProducerMessage.Envelope;
 import milena.streams.ProducerMessage.Message;
 import milena.streams.ProducerMessage.MultiMessage;
@@ -44,10 +45,7 @@ final class PendingEnvelope<K, V, P> {
     this.envelope = envelope;
     this.plugins = plugins;
     this.listener = listener;
-    List<ProducerRecord<K, V>> given =
-        envelope instanceof MultiMessage<K, V, P> multi
-            ? multi.records()
-            : envelope instanceof Message<K, V, P> one ? List.of(one.record()) : List.of();
+    List<ProducerRecord<K, V>> given = ProducerMessage.recordsOf(envelope);
     this.records = plugins.hasInterceptors() ? given.stream().map(plugins::onSend).toList() : given;
     this.places = new RecordMetadata[records.size()];
     this.missing = records.size();

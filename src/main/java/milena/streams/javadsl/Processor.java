@@ -58,7 +58,10 @@ public final class Processor {
     RecordDeserializer<K, V> records = new RecordDeserializer<>(keyDeserializer, valueDeserializer);
     // With room for a dead letter from each running record, a send never blocks the stream.
     ProducerSettings<byte[], byte[]> producing =
-        deadLetters.producerSettings().withParallelism(parallel.parallelism());
+        deadLetters
+            .producerSettings()
+            .withParallelism(parallel.parallelism())
+            .withProperty("buffer.memory", String.valueOf(Long.MAX_VALUE));
     return Flow.<CommittableMessage<byte[], byte[]>, CommittableOffset, NotUsed>fromMaterializer(
             (materializer, attributes) -> {
               SendProducer<byte[], byte[]> producer =

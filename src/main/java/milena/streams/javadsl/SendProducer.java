@@ -14,8 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import milena.streams.ProducerMessage;
 import milena.streams.ProducerMessage.Envelope;
@@ -32,15 +30,15 @@ import org.apache.kafka.common.errors.InterruptException;
  * Writes records from code that is not a stream. Thread-safe; the records of one thread are written
  * in order, and a record that fails affects no other.
  *
- * <p>At most {@code parallelism} sends are unfinished. A further one blocks its caller for up to
- * {@code max.block.ms}, and then fails with a {@link BufferExhaustedException}.
+ * <p>While {@code parallelism} sends or {@code buffer.memory} bytes are unfinished, a further send
+ * blocks its caller for up to {@code max.block.ms}, and then fails with a {@link
+ * BufferExhaustedException}.
  */
 public final class SendProducer<K, V> {
   private final ProducerSettings<K, V> settings;
   private final ClassicActorSystemProvider system;
   private final Executor callbacks;
-  private final long maxBlockMs;
-  private final Semaphore room;
+  private final SendBuffer buffer;
   private Writing writing;
   private boolean isClosed;
 
@@ -51,8 +49,7 @@ public final class SendProducer<K, V> {
     this.settings = settings;
     this.system = system;
     this.callbacks = system.classicSystem().dispatcher();
-    this.maxBlockMs = settings.parsed().getLong("max.block.ms");
-    this.room = new Semaphore(settings.parallelism());
+    this.buffer = new SendBuffer(settings.parsed(), settings.parallelism());
     this.writing = new Writing();
   }
 
@@ -72,16 +69,13 @@ public final class SendProducer<K, V> {
     Envelope<K, V, Object> tracked = ProducerStage.tracked(envelope, written);
     CompletableFuture<R> reported = new CompletableFuture<>();
     try {
-      if (!room.tryAcquire(maxBlockMs, TimeUnit.MILLISECONDS)) {
-        return CompletableFuture.failedFuture(
-            new BufferExhaustedException(
-                "%d sends were still unfinished after max.block.ms (%d ms)"
-                    .formatted(settings.parallelism(), maxBlockMs)));
-      }
+      long bytes = buffer.acquire(envelope);
+      written.whenComplete((result, failure) -> buffer.release(bytes, result));
+    } catch (BufferExhaustedException e) {
+      return CompletableFuture.failedFuture(e);
     } catch (InterruptedException e) {
       return CompletableFuture.failedFuture(new InterruptException(e));
     }
-    written.whenComplete((result, failure) -> room.release());
     // The caller's callbacks may block or send, so they must not run in the stream.
     written.whenCompleteAsync(
         (result, failure) -> {
