@@ -25,7 +25,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** The pages about the code name what is there, and all of it where they say so. */
 public class DocumentsTest extends JUnitSuite {
-  private static final Set<String> OF_LIBRARIES = Set.of("Error", "Authorizer");
+  private static final Set<String> OF_LIBRARIES = Set.of("Error", "Authorizer", "NetworkClient");
 
   private static JavaClasses product;
 
