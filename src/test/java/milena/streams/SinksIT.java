@@ -166,6 +166,15 @@ public class SinksIT extends JUnitSuite {
   @Test
   public void resumeSkipsRecordsThatFailBeforeTheyAreSent() throws Exception {
     String topic = topic(Map.of());
+    assertResumes(
+        STREAMS.producing().withProperty("max.request.size", "2000"),
+        topic,
+        i -> new ProducerRecord<>(i == 7 ? "not a name" : topic, LARGE));
+  }
+
+  @Test
+  public void aSerializersExceptionFailsAResumingSinkButOnlyOneSend() throws Exception {
+    String topic = topic(Map.of());
     Serializer<String> choosy =
         (name, value) -> {
           if (value.equals("bad")) {
@@ -173,11 +182,24 @@ public class SinksIT extends JUnitSuite {
           }
           return value.getBytes(UTF_8);
         };
-    assertResumes(
-        ProducerSettings.create(STREAMS.node().brokers(), new StringSerializer(), choosy)
-            .withProperty("max.request.size", "2000"),
-        topic,
-        i -> new ProducerRecord<>(i == 7 ? "not a name" : topic, i == 8 ? "bad" : LARGE));
+    ProducerSettings<String, String> settings =
+        ProducerSettings.create(STREAMS.node().brokers(), new StringSerializer(), choosy);
+    CompletionStage<?> stream =
+        Source.from(List.of("a", "bad", "never"))
+            .map(value -> new ProducerRecord<String, String>(topic, value))
+            .runWith(
+                Producer.plainSink(settings)
+                    .addAttributes(
+                        ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider())),
+                STREAMS.system());
+    assertEquals(SerializationException.class, failureOf(stream).getClass());
+
+    SendProducer<String, String> producer = new SendProducer<>(settings, STREAMS.system());
+    CompletionStage<?> bad = producer.send(new ProducerRecord<>(topic, "bad"));
+    await(producer.send(new ProducerRecord<>(topic, "b")));
+    assertEquals(SerializationException.class, failureOf(bad).getClass());
+    await(producer.close());
+    assertEquals(List.of("a", "b"), values(topic, 2));
   }
 
   @Test

@@ -16,6 +16,7 @@ import milena.streams.ProducerMessage.Envelope;
 import milena.streams.ProducerMessage.Results;
 import milena.streams.ProducerSettings;
 import milena.streams.link.BrokerLink;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -28,8 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The stage stops pulling while {@code buffer.memory} bytes or {@code parallelism} elements are
  * unacknowledged. The supervision strategy decides whether a record that can't be written fails the
- * stage, or only loses its envelope's result. A failure is passed on after the results before it,
- * so that a committer can still commit their offsets.
+ * stage, or only loses its envelope's result; a plugin's exception always fails it. A failure is
+ * passed on after the results before it, so that a committer can still commit their offsets.
  */
 public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerStage.class);
@@ -59,8 +60,7 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
 
   /**
    * Returns an envelope with the same records, whose outcome completes this future instead of being
-   * emitted. So it waits for no earlier envelope. The caller limits the number of such envelopes,
-   * and runs the stage with a supervision strategy that resumes.
+   * emitted. So it waits for no earlier envelope. The caller limits the number of such envelopes.
    */
   public static <K, V, Q> Envelope<K, V, Object> tracked(
       Envelope<K, V, Q> envelope, CompletableFuture<Results<K, V, Q>> result) {
@@ -172,11 +172,15 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
 
     @Override
     public void recordFailed(PendingEnvelope<K, V, P> pending, RuntimeException cause) {
-      if (!CommitterStage.resumes(attributes, cause)) {
+      if (pending.passThrough() instanceof Receipt) {
+        return;
+      }
+      // Kafka's producer throws other exceptions from send, so Alpakka Kafka can't resume either.
+      if (cause instanceof ApiException && CommitterStage.resumes(attributes, cause)) {
+        LOG.warn("Resuming after a record that can't be written: {}", cause.toString());
+      } else {
         fatal.add(pending);
         failAfterResults(cause);
-      } else if (!(pending.passThrough() instanceof Receipt)) {
-        LOG.warn("Resuming after a record that can't be written: {}", cause.toString());
       }
     }
 

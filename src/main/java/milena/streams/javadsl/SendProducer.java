@@ -3,9 +3,7 @@ package milena.streams.javadsl;
 import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
 import akka.japi.Pair;
-import akka.stream.ActorAttributes;
 import akka.stream.BoundedSourceQueue;
-import akka.stream.Supervision;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
@@ -135,8 +133,6 @@ public final class SendProducer<K, V> {
           Source.<Envelope<K, V, Object>>queue(settings.parallelism())
               .via(Producer.flexiFlow(settings))
               .toMat(Sink.ignore(), Keep.both())
-              .addAttributes(
-                  ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider()))
               .run(system);
       queue = running.first();
       finished =

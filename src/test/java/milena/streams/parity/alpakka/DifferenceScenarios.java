@@ -3,14 +3,12 @@ package milena.streams.parity.alpakka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.Assert.assertEquals;
 
-import akka.Done;
 import akka.kafka.ConsumerMessage.CommittableOffset;
 import akka.kafka.Subscription;
 import akka.kafka.Subscriptions;
 import akka.kafka.javadsl.Committer;
 import akka.kafka.javadsl.Consumer;
 import akka.kafka.javadsl.Consumer.Control;
-import akka.kafka.javadsl.Producer;
 import akka.stream.KillSwitches;
 import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Sink;
@@ -21,7 +19,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Deserializer;
-import org.apache.kafka.common.serialization.Serializer;
 
 /** The deliberate differences that docs/streams.md lists, with the outcome of each library. */
 public final class DifferenceScenarios extends StreamScenario {
@@ -107,18 +104,6 @@ public final class DifferenceScenarios extends StreamScenario {
             .take(2)
             .runWith(Sink.seq(), materializer);
     differs("result", "RecordDeserializationException", "[1, 3]", result(stream));
-  }
-
-  public void resumeSkipsARecordThatCannotBeSerialized() throws Exception {
-    Serializer<String> failing =
-        (name, value) -> {
-          throw new StepFailed();
-        };
-    CompletionStage<Done> stream =
-        Source.single(record(topic(1, 0), "a"))
-            .runWith(
-                Producer.plainSink(producing(failing)).addAttributes(resuming()), materializer);
-    differs("result", "StepFailed", "Done", result(stream));
   }
 
   public void aNoopControlSucceeds() throws Exception {

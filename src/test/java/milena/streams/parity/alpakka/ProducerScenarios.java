@@ -158,6 +158,18 @@ public final class ProducerScenarios extends StreamScenario {
     expect("written", List.of("a", "b", "c"), values(topic));
   }
 
+  public void aSerializersExceptionFailsTheStreamDespiteResume() throws Exception {
+    Serializer<String> failing =
+        (name, value) -> {
+          throw new StepFailed();
+        };
+    CompletionStage<Done> stream =
+        Source.single(record(topic(1, 0), "a"))
+            .runWith(
+                Producer.plainSink(producing(failing)).addAttributes(resuming()), materializer);
+    expect("failure", "StepFailed", failureName(stream));
+  }
+
   public void aDeciderChoosesByTheException() throws Exception {
     Attributes onlyLarge =
         ActorAttributes.withSupervisionStrategy(
