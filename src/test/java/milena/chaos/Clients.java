@@ -23,6 +23,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.OutOfOrderSequenceException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -137,11 +138,15 @@ final class Clients {
     producer.flush();
   }
 
-  /** A batch that is in flight at its delivery timeout fails with its last retriable error. */
+  /**
+   * A batch that is in flight at its delivery timeout fails with its last retried error. That is a
+   * wrong sequence number if the batch before it has just expired.
+   */
   static boolean hasExpired(Exception problem, long sentNanos) {
+    boolean isRetried =
+        problem instanceof RetriableException || problem instanceof OutOfOrderSequenceException;
     return problem instanceof TimeoutException
-        || problem instanceof RetriableException
-            && System.nanoTime() - sentNanos > EXPIRES_AFTER.toNanos();
+        || isRetried && System.nanoTime() - sentNanos > EXPIRES_AFTER.toNanos();
   }
 
   /** A time-out is what a fault may do to a client; of anything else the history hears. */
