@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import milena.node.logging.LogLine;
 import milena.node.logging.LogbackLevels;
+import milena.node.logging.QuietOutages;
 import org.slf4j.Logger;
 
 /**
@@ -42,16 +43,7 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
           Map.entry(
               "org.apache.kafka.common.security.oauthbearer.internals.secured.ConfigurationUtils",
               Level.ERROR),
-          Map.entry("org.apache.kafka.common.config", Level.OFF),
-          // The controller logs which nodes are silent or dead.
-          Map.entry("akka.cluster.Cluster", Level.ERROR),
-          Map.entry("akka.remote.artery.Association", Level.ERROR),
-          Map.entry("akka.remote.artery.ArteryTransport", Level.ERROR),
-          // The node itself logs what a start waits for.
-          Map.entry("akka.cluster.sharding.ShardRegion", Level.ERROR),
-          // It warns of each retry while a node is slow or has just died.
-          Map.entry("akka.cluster.sharding.DDataShardCoordinator", Level.ERROR),
-          Map.entry("akka.stream.Materializer", Level.ERROR));
+          Map.entry("org.apache.kafka.common.config", Level.OFF));
 
   /** In a program, only these are kept quiet: the other loggers are the program's. */
   private static final List<String> LIBRARIES = List.of("akka", "io.netty", "org.apache.kafka");
@@ -89,6 +81,7 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
     appender.start();
     loggers.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
     LEVELS.forEach((name, level) -> loggers.getLogger(name).setLevel(level));
+    QuietOutages.LOGGERS.forEach(name -> loggers.getLogger(name).setLevel(Level.ERROR));
     LogbackLevels.quietRatis(loggers);
   }
 

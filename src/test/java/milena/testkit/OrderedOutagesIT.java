@@ -2,6 +2,8 @@ package milena.testkit;
 
 import static org.junit.Assert.assertEquals;
 
+import akka.cluster.Cluster;
+import akka.remote.artery.Association;
 import ch.qos.logback.classic.Level;
 import java.util.List;
 import milena.broker.controller.Controller;
@@ -38,7 +40,9 @@ public class OrderedOutagesIT extends JUnitSuite {
 
   @Test
   public void onlyTheNodeThatDiesUnaskedCausesAWarning() {
-    try (MilenaCluster cluster = MilenaCluster.builder().controllers(1).brokers(2).start()) {
+    try (MilenaCluster cluster = MilenaCluster.builder().controllers(1).brokers(2).start();
+        LogLines remoting = new LogLines(Association.class);
+        LogLines members = new LogLines(Cluster.class)) {
       cluster.node(2).kill(); // as if it had crashed
       assertLogged(Level.WARN, controller, "Node 2 is dead: ");
       assertLogged(Level.WARN, problems, "Broker 2 is ");
@@ -46,6 +50,11 @@ public class OrderedOutagesIT extends JUnitSuite {
       cluster.killNode(3);
       assertLogged(Level.INFO, controller, "Node 3 is dead: ");
       assertLogged(Level.INFO, problems, "Broker 3 is ");
+
+      // The test's logging setup lets Akka's warnings pass, as an application's would.
+      cluster.startNode(3);
+      assertEquals(List.of(), remoting.all());
+      assertEquals(List.of(), members.all());
     }
   }
 

@@ -13,6 +13,7 @@ import milena.kafka.api.ApiRegistry;
 import milena.node.ClientFilter;
 import milena.node.MilenaNode;
 import milena.node.actors.BrokerParts;
+import milena.node.logging.QuietOutages;
 import milena.streams.Brokers;
 import milena.testkit.Contents;
 import milena.testkit.Faults;
@@ -222,6 +223,7 @@ final class LocalNodes implements Nodes {
   private MilenaNode.Builder builderOf(int id) {
     Map<String, String> settings = plan.settingsOf(id);
     security.addTo(settings);
+    settings.putIfAbsent(QuietOutages.SETTING, QuietOutages.class.getName());
     if (layout == null) {
       settings.put("listeners", single == null ? singleListeners() : single.listeners());
     } else {
