@@ -51,10 +51,11 @@ final class OfferedBroker {
     return hasLibrary() && SpringEmbeddedBroker.isStartedBySpring(tests);
   }
 
+  /** Before spring-kafka-test 3.1 the type was a class, which the kit can't implement. */
   private static boolean hasLibrary() {
     try {
-      Class.forName(EMBEDDED_TYPE, false, OfferedBroker.class.getClassLoader());
-      return true;
+      return Class.forName(EMBEDDED_TYPE, false, OfferedBroker.class.getClassLoader())
+          .isInterface();
     } catch (ClassNotFoundException | NoClassDefFoundError missing) {
       return false;
     }

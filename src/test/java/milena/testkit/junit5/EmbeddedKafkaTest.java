@@ -5,9 +5,15 @@ import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertSame;
 import static org.junit.Assert.assertTrue;
 
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.tools.ToolProvider;
 import milena.node.MilenaNode;
 import milena.testing.JupiterRun;
 import org.apache.kafka.clients.admin.Admin;
@@ -21,8 +27,10 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
+import org.junit.Rule;
 import org.junit.Test;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.Configuration;
@@ -37,6 +45,8 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 /** Runs Jupiter tests as they are written for {@code @EmbeddedKafka}. */
 public class EmbeddedKafkaTest extends JUnitSuite {
   private static final String BROKERS = EmbeddedKafkaBroker.SPRING_EMBEDDED_KAFKA_BROKERS;
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   @Test
   public void withoutAContextTheBrokerIsAParameterAndGlobalUntilTheClassEnds() {
@@ -59,6 +69,29 @@ public class EmbeddedKafkaTest extends JUnitSuite {
               String told = JupiterRun.of(tests).getFailures().get(0).getException().getMessage();
               assertTrue(told, told.contains(text));
             });
+  }
+
+  /** In spring-kafka-test 3.0, as Spring Boot 3.1 has it, the broker's type is a class. */
+  @Test
+  public void anOlderLibraryIsLeftAlone() throws Exception {
+    Path old = folder.getRoot().toPath();
+    Path source =
+        Files.writeString(
+            old.resolve("EmbeddedKafkaBroker.java"),
+            "package org.springframework.kafka.test; public class EmbeddedKafkaBroker {}");
+    assertEquals(
+        0,
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, null, null, "-cp", "" + old, "-d", "" + old, "" + source));
+    URL kit = OfferedBroker.class.getProtectionDomain().getCodeSource().getLocation();
+    try (URLClassLoader loader = new URLClassLoader(new URL[] {old.toUri().toURL(), kit}, null)) {
+      Method hasEmbedded =
+          loader
+              .loadClass(OfferedBroker.class.getName())
+              .getDeclaredMethod("hasEmbedded", Class.class);
+      hasEmbedded.setAccessible(true);
+      assertEquals(false, hasEmbedded.invoke(null, Object.class));
+    }
   }
 
   @MilenaTest(
