@@ -36,7 +36,9 @@ final class ProcessNode {
               if (!start.isDone()) {
                 starter.interrupt();
               }
-              boolean clean = start.handle((up, failure) -> up == null || up.stop()).join();
+              // Stop on this thread: a start that was nearly done leaves the other interrupted.
+              MilenaNode up = start.exceptionally(failure -> null).join();
+              boolean clean = up == null || up.stop();
               // After a signal the JVM exits with 143; a clean stop is a success.
               Runtime.getRuntime().halt(clean ? 0 : 1);
             },
@@ -61,8 +63,11 @@ final class ProcessNode {
     // For programs that wait for a line of another server's log.
     Optional.ofNullable(System.getenv("MILENA_READY_LINE")).ifPresent(System.out::println);
     ClassArchive.maintain();
-    ended.await();
-    withdraw(stopper);
+    try {
+      ended.await();
+    } finally {
+      withdraw(stopper);
+    }
     node.stop();
     return 1;
   }

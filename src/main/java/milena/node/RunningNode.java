@@ -136,7 +136,8 @@ final class RunningNode implements NodeGuardian.EndListener {
 
   /** Adds what the node was waiting for, if its own time limit or that of its caller is over. */
   private CannotStart explain(Throwable failure) {
-    if (failure instanceof InterruptedException) {
+    // An interrupt during file I/O closes the file, which looks like a failed disk.
+    if (failure instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
       String awaited = lastAwaited();
       LOG.info("Node {} gives up its start. {}", config.broker().nodeId(), awaited);
       return new CannotStart("The start was given up. " + awaited, failure);

@@ -60,6 +60,18 @@ public class GivenUpStartIT extends JUnitSuite {
     Assert.assertFalse(text, text.contains("InterruptedException"));
   }
 
+  @Test
+  public void anInterruptDuringFileAccessIsNoDiskFailure() throws Exception {
+    RunningNode node = lonely();
+    Thread.currentThread().interrupt();
+    try {
+      String message = Assert.assertThrows(CannotStart.class, node::start).getMessage();
+      assertTrue(message, message.startsWith("The start was given up. It was waiting for "));
+    } finally {
+      Thread.interrupted();
+    }
+  }
+
   private static boolean runs(Class<?> code) {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
