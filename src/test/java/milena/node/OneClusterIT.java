@@ -41,6 +41,7 @@ public class OneClusterIT extends JUnitSuite {
         .nodes(3)
         .config("broker.heartbeat.interval.ms", "250")
         .config("broker.session.timeout.ms", "1000")
+        .config("controller.quorum.election.timeout.ms", "1000") // see NOTHING_SECONDS
         .directory(folder.getRoot().toPath())
         .start();
   }
