@@ -149,7 +149,10 @@ public final class DisposableBroker implements AutoCloseable {
       return this;
     }
 
-    /** Limits the time of a start. The default is a minute, and longer on an overloaded machine. */
+    /**
+     * Limits the time of a start. The default is a minute, or five for a cluster on an overloaded
+     * machine.
+     */
     public Plan startTimeout(Duration timeout) {
       return config(MilenaCluster.START_TIMEOUT, Long.toString(timeout.toMillis()));
     }

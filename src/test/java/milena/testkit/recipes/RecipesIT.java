@@ -1,14 +1,8 @@
 package milena.testkit.recipes;
 
 import static org.junit.Assert.assertEquals;
-import static org.junit.Assert.assertFalse;
-import static org.junit.Assert.assertTrue;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import milena.testkit.DisposableBroker;
 import milena.testkit.MilenaCluster;
 import milena.testkit.TopicRecord;
@@ -19,8 +13,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Runs recipes of docs/testing.md. Each stands word for word in this folder or in a project. */
 public class RecipesIT extends JUnitSuite {
-  private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-
   @ClassRule
   public static final MilenaRule BROKER =
       new MilenaRule().config("message.max.bytes", "2000000").topic("orders", 3);
@@ -77,25 +69,7 @@ public class RecipesIT extends JUnitSuite {
 
   @Test
   public void thePageShowsOnlyWhatRunsHere() throws Exception {
-    StringBuilder sources = new StringBuilder();
-    for (String folder : List.of("src/test/java/milena/testkit/recipes", "src/test/projects")) {
-      try (Stream<Path> files = Files.walk(Path.of(folder))) {
-        for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-          sources.append(withoutSpace(Files.readString(file)));
-        }
-      }
-    }
-    List<String> recipes =
-        JAVA_BLOCK
-            .matcher(Files.readString(Path.of("docs/testing.md")))
-            .results()
-            .map(block -> block.group(1))
-            .toList();
-    assertFalse(recipes.isEmpty());
-    recipes.forEach(recipe -> assertTrue(recipe, sources.indexOf(withoutSpace(recipe)) >= 0));
-  }
-
-  private static String withoutSpace(String text) {
-    return text.replaceAll("\\s", "");
+    Recipes.assertAllAreIn(
+        "docs/testing.md", "src/test/java/milena/testkit/recipes", "src/test/projects");
   }
 }
