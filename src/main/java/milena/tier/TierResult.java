@@ -14,6 +14,9 @@ public sealed interface TierResult {
   /** The log must restart with this history; its records from {@code remoteEnd} on are lost. */
   record Resumed(TieredHistory history, long remoteEnd) implements TierResult {}
 
+  /** The remote data continue the log up to this offset, and nothing was changed. */
+  record Ahead(long remoteEnd) implements TierResult {}
+
   /** A note was made or forgotten, or a segment was deleted. */
   record Done() implements TierResult {}
 

@@ -102,6 +102,32 @@ public class TieredLossesIT extends JUnitSuite {
   }
 
   @Test
+  public void aLeaderThatEndsBeforeTheRemoteDataWaitsForTheIntactReplica() throws Exception {
+    CLUSTER.start(3);
+    TieredTopic topic = TieredTopic.empty(CLUSTER, List.of(2, 3), "min.insync.replicas", 2);
+    topic.write(0, 250);
+    topic.awaitStored(0, 100);
+    CLUSTER.kill(3);
+    CLUSTER.kill(2);
+    // As if the kill had come before any checkpoint knew of the lost records.
+    Path directory = CLUSTER.directory(2);
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        if (("" + directory.relativize(file))
+            .matches(".*-offset-checkpoint|" + topic.partition + "/(0+[12]00\\..*|segment-list)")) {
+          Files.delete(file);
+        }
+      }
+    }
+    CLUSTER.start(2);
+    topic.awaitOnlyEligible(3);
+    CLUSTER.start(3);
+
+    topic.write(250, 260);
+    assertEquals(offsets(0, 260), topic.read());
+  }
+
+  @Test
   public void aFollowerUploadsWhatOnlyItStillHas() throws Exception {
     TieredTopic topic = TieredTopic.empty(CLUSTER, List.of(1, 2));
     topic.write(0, 300); // the last 100 stay in the follower's active segment

@@ -219,6 +219,17 @@ final class TieredTopic {
         });
   }
 
+  /** Waits until the partition has no leader, and only this broker may become it. */
+  void awaitOnlyEligible(int broker) {
+    awaitEqual(
+        "the ISR and the ELR",
+        List.of(List.of(), List.of(broker)),
+        () -> {
+          TopicPartitionInfo now = describe();
+          return List.of(now.isr(), now.elr().stream().map(Node::id).toList());
+        });
+  }
+
   private TopicPartitionInfo describe() throws Exception {
     var topics = cluster.admin().describeTopics(List.of(name())).allTopicNames().get();
     return topics.get(name()).partitions().get(0);

@@ -113,6 +113,11 @@ final class LeaderRole extends ReplicaRole {
     return tier != null && tier.endCheck().hasRestartedLog();
   }
 
+  @Override
+  boolean hasFoundLoss() {
+    return tier != null && tier.endCheck().hasFoundLoss();
+  }
+
   /** False while the leader finds out whether remote storage has more than its log. */
   private boolean serves() {
     return tier == null || !tier.endCheck().holdsPartition();

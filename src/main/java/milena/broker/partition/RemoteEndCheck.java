@@ -16,18 +16,21 @@ import milena.tier.TierResult;
 
 /**
  * Compares a new leader's log with its first listing, and restarts the log after the remote data if
- * those reach further ({@link Resumption}). The leader serves nothing meanwhile. A log that may
- * have lost records ({@link UncheckedEnd}) also waits for that listing; no other log ever waits for
- * remote storage. Part of the {@link LeaderTier}.
+ * those reach further ({@link Resumption}). If the loss is news, the replica resigns instead, since
+ * another one may have the records that were never uploaded. The leader serves nothing meanwhile. A
+ * log that may have lost records ({@link UncheckedEnd}) also waits for that listing; no other log
+ * ever waits for remote storage. Part of the {@link LeaderTier}.
  */
 final class RemoteEndCheck {
   private final LeaderRole role;
   private final TierWork work;
   private final TierTroubles troubles;
   private final int leaderEpoch;
+  private final boolean isUnchecked;
   private boolean isDone;
   private boolean holdsPartition;
   private boolean hasRestartedLog;
+  private boolean hasFoundLoss;
 
   /** The running call, or null; and the listing that it follows. */
   private StoreCall call;
@@ -40,7 +43,8 @@ final class RemoteEndCheck {
     this.leaderEpoch = leaderEpoch;
     this.work = work;
     this.troubles = troubles;
-    this.holdsPartition = UncheckedEnd.isMarked(role.log.get());
+    this.isUnchecked = UncheckedEnd.isMarked(role.log.get());
+    this.holdsPartition = isUnchecked;
   }
 
   /** Whether the replica must not act as the leader yet. */
@@ -51,6 +55,11 @@ final class RemoteEndCheck {
   /** Whether the log has restarted, so that the replica needs a new role. */
   boolean hasRestartedLog() {
     return hasRestartedLog;
+  }
+
+  /** Whether the replica has turned out to be incomplete, so that it must not lead. */
+  boolean hasFoundLoss() {
+    return hasFoundLoss;
   }
 
   boolean isItsCall(StoreAnswered answered) {
@@ -73,7 +82,10 @@ final class RemoteEndCheck {
     }
     holdsPartition = true;
     role.publish();
-    call = work.resume(role.handle.tiered(), found.listing(), local, logEnd, role.handle::answer);
+    boolean mayResume = isUnchecked || role.log.recovery().mayLeadIncomplete(role.image);
+    call =
+        work.resume(
+            role.handle.tiered(), found.listing(), local, logEnd, mayResume, role.handle::answer);
     return null;
   }
 
@@ -82,6 +94,11 @@ final class RemoteEndCheck {
     call = null;
     if (isDone) {
       return new TierResult.Failed(false);
+    }
+    if (result instanceof TierResult.Ahead ahead) {
+      role.log.recovery().onShorterThanRemote(ahead.remoteEnd());
+      hasFoundLoss = true;
+      return null;
     }
     if (!(result instanceof TierResult.Resumed resumed)) {
       return result instanceof TierResult.Done ? withoutResumption() : failed(result);

@@ -127,6 +127,9 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
         role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
         role = new LeaderRole(role, role.image);
         takeRole();
+      } else if (role.hasFoundLoss()) {
+        role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+        takeRole();
       }
     } else if (message instanceof PartitionReplica.SkipGap skip) {
       role.skipGap(skip);

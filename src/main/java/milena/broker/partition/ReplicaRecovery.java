@@ -120,6 +120,17 @@ final class ReplicaRecovery {
     incomplete.write(log.get().directory());
   }
 
+  /** Remote storage has committed records up to this offset, so the log has lost its end. */
+  void onShorterThanRemote(long remoteEnd) throws IOException {
+    mark(log.get().logEndOffset(), remoteEnd);
+    wasOutOfSync = false;
+    batchesEnd = 0;
+  }
+
+  boolean mayLeadIncomplete(PartitionImage image) {
+    return evidence(image).mayLeadIncomplete();
+  }
+
   /** Call it before each new role. */
   void compareWithMetadata(PartitionImage image) {
     if (fitsMetadata) {

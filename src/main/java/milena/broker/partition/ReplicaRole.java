@@ -76,6 +76,11 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
     return false;
   }
 
+  /** Whether the log has turned out to lack committed records, so that the role must end. */
+  boolean hasFoundLoss() {
+    return false;
+  }
+
   /** Answers the pending requests with this error, and returns the lack of a role. */
   ReplicaRole resign(Errors error) {
     log.committedEnd(highWatermark());

@@ -171,12 +171,15 @@ public final class TierWork implements Metrics.Source {
   /**
    * Prepares the {@link Resumption} of a log. The result is {@link TierResult.Resumed}, or {@link
    * TierResult.Done} if the remote data don't continue the log.
+   *
+   * @param mayResume false to get {@link TierResult.Ahead} instead of a resumption
    */
   public StoreCall resume(
       TieredPartition partition,
       Listing listing,
       LocalLog log,
       long logEnd,
+      boolean mayResume,
       BiConsumer<StoreCall, TierResult> ended) {
     StoreCall.Action action =
         call -> {
@@ -185,6 +188,9 @@ public final class TierWork implements Metrics.Source {
               Resumption.of(listing, trailers, log, logEnd, log.epochs().latest()).orElse(null);
           if (plan == null) {
             return new TierResult.Done();
+          }
+          if (!mayResume) {
+            return new TierResult.Ahead(plan.remoteEnd());
           }
           long nowMs = System.currentTimeMillis();
           boolean isBridged =
