@@ -15,7 +15,7 @@ import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
 import milena.metadata.TieredTopics;
 import milena.node.Restore;
-import milena.node.restore.BackupDirectory;
+import milena.restore.BackupDirectory;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

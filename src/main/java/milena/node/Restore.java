@@ -12,8 +12,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.RaftSettings;
-import milena.broker.tier.store.ObjectStore;
-import milena.broker.tier.store.StoreException;
 import milena.broker.tier.upkeep.ClusterFolder;
 import milena.common.Amounts;
 import milena.common.ClientText;
@@ -30,18 +28,20 @@ import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.format.ImageCodec;
 import milena.node.logging.LogbackLevels;
-import milena.node.restore.BackupDirectory;
-import milena.node.restore.OwnersObjects;
-import milena.node.restore.Placement;
-import milena.node.restore.Rebuild;
-import milena.node.restore.RestoredBackup;
-import milena.node.restore.SignsOfLife;
-import milena.node.restore.StoredCluster;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
 import milena.node.storage.Directories;
 import milena.node.storage.EncryptedDisks;
 import milena.node.tier.NodeStore;
+import milena.restore.BackupDirectory;
+import milena.restore.OwnersObjects;
+import milena.restore.Placement;
+import milena.restore.Rebuild;
+import milena.restore.RestoredBackup;
+import milena.restore.SignsOfLife;
+import milena.restore.StoredCluster;
+import milena.store.ObjectStore;
+import milena.store.StoreException;
 import milena.tier.upkeep.Owner;
 import org.apache.kafka.common.utils.Utils;
 
@@ -308,7 +308,8 @@ public final class Restore {
   /** Copies the logs, and writes the metadata log. */
   private void write(Directories directories, ClusterImage image, LogDirectory logs)
       throws IOException {
-    Placement placement = new Placement(config.nodeId(), brokers, directories, logs);
+    Placement placement =
+        new Placement(config.nodeId(), brokers, directories.all(), directories.ids(), logs);
     List<MetadataEvent> events = new ArrayList<>();
     for (MetadataEvent event : ImageCodec.events(image)) {
       events.add(event instanceof TopicCreated topic ? placement.place(topic) : event);

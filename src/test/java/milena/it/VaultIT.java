@@ -1,9 +1,9 @@
 package milena.it;
 
 import static milena.common.config.LogConfig.ENCRYPTION_KEY;
-import static milena.node.keys.KeySettings.KEY_FILE;
-import static milena.node.keys.KeySettings.TOKEN_FILE;
-import static milena.node.keys.KeySettings.UNWRAP;
+import static milena.keys.KeySettings.KEY_FILE;
+import static milena.keys.KeySettings.TOKEN_FILE;
+import static milena.keys.KeySettings.UNWRAP;
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
@@ -21,9 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import milena.keys.TestKeys;
 import milena.node.MilenaNode;
 import milena.node.Warnings;
-import milena.node.keys.TestKeys;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;

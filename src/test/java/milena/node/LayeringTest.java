@@ -41,8 +41,10 @@ public class LayeringTest extends JUnitSuite {
               "access",
               "quota",
               "tier"),
+          List.of("store"),
           List.of("broker"),
           List.of("kafka", "streams"),
+          List.of("client", "keys", "lag", "restore"),
           List.of("http"),
           List.of("node"),
           List.of("cli", "testkit"));

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import milena.kafka.lag.GroupLag;
-import milena.kafka.lag.GroupListing;
-import milena.kafka.lag.PartitionLag;
+import milena.lag.GroupLag;
+import milena.lag.GroupListing;
+import milena.lag.PartitionLag;
 
 /** The list of groups. */
 final class GroupList {

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
-import milena.kafka.lag.ClusterOffsets;
+import milena.lag.ClusterOffsets;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.TopicPartition;

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import milena.kafka.api.Answers;
-import milena.kafka.lag.GroupLag;
-import milena.kafka.lag.GroupListing;
-import milena.kafka.lag.GroupSurvey;
+import milena.lag.GroupLag;
+import milena.lag.GroupListing;
+import milena.lag.GroupSurvey;
 import org.apache.kafka.common.internals.Topic;
 
 /**

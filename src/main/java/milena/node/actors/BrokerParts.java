@@ -8,8 +8,8 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottle;
-import milena.node.keys.KeyScan;
-import milena.node.keys.NodeKeys;
+import milena.keys.KeyScan;
+import milena.keys.NodeKeys;
 import milena.node.tier.NodeStore;
 
 /**

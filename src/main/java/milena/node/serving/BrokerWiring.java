@@ -10,6 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import milena.broker.group.GroupCoordinators;
 import milena.broker.share.state.ShareStateUpkeep;
+import milena.client.BrokerConnections;
+import milena.client.BrokerRequests;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.InternalTopics;
 import milena.kafka.api.RequestSender;
@@ -47,9 +49,8 @@ import milena.kafka.api.transaction.WriteTxnMarkersHandler;
 import milena.kafka.api.user.UserWiring;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.api.wiring.ApiTable;
-import milena.kafka.client.BrokerConnections;
-import milena.kafka.client.BrokerRequests;
 import milena.kafka.server.LoginWiring;
+import milena.lag.ClusterOffsets;
 import milena.metadata.NewTopic;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.CoordinatorActors;
@@ -185,7 +186,12 @@ public final class BrokerWiring {
             GroupWiring.ofOffsets(parts, groups, verifier),
             StreamsWiring.apis(parts, groups, protocols),
             ShareGroupWiring.apis(
-                parts, groups, protocols, groupStates, brokers(), letterCounts::lostOf),
+                parts,
+                groups,
+                protocols,
+                groupStates,
+                new ClusterOffsets(brokers(), parts.images()::current)::ends,
+                letterCounts::lostOf),
             ShareWiring.apis(parts, protocols, states, letters, readAhead, core.metrics()),
             ShareStateWiring.apis(states),
             UserWiring.apis(parts),

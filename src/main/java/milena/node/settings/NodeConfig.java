@@ -10,8 +10,8 @@ import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Voter;
+import milena.keys.KeySettings;
 import milena.metadata.SecurityEvent.ScramKeysSet;
-import milena.node.keys.KeySettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

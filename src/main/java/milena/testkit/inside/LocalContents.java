@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
-import milena.kafka.lag.GroupDescription;
+import milena.lag.GroupDescription;
 import milena.metadata.TopicImage;
 import milena.testkit.Contents;
 import milena.testkit.TopicRecord;

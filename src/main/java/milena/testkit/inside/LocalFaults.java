@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import milena.kafka.lag.GroupDescription;
+import milena.lag.GroupDescription;
 import milena.metadata.TopicImage;
 import milena.testkit.Faults;
 import org.apache.kafka.common.TopicPartition;

@@ -23,16 +23,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.management.ObjectName;
 import javax.tools.ToolProvider;
 import milena.broker.partition.PartitionRegistry;
-import milena.broker.tier.plugin.MemoryMetadata;
-import milena.broker.tier.plugin.MemoryStorage;
-import milena.broker.tier.plugin.PluginClassLoader;
-import milena.broker.tier.store.SegmentStore;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.TestSettings;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterImage;
+import milena.store.SegmentStore;
+import milena.store.plugin.MemoryMetadata;
+import milena.store.plugin.MemoryStorage;
+import milena.store.plugin.PluginClassLoader;
 import milena.testing.OldestKafka;
 import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.Monitorable;
@@ -147,7 +147,7 @@ public class TierPluginsTest extends JUnitSuite {
             import org.apache.kafka.common.Uuid;
             import org.apache.kafka.common.utils.ByteBufferInputStream;
 
-            public class Old extends milena.broker.tier.plugin.MemoryStorage {
+            public class Old extends milena.store.plugin.MemoryStorage {
               public void configure(java.util.Map<String, ?> settings) {
                 if (new ByteBufferInputStream(ByteBuffer.wrap(new byte[] {42})).read() != 42
                     || Uuid.class.getClassLoader() == Old.class.getClassLoader()) {

@@ -2,10 +2,10 @@ package milena.broker.tier.cache;
 
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import milena.broker.tier.store.StoreException;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.log.segment.DamagedLogException;
+import milena.store.StoreException;
 
 /**
  * Tells the operator of wrong bytes from the store, and of a disk that doesn't take them. The store

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import milena.broker.tier.store.StoreException;
+import milena.store.StoreException;
 import milena.tier.SegmentPieces.Range;
 import milena.tier.SegmentTrailer;
 import milena.tier.StoredSegment;

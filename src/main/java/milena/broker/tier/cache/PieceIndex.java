@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
-import milena.broker.tier.store.ReadBuffers;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.record.RecordBatch;
+import milena.store.ReadBuffers;
 import milena.tier.SegmentPieces.Range;
 
 /**

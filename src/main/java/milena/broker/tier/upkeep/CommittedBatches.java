@@ -5,10 +5,10 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import milena.broker.tier.store.ObjectStore;
 import milena.log.LogSlice;
 import milena.log.LogView;
 import milena.log.segment.BatchHeaders;
+import milena.store.ObjectStore;
 
 /**
  * A log's batches up to an offset, as an object. They are read from the segments' files, which stay

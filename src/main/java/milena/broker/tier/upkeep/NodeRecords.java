@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import milena.broker.raft.MetadataLog;
-import milena.broker.tier.store.ObjectStore;
-import milena.broker.tier.store.ObjectStore.Content;
 import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.log.RetentionDefaults;
@@ -14,6 +12,8 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.MemberNode;
+import milena.store.ObjectStore;
+import milena.store.ObjectStore.Content;
 import milena.tier.upkeep.NodeRecord;
 
 /** Uploads this node's {@link NodeRecord} whenever it changes. */

@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import milena.broker.tier.store.ObjectStore;
-import milena.broker.tier.store.StoreException;
 import milena.common.config.TierConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.TieredTopics;
+import milena.store.ObjectStore;
+import milena.store.StoreException;
 import milena.tier.upkeep.Owner;
 
 /**

@@ -21,7 +21,6 @@ import java.util.function.Function;
 import milena.broker.controller.ClusterCommands.EndGracePeriods;
 import milena.broker.controller.Controller;
 import milena.broker.raft.MetadataLog;
-import milena.broker.tier.store.ObjectStore;
 import milena.common.FileErrors;
 import milena.common.Problem;
 import milena.common.Problems;
@@ -31,6 +30,7 @@ import milena.log.LogView;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.MemberNode;
 import milena.metadata.decision.DeletedTopic;
+import milena.store.ObjectStore;
 import milena.tier.TieredPartition;
 
 /**

@@ -13,7 +13,7 @@ import milena.cli.client.Rows;
 import milena.cli.client.Topics;
 import milena.common.ClientText;
 import milena.common.OffsetRange;
-import milena.kafka.lag.TieredOffsets;
+import milena.lag.TieredOffsets;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 

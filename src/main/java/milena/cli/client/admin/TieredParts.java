@@ -7,7 +7,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 import milena.broker.reading.RemoteGaps;
 import milena.cli.client.BrokerQuestions;
-import milena.kafka.lag.TieredOffsets;
+import milena.lag.TieredOffsets;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;

@@ -33,7 +33,7 @@ import milena.metadata.SecurityEvent.QuotaReplaced;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.decision.FeatureLevels;
 import milena.node.StoredUsers;
-import milena.node.restore.BackupDirectory;
+import milena.restore.BackupDirectory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;

@@ -16,7 +16,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.TopicEvent.TopicDeleted;
 import milena.metadata.TopicImage;
 import milena.metadata.format.ImageCodec;
-import milena.node.restore.BackupDirectory;
+import milena.restore.BackupDirectory;
 
 /**
  * Keeps the previous copy of topics whose records the next backup lacks. Each run's topics form a

@@ -17,9 +17,9 @@ import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
-import milena.node.restore.BackupDirectory;
-import milena.node.restore.BackupSegment;
-import milena.node.restore.BackupSegment.LastBatch;
+import milena.restore.BackupDirectory;
+import milena.restore.BackupSegment;
+import milena.restore.BackupSegment.LastBatch;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
-import milena.node.restore.BackupSegment;
+import milena.restore.BackupSegment;
 
 /**
  * Starts a partition of the next backup with the segments of the previous one. Files that no longer

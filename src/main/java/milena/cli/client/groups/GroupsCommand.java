@@ -22,7 +22,7 @@ import milena.cli.client.Rows;
 import milena.cli.client.StartingPoint;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
-import milena.kafka.lag.OffsetReset;
+import milena.lag.OffsetReset;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;

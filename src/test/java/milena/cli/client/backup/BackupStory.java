@@ -16,8 +16,8 @@ import milena.log.disk.LogDirectory;
 import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.format.ImageCodec;
-import milena.node.restore.BackupDirectory;
 import milena.power.Disk;
+import milena.restore.BackupDirectory;
 
 /** While a backup replaces the previous one, one of the two is whole. */
 public final class BackupStory {

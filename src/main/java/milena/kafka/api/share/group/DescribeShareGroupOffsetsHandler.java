@@ -1,12 +1,14 @@
 package milena.kafka.api.share.group;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest.Describe;
@@ -16,7 +18,6 @@ import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.group.GroupProtocols;
-import milena.kafka.lag.ClusterOffsets;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
@@ -42,7 +43,7 @@ record DescribeShareGroupOffsetsHandler(
     GroupProtocols protocols,
     GroupStates states,
     ImageSource images,
-    ClusterOffsets offsets)
+    Function<Collection<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> endOffsets)
     implements ApiHandler<DescribeShareGroupOffsetsRequestData> {
   private static final long UNKNOWN = -1;
 
@@ -106,8 +107,8 @@ record DescribeShareGroupOffsetsHandler(
         .read(groupId, names.keySet())
         .thenCompose(
             summaries ->
-                offsets
-                    .ends(names.values())
+                endOffsets
+                    .apply(names.values())
                     .thenApply(
                         ends ->
                             new DescribeShareGroupOffsetsResponseGroup()

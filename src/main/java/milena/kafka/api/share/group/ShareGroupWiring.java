@@ -1,17 +1,19 @@
 package milena.kafka.api.share.group;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import milena.broker.group.GroupCoordinators;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.changes.GroupChanges;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.permission.ShareGroupPermissions;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
-import milena.kafka.lag.ClusterOffsets;
-import milena.kafka.lag.LostLetters;
 import milena.metadata.ImageSource;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The APIs for the members of share groups and for their offsets. */
@@ -19,7 +21,7 @@ public final class ShareGroupWiring {
   private ShareGroupWiring() {}
 
   /**
-   * @param brokers asks the leaders of partitions where these end
+   * @param ends requests the end offsets of partitions from their leaders
    * @param lostLetters how many dead letters of a group this node has given up
    */
   public static List<Api<?>> apis(
@@ -27,10 +29,9 @@ public final class ShareGroupWiring {
       GroupCoordinators groups,
       GroupProtocols protocols,
       GroupStates states,
-      RequestSender brokers,
+      Function<Collection<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends,
       ToLongFunction<String> lostLetters) {
     ImageSource images = parts.images();
-    ClusterOffsets ends = new ClusterOffsets(brokers, images::current);
     return List.of(
         Api.of(
             ApiKeys.SHARE_GROUP_HEARTBEAT,

@@ -1,0 +1,70 @@
+package milena.kafka.api.share.group;
+
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
+import milena.kafka.api.Answers;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.RequestSender;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * Asks brokers how many dead letters of a share group they have given up since they started. The
+ * question is a tag in DescribeShareGroupOffsets, so it takes the permission to describe the group,
+ * and brokers that don't know it ignore it.
+ *
+ * @param offsets serves the requests without the tag
+ * @param lost this broker's number for a group
+ */
+public record LostLetters(
+    ApiHandler<DescribeShareGroupOffsetsRequestData> offsets, ToLongFunction<String> lost)
+    implements ApiHandler<DescribeShareGroupOffsetsRequestData> {
+  private static final int TAG = 10_000;
+  private static final short VERSION = 1;
+
+  /** The sum of those brokers that tell. */
+  public static CompletionStage<Long> of(
+      String group, Collection<Integer> brokers, RequestSender sender) {
+    return Answers.all(brokers.stream().map(broker -> ask(group, broker, sender)).toList())
+        .thenApply(all -> all.stream().mapToLong(Long::longValue).sum());
+  }
+
+  private static CompletionStage<Long> ask(String group, int broker, RequestSender sender) {
+    var asked = new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(List.of());
+    asked.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+    return sender
+        .send(broker, new DescribeShareGroupOffsetsRequestData().setGroups(List.of(asked)), VERSION)
+        .thenApply(answer -> tag(((DescribeShareGroupOffsetsResponseData) answer).groups().get(0)))
+        .thenApply(tag -> tag.map(field -> ByteBuffer.wrap(field.data()).getLong()).orElse(0L))
+        .exceptionally(failure -> 0L);
+  }
+
+  private static Optional<RawTaggedField> tag(Message message) {
+    return message.unknownTaggedFields().stream().filter(field -> field.tag() == TAG).findFirst();
+  }
+
+  @Override
+  public CompletionStage<? extends ApiMessage> handle(
+      RequestContext context, DescribeShareGroupOffsetsRequestData request) {
+    if (request.groups().size() != 1 || tag(request.groups().get(0)).isEmpty()) {
+      return offsets.handle(context, request);
+    }
+    String group = request.groups().get(0).groupId();
+    var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(group);
+    byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(lost.applyAsLong(group)).array();
+    answer.unknownTaggedFields().add(new RawTaggedField(TAG, number));
+    return CompletableFuture.completedFuture(
+        new DescribeShareGroupOffsetsResponseData().setGroups(List.of(answer)));
+  }
+}

@@ -1,0 +1,196 @@
+package milena.keys;
+
+import com.typesafe.config.Config;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import milena.common.StartFailure;
+import milena.common.config.ConfigProviders;
+import milena.common.config.SettingsException;
+import milena.record.EncryptionKey;
+import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
+
+/**
+ * The settings under {@code milena.encryption}: where the key file is, and who gives the keys that
+ * it doesn't have in clear. Thread-safe.
+ *
+ * <p>Its futures fail with nothing but a {@link KeyFailure}.
+ */
+public final class KeySettings {
+  public static final String KEY_FILE = "milena.encryption.key-file";
+  public static final String UNWRAP = "milena.encryption.unwrap";
+  public static final String TOKEN_FILE = "milena.encryption.token-file";
+
+  private static final String PROVIDERS = "config.providers";
+
+  private final Optional<Path> file;
+  private final Optional<Kms> kms;
+  private final ConfigProviders providers;
+  private final SecretCalls calls = new SecretCalls(Kms.TIMEOUT_MS);
+
+  /**
+   * @param own the settings under {@code milena}
+   * @param kafkas Kafka's settings, with {@code config.providers}
+   * @throws StartFailure when a setting is wrong. No file is read and no KMS is asked
+   */
+  public KeySettings(Config own, Map<String, String> kafkas) {
+    this.file = path(own, KEY_FILE);
+    this.providers = withEnv(kafkas);
+    String unwrap = own.getString(UNWRAP).strip();
+    try {
+      this.kms =
+          unwrap.isEmpty() ? Optional.empty() : Optional.of(Kms.of(unwrap, path(own, TOKEN_FILE)));
+    } catch (KeyFailure e) {
+      throw new StartFailure(UNWRAP + ": " + e.getMessage() + ".");
+    }
+  }
+
+  private static Optional<Path> path(Config own, String setting) {
+    String text = own.getString(setting).strip();
+    try {
+      return text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text).toAbsolutePath());
+    } catch (InvalidPathException e) {
+      throw new StartFailure(setting + ": " + e.getReason() + ".");
+    }
+  }
+
+  /** In a key file, {@code env} needs no configuration. */
+  private static ConfigProviders withEnv(Map<String, String> kafkas) {
+    Map<String, String> settings = new HashMap<>(ConfigProviders.of(kafkas).settings());
+    if (settings.putIfAbsent(PROVIDERS + ".env.class", EnvVarConfigProvider.class.getName())
+        == null) {
+      settings.merge(PROVIDERS, "env", (others, env) -> others + "," + env);
+    }
+    return new ConfigProviders(settings);
+  }
+
+  public Optional<Path> file() {
+    return file;
+  }
+
+  public boolean hasKms() {
+    return kms.isPresent();
+  }
+
+  public boolean hasVault() {
+    return kms.orElse(null) instanceof VaultKms;
+  }
+
+  /**
+   * Keeps the token alive. Only with {@link #hasVault}.
+   *
+   * @param sample shows whether a token works that lacks Vault's default policy
+   */
+  CompletableFuture<VaultToken> renewToken(Optional<KeyLine> sample) {
+    return calls.run(
+        () -> {
+          try {
+            return ((VaultKms) kms.orElseThrow()).renewToken();
+          } catch (KeyFailure e) {
+            unwrap(sample.orElseThrow(() -> e));
+            return VaultToken.LASTING;
+          }
+        });
+  }
+
+  /** The key of a line that is not erased. */
+  public CompletableFuture<EncryptionKey> open(KeyLine line) {
+    return calls.run(() -> new EncryptionKey(secret(line)));
+  }
+
+  private byte[] secret(KeyLine line) throws Exception {
+    return switch (line.kind()) {
+      case PLAIN -> KeyLine.secret(line.text(), "the file");
+      case REFERENCE -> KeyLine.secret(resolve(line.text()), line.text());
+      case WRAPPED -> unwrap(line);
+      case ERASED -> throw new KeyFailure("it is erased");
+    };
+  }
+
+  private String resolve(String reference) {
+    try {
+      return providers.resolve(Map.of("key", reference)).get("key");
+    } catch (SettingsException e) {
+      throw new KeyFailure(PROVIDERS + " has no value for " + reference);
+    }
+  }
+
+  private byte[] unwrap(KeyLine line) throws Exception {
+    byte[] secret =
+        kms.orElseThrow(() -> new KeyFailure("it is wrapped, and " + UNWRAP + " is not set"))
+            .unwrap(line.name(), line.text());
+    if (secret == null || secret.length != EncryptionKey.SECRET_BYTES) {
+      throw new KeyFailure("the KMS has not given " + EncryptionKey.SECRET_BYTES + " bytes");
+    }
+    return secret;
+  }
+
+  /**
+   * The line for a secret: wrapped by the command or else by Vault, and in clear without either.
+   *
+   * @param command wraps a key, as that of {@code exec:} unwraps it
+   */
+  public CompletableFuture<KeyLine> wrap(String name, byte[] secret, Optional<String> command) {
+    return wrap(name, secret, command, Optional.empty());
+  }
+
+  /** The same with a wrapping key in Vault other than that of {@link #UNWRAP}. */
+  public CompletableFuture<KeyLine> wrap(
+      String name, byte[] secret, Optional<String> command, Optional<String> wrappingKey) {
+    return calls.run(() -> wrapped(name, secret, command, wrappingKey));
+  }
+
+  /** A plain or wrapped line, wrapped by the command or else by Vault. */
+  public CompletableFuture<KeyLine> rewrap(KeyLine line, Optional<String> command) {
+    return rewrap(line, command, Optional.empty());
+  }
+
+  /** The same with another wrapping key in Vault. */
+  public CompletableFuture<KeyLine> rewrap(
+      KeyLine line, Optional<String> command, Optional<String> wrappingKey) {
+    return calls.run(
+        () -> {
+          if (command.isEmpty() && !hasVault()) {
+            throw new KeyFailure(UNWRAP + " names no Vault, and there is no command that wraps");
+          }
+          if (command.isEmpty() && wrappingKey.isEmpty() && line.kind() == KeyLine.Kind.WRAPPED) {
+            return wrappedLine(line.name(), ((VaultKms) kms.orElseThrow()).rewrap(line.text()));
+          }
+          return wrapped(line.name(), secret(line), command, wrappingKey);
+        });
+  }
+
+  /** Tries the result, since a key that can't be unwrapped is lost. */
+  private KeyLine wrapped(
+      String name, byte[] secret, Optional<String> command, Optional<String> wrappingKey)
+      throws Exception {
+    if (wrappingKey.isPresent() && (command.isPresent() || !hasVault())) {
+      throw new KeyFailure("only Vault has named wrapping keys; a command gets the key's name");
+    }
+    String base64 = Base64.getEncoder().encodeToString(secret);
+    KeyLine line;
+    if (command.isPresent()) {
+      line = wrappedLine(name, new CommandKms(command.get()).run(name, base64));
+    } else if (kms.orElse(null) instanceof VaultKms vault) {
+      line = wrappedLine(name, vault.wrap(base64, wrappingKey));
+    } else {
+      line = new KeyLine(name, KeyLine.Kind.PLAIN, base64);
+    }
+    if (!Arrays.equals(secret(line), secret)) {
+      throw new KeyFailure("unwrapping gives another key than was wrapped");
+    }
+    return line;
+  }
+
+  private static KeyLine wrappedLine(String name, String text) {
+    if (text.lines().count() != 1) {
+      throw new KeyFailure("the wrapped key is not one line of text");
+    }
+    return new KeyLine(name, KeyLine.Kind.WRAPPED, text);
+  }
+}

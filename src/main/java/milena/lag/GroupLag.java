@@ -1,0 +1,140 @@
+package milena.lag;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import milena.common.PartitionOrder;
+import milena.kafka.api.data.ReaderPace;
+import milena.kafka.api.data.ReaderQuestion;
+import milena.lag.GroupDescription.Member;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * How a group is doing: how far it is behind in each partition, who reads there, and what holds
+ * them up. The console, the command line and the metrics all show this value.
+ *
+ * <p>It begins with offsets alone. The partitions' leaders answer its {@link #questions}, and
+ * {@link #with} adds their answers, which tell times and causes.
+ */
+public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
+
+  /** Only the partitions with the largest lag are measured. */
+  private static final int MEASURED_MAX = 20;
+
+  /**
+   * The lag in the partitions that have a reader or a position, sorted by name.
+   *
+   * @param members empty if it doesn't matter who reads
+   * @param ends asked after the positions, so that the group doesn't seem to be ahead
+   */
+  public static GroupLag of(
+      GroupListing group,
+      List<Member> members,
+      Map<TopicPartition, Long> positions,
+      Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, List<Member>> readers = new HashMap<>();
+    for (Member member : members) {
+      for (TopicPartition name : member.partitions()) {
+        readers.computeIfAbsent(name, any -> new ArrayList<>()).add(member);
+      }
+    }
+    List<PartitionLag> partitions = new ArrayList<>();
+    for (TopicPartition name : partitionsOf(members, positions)) {
+      List<Member> its = readers.getOrDefault(name, List.of());
+      partitions.add(new PartitionLag(name, positions.get(name), ends.get(name), its, null));
+    }
+    return new GroupLag(group, partitions);
+  }
+
+  /** The partitions whose ends {@link #of} needs. */
+  public static Set<TopicPartition> partitionsOf(
+      List<Member> members, Map<TopicPartition, Long> positions) {
+    Set<TopicPartition> all = new TreeSet<>(PartitionOrder.BY_NAME);
+    all.addAll(positions.keySet());
+    members.forEach(member -> all.addAll(member.partitions()));
+    return all;
+  }
+
+  /** The lag in some of the partitions. */
+  public GroupLag only(Predicate<PartitionLag> which) {
+    return new GroupLag(group, partitions.stream().filter(which).toList());
+  }
+
+  /** The records to read in all partitions whose lag is known. */
+  public long records() {
+    return behind().mapToLong(PartitionLag::records).sum();
+  }
+
+  /** The age of the oldest record to read; 0 if the group has read all, null if unknown. */
+  public Long behindMs(long nowMs) {
+    if (records() == 0 && partitions.stream().allMatch(each -> each.end() != null)) {
+      return 0L;
+    }
+    return behind()
+        .map(each -> each.behindMs(nowMs))
+        .filter(Objects::nonNull)
+        .max(Long::compare)
+        .orElse(null);
+  }
+
+  private Stream<PartitionLag> behind() {
+    return partitions.stream().filter(PartitionLag::isBehind);
+  }
+
+  /**
+   * The member whose pace counts in a partition; null for none. The members of a share group have
+   * no position of their own. If an assignor gives a partition to several, the first counts.
+   */
+  public Member reader(PartitionLag partition) {
+    return group.isShared() || partition.readers().isEmpty() ? null : partition.readers().get(0);
+  }
+
+  /** What to ask the leaders of the partitions with the largest lag. */
+  public Map<TopicPartition, ReaderQuestion> questions() {
+    return behind()
+        .sorted(Comparator.comparing(PartitionLag::records).reversed())
+        .limit(MEASURED_MAX)
+        .collect(Collectors.toMap(PartitionLag::name, this::question));
+  }
+
+  private ReaderQuestion question(PartitionLag partition) {
+    Member reader = reader(partition);
+    return reader == null
+        ? new ReaderQuestion(partition.position(), null, null)
+        : new ReaderQuestion(partition.position(), reader.client(), reader.host());
+  }
+
+  /** The same with the leaders' answers. */
+  public GroupLag with(Map<TopicPartition, ReaderPace> paces) {
+    List<PartitionLag> measured = new ArrayList<>();
+    for (PartitionLag each : partitions) {
+      ReaderPace pace = paces.get(each.name());
+      measured.add(
+          new PartitionLag(each.name(), each.position(), each.end(), each.readers(), pace));
+    }
+    return new GroupLag(group, measured);
+  }
+
+  /** The members that are slow, and why, in the order of their partitions. */
+  public Map<Member, Standing> slowMembers(long nowMs) {
+    Map<Member, List<ReaderPace>> paces = new LinkedHashMap<>();
+    for (PartitionLag each : partitions) {
+      if (each.pace() != null && reader(each) != null) {
+        paces.computeIfAbsent(reader(each), any -> new ArrayList<>()).add(each.pace());
+      }
+    }
+    Map<Member, Standing> slow = new LinkedHashMap<>();
+    paces.forEach((member, its) -> slow.put(member, Standing.of(its, nowMs)));
+    slow.values().removeIf(standing -> !standing.isSlow());
+    return slow;
+  }
+}

@@ -1,0 +1,154 @@
+package milena.lag;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import milena.kafka.api.RequestSender;
+import milena.metadata.ImageSource;
+import milena.metrics.Family;
+import milena.metrics.Family.Kind;
+import milena.metrics.Metrics;
+import milena.metrics.Samples;
+
+/**
+ * Shows the lag of the groups that this node coordinates, under the names of Prometheus' Kafka
+ * exporter. Surveys begin when somebody reads the metrics, and end when nobody does any more; so
+ * the first page has none.
+ */
+public final class LagMetrics implements Metrics.Source {
+
+  private static final Family OFFSET =
+      group("current_offset", "The offset that a consumer group has committed.");
+  private static final Family LAG =
+      group("lag", "How many records a consumer group has yet to read.");
+  private static final Family SECONDS =
+      group(
+          "lag_seconds",
+          "The age of the next record that a consumer group will read; 0 if it has read all.");
+
+  private static final Family OFFSET_SUM =
+      group("current_offset_sum", "The sum of a group's offsets in a topic.");
+  private static final Family LAG_SUM =
+      group("lag_sum", "How many records of a topic a group has yet to read.");
+  private static final Family MEMBERS = group("members", "The members of a group.");
+
+  private static final Family BROKER =
+      Family.own(Kind.GAUGE, "kafka_broker_info", "This broker.", "id");
+
+  private static final long INTERVAL_SECONDS = 15;
+
+  /** Who reads less often gets nothing. */
+  private static final long UNREAD_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  private final LagSurvey survey;
+  private final int nodeId;
+  private final ScheduledExecutorService timer;
+
+  /** Null while nobody reads. */
+  private List<GroupLag> groups;
+
+  private volatile Map<String, Integer> members = Map.of();
+  private long readNanos;
+
+  /** When the last survey ended. */
+  private long takenMs;
+
+  /**
+   * @param brokers reaches all brokers, this one included
+   */
+  public LagMetrics(
+      int nodeId, RequestSender brokers, ImageSource images, ScheduledExecutorService timer) {
+    this.survey = new LagSurvey(nodeId, brokers, images, System::currentTimeMillis);
+    this.nodeId = nodeId;
+    this.timer = timer;
+  }
+
+  private static Family group(String name, String help) {
+    return Family.own(
+        Kind.GAUGE, "kafka_consumergroup_" + name, help, "consumergroup", "topic", "partition");
+  }
+
+  @Override
+  public void read(Samples samples) {
+    if (!samples.shows(LAG)) {
+      return;
+    }
+    samples.add(BROKER, 1, Integer.toString(nodeId));
+    List<GroupLag> now;
+    long nowMs;
+    synchronized (this) {
+      readNanos = System.nanoTime();
+      if (groups == null) {
+        groups = List.of();
+        timer.execute(this::takeNext);
+      }
+      now = groups;
+      nowMs = takenMs;
+    }
+    members.forEach((group, count) -> samples.add(MEMBERS, count, group));
+    for (GroupLag lag : now) {
+      lag.partitions().stream()
+          .filter(each -> each.records() != null)
+          .collect(
+              Collectors.groupingBy(each -> each.name().topic(), TreeMap::new, Collectors.toList()))
+          .forEach((topic, its) -> addTopic(samples, lag.group().name(), topic, its, nowMs));
+    }
+  }
+
+  private static void addTopic(
+      Samples samples, String group, String topic, List<PartitionLag> partitions, long nowMs) {
+    samples.add(OFFSET_SUM, sum(partitions, PartitionLag::position), group, topic);
+    samples.add(LAG_SUM, sum(partitions, PartitionLag::records), group, topic);
+    if (samples.wantsSumsOf(topic)) {
+      add(samples, partitions, nowMs, group, topic);
+    }
+    if (samples.wantsPartitionsOf(topic)) {
+      for (PartitionLag each : partitions) {
+        add(samples, List.of(each), nowMs, group, topic, Integer.toString(each.name().partition()));
+      }
+    }
+  }
+
+  /** Adds the sums of some partitions, and the largest age that is known. */
+  private static void add(
+      Samples samples, List<PartitionLag> partitions, long nowMs, String... labels) {
+    samples.add(OFFSET, sum(partitions, PartitionLag::position), labels);
+    samples.add(LAG, sum(partitions, PartitionLag::records), labels);
+    partitions.stream()
+        .map(each -> each.behindMs(nowMs))
+        .filter(Objects::nonNull)
+        .max(Long::compare)
+        .ifPresent(ageMs -> samples.add(SECONDS, ageMs / 1000.0, labels));
+  }
+
+  private static long sum(List<PartitionLag> partitions, ToLongFunction<PartitionLag> number) {
+    return partitions.stream().mapToLong(number).sum();
+  }
+
+  private void takeNext() {
+    survey
+        .countMembers()
+        .thenAccept(counted -> members = counted)
+        .thenCompose(counted -> survey.take())
+        .whenComplete(
+            (taken, failure) -> {
+              synchronized (this) {
+                if (System.nanoTime() - readNanos > UNREAD_NANOS) {
+                  groups = null;
+                  members = Map.of();
+                  return;
+                }
+                if (failure == null) {
+                  groups = taken;
+                  takenMs = System.currentTimeMillis();
+                }
+                timer.schedule(this::takeNext, INTERVAL_SECONDS, TimeUnit.SECONDS);
+              }
+            });
+  }
+}

@@ -1,0 +1,77 @@
+package milena.restore;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import milena.broker.tier.upkeep.ClusterFolder;
+import milena.common.FileErrors;
+import milena.common.StartFailure;
+import milena.store.BucketSegments;
+import milena.tier.TieredPartition;
+import milena.tier.upkeep.Owner;
+
+/**
+ * The only step of a restore that writes to remote storage: it uploads the new owner, which stops
+ * the old cluster, and then a bridge for each tiered partition.
+ */
+public final class StoreTakeover {
+  /** The step that makes the restored node startable. */
+  public interface Commit {
+    void run() throws IOException;
+  }
+
+  private final ClusterFolder cluster;
+  private final Owner owner;
+  private final Map<TieredPartition, RestoredPartition> tiered;
+
+  StoreTakeover(
+      ClusterFolder cluster, Owner owner, Map<TieredPartition, RestoredPartition> tiered) {
+    this.cluster = cluster;
+    this.owner = owner;
+    this.tiered = tiered;
+  }
+
+  /**
+   * Takes the storage over and commits. If either fails, the storage goes back to its old owner.
+   *
+   * @throws StartFailure if that fails, too
+   */
+  public void run(Commit commit) throws IOException {
+    BucketSegments segments = new BucketSegments(cluster.objects(), cluster::clusterId);
+    try {
+      cluster.note(owner.name());
+      SideBySide.map(new ArrayList<>(tiered.keySet()), name -> bridge(segments, name));
+      commit.run();
+    } catch (IOException | RuntimeException failure) {
+      giveBack(failure);
+      throw failure;
+    }
+  }
+
+  /** A bridge has the owner's time, by which {@link OwnersObjects} finds it. */
+  private Void bridge(BucketSegments segments, TieredPartition name) throws IOException {
+    RestoredPartition partition = tiered.get(name);
+    segments.bridge(
+        name,
+        partition.stored().end(),
+        partition.nextOffset(),
+        partition.epochs(),
+        owner.sinceMs());
+    return null;
+  }
+
+  private void giveBack(Exception failure) {
+    try {
+      OwnersObjects.find(cluster, owner, List.copyOf(tiered.keySet())).delete();
+    } catch (IOException e) {
+      throw new StartFailure(
+          ("The restore has failed: %s. The remote storage %s may already belong to the new cluster."
+                  + " Repeat the command, or give the storage back with --undo.")
+              .formatted(
+                  failure instanceof IOException known ? FileErrors.reason(known) : failure,
+                  cluster.objects()),
+          failure);
+    }
+  }
+}

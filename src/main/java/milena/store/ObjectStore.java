@@ -1,0 +1,77 @@
+package milena.store;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * Named, unchangeable objects below one root: a folder, or a prefix in a bucket. Keys have "/"
+ * between their parts. Thread-safe. Each call blocks, and throws a {@link StoreException} if the
+ * store fails or stays silent; any other {@link IOException} is the caller's own. {@code toString}
+ * names the root for operators.
+ */
+public interface ObjectStore extends AutoCloseable {
+  /** An object's bytes, which may be read more than once. */
+  interface Content {
+    long sizeInBytes();
+
+    InputStream open() throws IOException;
+
+    /** The checksum by which a server checks an upload. Reads all bytes. */
+    default byte[] md5() throws IOException {
+      return ContentStream.md5(this);
+    }
+
+    static Content of(byte[] bytes) {
+      return new Content() {
+        @Override
+        public long sizeInBytes() {
+          return bytes.length;
+        }
+
+        @Override
+        public InputStream open() {
+          return new ByteArrayInputStream(bytes);
+        }
+      };
+    }
+  }
+
+  /** Stores an object whole or not at all, and replaces one of that name. It is durable then. */
+  void put(String key, Content content) throws IOException;
+
+  /**
+   * Reads an object from a position to its end.
+   *
+   * @throws StoreException also if that is more than {@code maxBytes}
+   */
+  byte[] get(String key, long position, int maxBytes) throws IOException;
+
+  /** Writes exactly this range of an object to a file, from the file's own position on. */
+  void read(String key, long position, long length, FileChannel into) throws IOException;
+
+  /**
+   * The sorted names in a folder, without its path; none if it doesn't exist. Those of folders end
+   * with "/".
+   *
+   * @param folder empty for the root, else it ends with "/"
+   */
+  default List<String> list(String folder) throws IOException {
+    return List.copyOf(sizes(folder).keySet());
+  }
+
+  /**
+   * The names of {@link #list}, each with its size in bytes; 0 for a directory. A server that
+   * crashed during an upload, or an interrupted copy of the store, can leave a truncated object.
+   */
+  SortedMap<String, Long> sizes(String folder) throws IOException;
+
+  /** Deletes an object, if it is there. */
+  void delete(String key) throws IOException;
+
+  @Override
+  void close();
+}

@@ -1,0 +1,71 @@
+package milena.store;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import milena.log.ClosedSegment;
+import milena.log.segment.LeaderEpochs;
+import milena.tier.Listing;
+import milena.tier.SegmentTrailer;
+import milena.tier.StartNote;
+import milena.tier.StoredSegment;
+import milena.tier.TieredPartition;
+
+/**
+ * Keeps copies of segments, and knows which there are. Thread-safe. Each call blocks, and may be
+ * repeated after a {@link StoreException}; any other {@link IOException} is this node's own. Nobody
+ * interrupts a call. {@code toString} names the store for operators.
+ */
+public interface SegmentStore extends AutoCloseable {
+  /** What the store holds. The newest objects may be missing for some minutes. */
+  Listing list(TieredPartition partition) throws IOException;
+
+  /**
+   * Copies a segment that ends at or below the last stable offset, and verifies the upload.
+   *
+   * @throws milena.log.segment.DamagedLogException if one of its batches is damaged
+   */
+  StoredSegment copy(TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+      throws IOException;
+
+  /**
+   * Reads the end of a segment, which shows that it is complete and that this node may read it.
+   *
+   * @throws StoreException.Damaged if it is truncated, corrupt or missing
+   */
+  void verify(TieredPartition partition, StoredSegment segment) throws IOException;
+
+  /** Whether a read has found a damaged segment since the last {@link #list}. Doesn't block. */
+  default boolean hasNewDamage(TieredPartition partition) {
+    return false;
+  }
+
+  /**
+   * Puts a segment without records, which leads readers over these offsets.
+   *
+   * @return false if this store can't hold such segments
+   */
+  default boolean bridge(
+      TieredPartition partition, long from, long to, LeaderEpochs epochs, long newestMs)
+      throws IOException {
+    return false;
+  }
+
+  /** Notes that the log starts here or later. Call it before the first copy and each deletion. */
+  void noteLogStart(TieredPartition partition, StartNote note) throws IOException;
+
+  /** Deletes a segment, if it is there. */
+  void delete(TieredPartition partition, StoredSegment segment) throws IOException;
+
+  /** Deletes a note, if it is there. */
+  void forgetLogStart(TieredPartition partition, StartNote note) throws IOException;
+
+  SegmentTrailer trailer(TieredPartition partition, StoredSegment segment) throws IOException;
+
+  /** Writes exactly this range of the batches to a file, from the file's own position on. */
+  void read(
+      TieredPartition partition, StoredSegment segment, int position, int length, FileChannel into)
+      throws IOException;
+
+  @Override
+  void close();
+}

@@ -1,0 +1,47 @@
+package milena.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+
+/** Moves bytes through a small buffer. */
+final class Transfer {
+  static final int PIECE_BYTES = 128 << 10;
+
+  private Transfer() {}
+
+  /**
+   * Writes so many bytes of an object to the caller's file.
+   *
+   * @throws StoreException if the object ends early or can't be read; other errors are the file's
+   */
+  static void copy(String key, InputStream object, long length, FileChannel into)
+      throws IOException {
+    byte[] piece = new byte[(int) Math.min(length, PIECE_BYTES)];
+    for (long left = length; left > 0; left -= piece.length) {
+      int count = (int) Math.min(left, piece.length);
+      fill(key, object, piece, count);
+      write(ByteBuffer.wrap(piece, 0, count), into);
+    }
+  }
+
+  /** Reads exactly so many bytes of an object. */
+  static void fill(String key, InputStream object, byte[] into, int count) throws StoreException {
+    int found;
+    try {
+      found = object.readNBytes(into, 0, count);
+    } catch (IOException e) {
+      throw new StoreException("a read broke off (" + e.getMessage() + ")", e);
+    }
+    if (found < count) {
+      throw StoreException.tooShort(key);
+    }
+  }
+
+  static void write(ByteBuffer bytes, FileChannel into) throws IOException {
+    while (bytes.hasRemaining()) {
+      into.write(bytes);
+    }
+  }
+}

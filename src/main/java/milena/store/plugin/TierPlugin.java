@@ -1,0 +1,13 @@
+package milena.store.plugin;
+
+import java.io.Closeable;
+import java.util.concurrent.Callable;
+
+/**
+ * One of the two plug-ins, before it runs.
+ *
+ * @param name for operators
+ * @param creation makes and configures a new instance
+ */
+public record TierPlugin<T extends Closeable>(
+    String name, PluginClassLoader loader, Callable<T> creation) {}
