@@ -9,22 +9,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.config.ConfigResource;
+import milena.metadata.HiddenConfig.Flag;
 
 /**
  * What the metadata says about encryption: the names and ids of each broker's keys, and whether the
  * cluster has ever used one. Both are stored as settings of resources that no API reaches.
  */
 public final class AnnouncedKeys {
-  private static final ConfigResource ENCRYPTION =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "encryption");
-
-  /**
-   * Precedes the first encrypted batch, and is never undone. Earlier releases would hand such
-   * batches to consumers and write in clear, so this event has a version that they refuse.
-   */
-  public static final MetadataEvent FIRST_USE =
-      new ClusterEvent.ConfigsReplaced(ENCRYPTION, Map.of("used", "true"));
 
   /**
    * The entry of an announcement that names the default key in the broker's own settings. No key
@@ -35,7 +26,7 @@ public final class AnnouncedKeys {
   private AnnouncedKeys() {}
 
   public static boolean isInUse(ClusterImage image) {
-    return image.configs().containsKey(ENCRYPTION);
+    return Flag.ENCRYPTION.isSet(image);
   }
 
   /**
@@ -43,7 +34,7 @@ public final class AnnouncedKeys {
    * #erased} keys and its part of {@code StoredKeys}.
    */
   public static Map<String, String> of(ClusterImage image, int brokerId) {
-    return image.config(resource(brokerId));
+    return HiddenConfig.brokerKeys(brokerId).in(image);
   }
 
   /** The key ids by name in an announcement, without its other entries. */
@@ -61,11 +52,6 @@ public final class AnnouncedKeys {
   /** The ids of the keys that the registered brokers have under this name. */
   public static Set<String> idsNamed(ClusterImage image, String name) {
     return brokersById(image, name).keySet();
-  }
-
-  /** Where a broker's announcement is stored. */
-  public static ConfigResource resource(int brokerId) {
-    return new ConfigResource(ConfigResource.Type.UNKNOWN, "keys-" + brokerId);
   }
 
   private static Map<String, List<Integer>> brokersById(ClusterImage image, String name) {

@@ -24,14 +24,9 @@ public final class AnnouncedLogDirs {
   private final Map<String, String> dynamic;
 
   public AnnouncedLogDirs(ClusterImage image, int brokerId) {
-    this.announced = image.config(resource(brokerId));
+    this.announced = HiddenConfig.logDirs(brokerId).in(image);
     this.dynamic =
         image.config(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId)));
-  }
-
-  /** Where a broker's announcement is stored. */
-  public static ConfigResource resource(int brokerId) {
-    return new ConfigResource(ConfigResource.Type.UNKNOWN, "log-dirs-" + brokerId);
   }
 
   /** The announcement of a broker with these log directories and this static value. */

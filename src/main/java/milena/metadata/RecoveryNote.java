@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * What the controller knows about records that a partition's replicas may lack. Most partitions
@@ -75,12 +74,7 @@ public record RecoveryNote(Map<String, String> settings) {
   }
 
   public static RecoveryNote of(ClusterImage image, TopicIdPartition id) {
-    return new RecoveryNote(image.config(resource(id)));
-  }
-
-  public static ConfigResource resource(TopicIdPartition id) {
-    return new ConfigResource(
-        ConfigResource.Type.UNKNOWN, "recovery-" + id.topicId() + "-" + id.partition());
+    return new RecoveryNote(HiddenConfig.recovery(id).in(image));
   }
 
   /** The epoch; -1 if there is none. */

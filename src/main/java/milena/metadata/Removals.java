@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.PVector;
@@ -23,10 +22,6 @@ public record Removals(PVector<Key> order, PMap<Key, Integer> leaderEpochs) {
   public static final Removals NONE = new Removals(TreePVector.empty(), HashTreePMap.empty());
 
   static final int MAX = 20_000;
-
-  /** Snapshots store the entries as a setting, which earlier releases keep and ignore. */
-  private static final ConfigResource STORED =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "removals");
 
   private static final String ENTRIES = "entries";
   private static final int ALL = -1;
@@ -94,7 +89,7 @@ public record Removals(PVector<Key> order, PMap<Key, Integer> leaderEpochs) {
       return image;
     }
     String entries = all.order.stream().map(all::entry).collect(Collectors.joining(","));
-    return image.withConfig(STORED, Map.of(ENTRIES, entries));
+    return image.withConfig(HiddenConfig.REMOVALS.resource(), Map.of(ENTRIES, entries));
   }
 
   private String entry(Key key) {
@@ -107,7 +102,7 @@ public record Removals(PVector<Key> order, PMap<Key, Integer> leaderEpochs) {
    * @throws IllegalArgumentException when an entry is malformed
    */
   public static ClusterImage loaded(ClusterImage stored) {
-    String entries = stored.config(STORED).get(ENTRIES);
+    String entries = HiddenConfig.REMOVALS.in(stored).get(ENTRIES);
     if (entries == null) {
       return stored;
     }
@@ -122,7 +117,7 @@ public record Removals(PVector<Key> order, PMap<Key, Integer> leaderEpochs) {
               Uuid.fromString(fields[0]), Integer.parseInt(fields[1]), Integer.parseInt(fields[2]));
       all = all.plus(key, Integer.parseInt(fields[3]));
     }
-    return stored.withConfig(STORED, Map.of()).withRemovals(all);
+    return stored.withConfig(HiddenConfig.REMOVALS.resource(), Map.of()).withRemovals(all);
   }
 
   @Override

@@ -14,13 +14,6 @@ import org.apache.kafka.common.config.ConfigResource;
  * disk for all of it, so the settings of such a topic have a version that they refuse.
  */
 public final class TieredTopics {
-  /** What the cluster knows of its store. No API reaches it, and earlier releases can read it. */
-  public static final ConfigResource STORE =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "store");
-
-  /** By topic id, how often the topic's tiering was turned off. Earlier releases ignore it. */
-  private static final ConfigResource EPOCHS =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "tier-epochs");
 
   private static final String SEAL = "seal";
 
@@ -28,20 +21,20 @@ public final class TieredTopics {
 
   /** The name of the empty object that only the cluster's store has; empty before its first use. */
   public static Optional<String> seal(ClusterImage image) {
-    return Optional.ofNullable(image.config(STORE).get(SEAL));
+    return Optional.ofNullable(HiddenConfig.REMOTE_STORAGE.in(image).get(SEAL));
   }
 
   /** The events that make this the {@link #seal}; none if there is one. */
   public static List<MetadataEvent> sealedWith(ClusterImage image, String seal) {
-    Map<String, String> known = new HashMap<>(image.config(STORE));
+    Map<String, String> known = new HashMap<>(HiddenConfig.REMOTE_STORAGE.in(image));
     return known.putIfAbsent(SEAL, seal) == null
-        ? List.of(new ClusterEvent.ConfigsReplaced(STORE, known))
+        ? List.of(HiddenConfig.REMOTE_STORAGE.replacedBy(known))
         : List.of();
   }
 
   /** How often the topic's tiering was turned off. A replica sees by it that it missed that. */
   public static int tierEpoch(ClusterImage image, Uuid topicId) {
-    Map<String, String> epochs = image.config(EPOCHS);
+    Map<String, String> epochs = HiddenConfig.TIER_EPOCHS.in(image);
     return epochs.isEmpty() ? 0 : Integer.parseInt(epochs.getOrDefault(topicId.toString(), "0"));
   }
 
@@ -52,16 +45,10 @@ public final class TieredTopics {
       return Optional.empty();
     }
     Uuid topicId = image.topic(resource.name()).id();
-    Map<String, String> epochs = new HashMap<>(image.config(EPOCHS));
+    Map<String, String> epochs = new HashMap<>(HiddenConfig.TIER_EPOCHS.in(image));
     epochs.keySet().removeIf(id -> image.topic(Uuid.fromString(id)) == null);
     epochs.put(topicId.toString(), Integer.toString(tierEpoch(image, topicId) + 1));
-    return Optional.of(new ClusterEvent.ConfigsReplaced(EPOCHS, epochs));
-  }
-
-  /** Whether the event gives a topic settings with tiering on. */
-  public static boolean isOfOne(MetadataEvent event) {
-    return event instanceof ClusterEvent.ConfigsReplaced replaced
-        && isTiered(replaced.resource(), replaced.settings());
+    return Optional.of(HiddenConfig.TIER_EPOCHS.replacedBy(epochs));
   }
 
   public static boolean isTiered(ClusterImage image, String topic) {
@@ -100,7 +87,7 @@ public final class TieredTopics {
                     .formatted(topic, nodeId, TierConfig.STORE));
   }
 
-  private static boolean isTiered(ConfigResource resource, Map<String, String> settings) {
+  static boolean isTiered(ConfigResource resource, Map<String, String> settings) {
     return resource.type() == ConfigResource.Type.TOPIC && LogConfig.Tiering.isOn(settings);
   }
 }

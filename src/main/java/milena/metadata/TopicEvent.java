@@ -33,7 +33,8 @@ public sealed interface TopicEvent extends MetadataEvent {
       ClusterImage without = image.withoutTopic(topic);
       for (int i = 0; i < topic.partitions().size(); i++) {
         without =
-            without.withConfig(RecoveryNote.resource(new TopicIdPartition(topicId, i)), Map.of());
+            without.withConfig(
+                HiddenConfig.recovery(new TopicIdPartition(topicId, i)).resource(), Map.of());
       }
       return without;
     }

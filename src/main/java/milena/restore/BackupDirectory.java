@@ -13,8 +13,8 @@ import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.format.ImageCodec;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The locked directory of a backup, laid out like a log directory. The next backup is written to a
@@ -35,11 +35,7 @@ public final class BackupDirectory implements Closeable {
   /** The file with the id of the backup's key; empty or missing in a plain backup. */
   public static final String KEY_ID = "key.id";
 
-  /** In the metadata: the brokers' retention defaults, and {@link #KEY_NAME}. */
-  public static final ConfigResource NOTES =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "backup");
-
-  /** The entry of {@link #NOTES} with the name of the backup's key. */
+  /** The entry of {@link HiddenConfig#BACKUP} with the name of the backup's key. */
   public static final String KEY_NAME = "key.name";
 
   private static final String PARTIAL = "backup.partial";

@@ -14,6 +14,7 @@ import milena.common.config.BrokerConfig;
 import milena.log.RetentionDefaults;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.TieredTopics;
 import milena.record.KeyId;
 import milena.tier.upkeep.Owner;
@@ -36,11 +37,11 @@ public record RestoredBackup(ClusterImage image, List<String> report) {
       BackupDirectory backup, BrokerConfig node, boolean keepsExpired, long nowMs)
       throws IOException {
     ClusterImage old = BackupDirectory.image(backup.logs().path());
-    Map<String, String> notes = old.config(BackupDirectory.NOTES);
+    Map<String, String> notes = HiddenConfig.BACKUP.in(old);
     // The old cluster's remote storage has other records than the backup, and stays the old one's.
     ClusterImage image =
         old.apply(StoredImage.ownedBy(new Owner(0, nowMs)))
-            .apply(new ConfigsReplaced(BackupDirectory.NOTES, Map.of()));
+            .apply(HiddenConfig.BACKUP.replacedBy(Map.of()));
     if (!node.tier().isEnabled()) {
       image = TieredTopics.switchedOff(image); // else the node would not start
     }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.config.BrokerConfig;
-import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.Images;
 import org.junit.Rule;
 import org.junit.Test;
@@ -24,7 +24,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class KeyProblemsTest extends JUnitSuite {
   private static final String SHOP = "shop = " + TestKeys.base64(1) + "\n";
   private static final ClusterImage IMAGE =
-      Images.brokers(1).applyAll(List.of(AnnouncedKeys.FIRST_USE));
+      Images.brokers(1).applyAll(List.of(Flag.ENCRYPTION.event()));
   private static final BrokerConfig SETTINGS =
       BrokerConfig.parse(
               Map.of(

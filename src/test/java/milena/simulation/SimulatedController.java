@@ -14,6 +14,7 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.DirectoryHistory;
+import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
 import milena.metadata.LogReport;
 import milena.metadata.MetadataEvent;
@@ -31,7 +32,6 @@ import milena.metadata.decision.ElectionDecisions.Named;
 import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.Proposal;
-import milena.metadata.decision.ReadableMetadata;
 import milena.metadata.decision.Reassignments;
 import milena.metadata.decision.RecoveryDecisions;
 import org.apache.kafka.common.ElectionType;
@@ -135,7 +135,7 @@ final class SimulatedController {
       events.add(
           new ClusterEvent.ConfigsReplaced(
               new ConfigResource(ConfigResource.Type.UNKNOWN, "node-" + id),
-              Map.of("metadata.version", "" + ReadableMetadata.LATEST)));
+              Map.of("metadata.version", "" + FormatVersion.LATEST)));
     }
     events.add(new TopicEvent.TopicCreated(ReplicationWorld.TOPIC, "t", partitions));
     return events;

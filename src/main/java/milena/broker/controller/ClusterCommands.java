@@ -7,6 +7,7 @@ import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
 import milena.metadata.TieredTopics;
 import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.CordonDecisions;
@@ -14,7 +15,6 @@ import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.Proposal;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -46,7 +46,7 @@ public final class ClusterCommands {
     public int since() {
       return levels.entrySet().stream()
           .mapToInt(each -> FeatureLevels.knownSince(each.getKey(), each.getValue()))
-          .reduce(ReadableMetadata.WITH_GROUP_PROTOCOLS, Math::max);
+          .reduce(FormatVersion.WITH_GROUP_PROTOCOLS, Math::max);
     }
   }
 
@@ -73,7 +73,7 @@ public final class ClusterCommands {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_ENCRYPTION;
+      return FormatVersion.WITH_ENCRYPTION;
     }
   }
 
@@ -104,7 +104,7 @@ public final class ClusterCommands {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_DATA_CHECKS;
+      return FormatVersion.WITH_DATA_CHECKS;
     }
   }
 
@@ -128,7 +128,7 @@ public final class ClusterCommands {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_TIERING;
+      return FormatVersion.WITH_TIERING;
     }
   }
 
@@ -156,7 +156,7 @@ public final class ClusterCommands {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_DATA_CHECKS;
+      return FormatVersion.WITH_DATA_CHECKS;
     }
   }
 
@@ -182,7 +182,7 @@ public final class ClusterCommands {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_GROUP_PROTOCOLS;
+      return FormatVersion.WITH_GROUP_PROTOCOLS;
     }
   }
 
@@ -221,7 +221,7 @@ public final class ClusterCommands {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_KAFKA_4_4;
+      return FormatVersion.WITH_KAFKA_4_4;
     }
   }
 

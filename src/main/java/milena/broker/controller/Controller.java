@@ -17,6 +17,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.DirectoryHistory;
+import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
 import milena.metadata.MemberNode;
 import milena.metadata.NewPartitions;
@@ -32,7 +33,6 @@ import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.MembershipDecisions;
 import milena.metadata.decision.ProducerIds;
 import milena.metadata.decision.Proposal;
-import milena.metadata.decision.ReadableMetadata;
 import milena.quota.MutationQuotas.Admitted;
 import milena.quota.QuotaLimit;
 import org.apache.kafka.common.ElectionType;
@@ -66,7 +66,7 @@ public final class Controller {
 
     /** The metadata version of the first release whose controller knows the command. */
     default int since() {
-      return ReadableMetadata.OLDEST;
+      return FormatVersion.OLDEST;
     }
   }
 
@@ -228,7 +228,7 @@ public final class Controller {
       return topics.stream()
           .flatMap(topic -> topic.configs().entrySet().stream())
           .mapToInt(setting -> KeyDecisions.knownSince(setting.getKey(), setting.getValue()))
-          .reduce(ReadableMetadata.OLDEST, Math::max);
+          .reduce(FormatVersion.OLDEST, Math::max);
     }
   }
 
@@ -324,7 +324,7 @@ public final class Controller {
       return changes.stream()
           .flatMap(change -> change.ops().stream())
           .mapToInt(op -> KeyDecisions.knownSince(op.name(), op.value()))
-          .reduce(ReadableMetadata.OLDEST, Math::max);
+          .reduce(FormatVersion.OLDEST, Math::max);
     }
   }
 
@@ -351,7 +351,7 @@ public final class Controller {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_SECURITY;
+      return FormatVersion.WITH_SECURITY;
     }
   }
 
@@ -626,7 +626,7 @@ public final class Controller {
 
     @Override
     public int since() {
-      return ReadableMetadata.FIRST_ANNOUNCED;
+      return FormatVersion.FIRST_ANNOUNCED;
     }
   }
 
@@ -666,7 +666,7 @@ public final class Controller {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_SECURITY;
+      return FormatVersion.WITH_SECURITY;
     }
   }
 

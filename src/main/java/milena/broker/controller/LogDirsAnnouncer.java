@@ -15,6 +15,7 @@ import milena.broker.controller.ClusterCommands.LogDirsAnnounced;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.Uuid;
 
@@ -89,7 +90,7 @@ public final class LogDirsAnnouncer extends AbstractBehavior<LogDirsAnnouncer.Ch
     BrokerImage broker = image.brokers().get(setup.brokerId());
     if (broker != null
         && broker.incarnation().equals(setup.incarnation())
-        && !image.config(AnnouncedLogDirs.resource(broker.id())).equals(setup.announcement())) {
+        && !HiddenConfig.logDirs(broker.id()).in(image).equals(setup.announcement())) {
       setup
           .controller()
           .tell(new AnnounceLogDirs(broker.id(), broker.epoch(), setup.announcement(), replies));

@@ -7,6 +7,7 @@ import milena.broker.raft.MetadataLog;
 import milena.broker.raft.QuorumState;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
 import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -63,7 +64,7 @@ public final class QuorumLeader {
     }
     // Nodes of earlier releases find only the controllers that are in their settings.
     return isRunning
-        ? ReadableMetadata.check(image, ReadableMetadata.WITH_GROUP_PROTOCOLS)
+        ? ReadableMetadata.check(image, FormatVersion.WITH_GROUP_PROTOCOLS)
         : invalid("Controller %d is not running. Start it first.".formatted(nodeId));
   }
 

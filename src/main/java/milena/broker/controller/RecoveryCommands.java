@@ -5,9 +5,9 @@ import java.util.List;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
 import milena.metadata.decision.Proposal;
-import milena.metadata.decision.ReadableMetadata;
 
 /** The {@link Controller}'s messages about replicas that have lost records. */
 public final class RecoveryCommands {
@@ -33,7 +33,7 @@ public final class RecoveryCommands {
 
     @Override
     public int since() {
-      return ReadableMetadata.WITH_DATA_CHECKS;
+      return FormatVersion.WITH_DATA_CHECKS;
     }
   }
 

@@ -7,8 +7,8 @@ import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
+import milena.metadata.FormatVersion;
 import milena.metadata.decision.Proposal;
-import milena.metadata.decision.ReadableMetadata;
 import milena.metadata.decision.SecurityDecisions;
 import milena.metadata.decision.SecurityDecisions.QuotaChange;
 import milena.metadata.decision.SecurityDecisions.UserChange;
@@ -32,7 +32,7 @@ public final class SecurityCommands {
   private interface SecurityCommand<R> extends DecidingCommand<R> {
     @Override
     default int since() {
-      return ReadableMetadata.WITH_SECURITY;
+      return FormatVersion.WITH_SECURITY;
     }
   }
 
@@ -59,7 +59,7 @@ public final class SecurityCommands {
     @Override
     public int since() {
       return rules.stream().anyMatch(rule -> AddressRange.isMeant(rule.entry().host()))
-          ? ReadableMetadata.WITH_KAFKA_4_4
+          ? FormatVersion.WITH_KAFKA_4_4
           : Change.super.since();
     }
   }

@@ -19,10 +19,10 @@ import milena.broker.controller.Controller.AnnounceNode;
 import milena.broker.controller.Controller.NodeAnnounced;
 import milena.common.Outcome;
 import milena.common.config.QuorumConfig.Address;
+import milena.metadata.FormatVersion;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -152,7 +152,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
 
   private void announce() {
     controller.tell(
-        new AnnounceNode(self, ReadableMetadata.LATEST, answers, images.current().lastSequence()));
+        new AnnounceNode(self, FormatVersion.LATEST, answers, images.current().lastSequence()));
     timers.startSingleTimer(Due.ANNOUNCE, self.joined() ? timing.sign() : timing.join());
   }
 

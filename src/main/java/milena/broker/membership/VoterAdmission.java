@@ -19,9 +19,9 @@ import milena.broker.controller.Controller;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RatisMetadataLog;
 import milena.common.CborSerializable;
+import milena.metadata.FormatVersion;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -285,7 +285,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
             controller ->
                 controller.tell(
                     new Controller.AnnounceNode(
-                        run, ReadableMetadata.LATEST, getContext().getSelf().narrow())));
+                        run, FormatVersion.LATEST, getContext().getSelf().narrow())));
   }
 
   /** The announcement is committed, on a majority that doesn't include this voter. */

@@ -14,6 +14,7 @@ import milena.lag.GroupListing;
 import milena.lag.GroupSurvey;
 import milena.lag.PartitionLag;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.ReadableMetadata;
@@ -150,7 +151,7 @@ record GroupPage(
         group.type() == GroupType.STREAMS
             && ServedVersions.newest(ApiKeys.STREAMS_GROUP_DESCRIBE) >= 1
             && ReadableMetadata.check(
-                    cluster.image(), List.of(coordinator), ReadableMetadata.WITH_KAFKA_4_4)
+                    cluster.image(), List.of(coordinator), FormatVersion.WITH_KAFKA_4_4)
                 .ok();
     return isKnown ? TopologySteps.of(cluster, coordinator, group.name()) : List.of();
   }

@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Map;
 import milena.common.Cordon;
 import milena.common.Outcome;
-import milena.metadata.AnnouncedKeys;
-import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerEvent.BrokerDirectoriesChanged;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
@@ -15,6 +13,7 @@ import milena.metadata.BrokerEvent.BrokerUnregistered;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.MemberNode;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -219,8 +218,8 @@ public record BrokerDecisions(ElectionRules rules) {
     leave(delta, id);
     delta.add(new BrokerUnregistered(id, broker.epoch()));
     ReadableMetadata.forget(delta, id);
-    delta.replaceConfig(AnnouncedKeys.resource(id), Map.of());
-    delta.replaceConfig(AnnouncedLogDirs.resource(id), Map.of());
+    delta.replaceConfig(HiddenConfig.brokerKeys(id), Map.of());
+    delta.replaceConfig(HiddenConfig.logDirs(id), Map.of());
     ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, "" + id);
     Map<String, String> settings = new HashMap<>(delta.image().config(resource));
     // A later broker with this id is to get partitions.

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
-import org.apache.kafka.common.config.ConfigResource;
+import milena.metadata.HiddenConfig;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -13,17 +13,15 @@ import org.apache.kafka.common.protocol.Errors;
  * former voters by a note, which is stored like the {@link FeatureLevels}.
  */
 public final class ControllerRegistrations {
-  private static final ConfigResource FORMER_VOTERS =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "former-voters");
 
   private ControllerRegistrations() {}
 
   /** Notes a controller that was removed from the voters. */
   public static Proposal<Outcome> register(ClusterImage image, int nodeId) {
-    Map<String, String> former = new HashMap<>(image.config(FORMER_VOTERS));
+    Map<String, String> former = new HashMap<>(HiddenConfig.FORMER_VOTERS.in(image));
     former.put(Integer.toString(nodeId), "");
     MetadataDelta delta = new MetadataDelta(image);
-    delta.replaceConfig(FORMER_VOTERS, former);
+    delta.replaceConfig(HiddenConfig.FORMER_VOTERS, former);
     return delta.propose(Outcome.SUCCESS);
   }
 
@@ -32,7 +30,7 @@ public final class ControllerRegistrations {
    * libraries lack the error for controllers.
    */
   public static Proposal<Outcome> unregister(ClusterImage image, int nodeId) {
-    Map<String, String> former = new HashMap<>(image.config(FORMER_VOTERS));
+    Map<String, String> former = new HashMap<>(HiddenConfig.FORMER_VOTERS.in(image));
     boolean hasVoted = former.remove(Integer.toString(nodeId)) != null;
     boolean isOnlyController =
         ReadableMetadata.hasAnnounced(image, nodeId) && !image.brokers().containsKey(nodeId);
@@ -43,7 +41,7 @@ public final class ControllerRegistrations {
               "Controller ID " + nodeId + " is not currently registered."));
     }
     MetadataDelta delta = new MetadataDelta(image);
-    delta.replaceConfig(FORMER_VOTERS, former);
+    delta.replaceConfig(HiddenConfig.FORMER_VOTERS, former);
     if (isOnlyController && !image.membership().nodes().containsKey(nodeId)) {
       ReadableMetadata.forget(delta, nodeId);
     }

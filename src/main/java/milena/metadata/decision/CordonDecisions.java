@@ -5,6 +5,7 @@ import milena.common.Cordon;
 import milena.common.Outcome;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -19,7 +20,7 @@ public final class CordonDecisions {
       return Proposal.reply(Outcome.of(Errors.STALE_BROKER_EPOCH));
     }
     MetadataDelta delta = new MetadataDelta(image);
-    delta.replaceConfig(AnnouncedLogDirs.resource(brokerId), announcement);
+    delta.replaceConfig(HiddenConfig.logDirs(brokerId), announcement);
     return delta.propose(Outcome.SUCCESS);
   }
 

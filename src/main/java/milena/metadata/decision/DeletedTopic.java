@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
@@ -35,7 +35,6 @@ public record DeletedTopic(
    */
   public static final String UNDELETE = "milena.undelete";
 
-  private static final String RESOURCE = "deleted/";
   private static final String SETTING = "config.";
 
   public DeletedTopic {
@@ -58,17 +57,15 @@ public record DeletedTopic(
   }
 
   public static Optional<DeletedTopic> find(ClusterImage image, Uuid id) {
-    return Optional.of(image.config(resource(id)))
+    return Optional.of(HiddenConfig.deletedTopic(id).in(image))
         .filter(fields -> !fields.isEmpty())
         .map(DeletedTopic::parse);
   }
 
   /** All entries, the oldest first. */
   public static List<DeletedTopic> all(ClusterImage image) {
-    return image.configs().keySet().stream()
-        .filter(each -> each.type() == ConfigResource.Type.UNKNOWN)
-        .filter(each -> each.name().startsWith(RESOURCE))
-        .map(each -> parse(image.config(each)))
+    return HiddenConfig.deletedTopics(image).stream()
+        .map(DeletedTopic::parse)
         .sorted(Comparator.comparingLong(DeletedTopic::deletedMs))
         .toList();
   }
@@ -101,16 +98,11 @@ public record DeletedTopic(
     fields.put("replication.factor", Integer.toString(replicationFactor));
     fields.put("epoch", Integer.toString(epoch));
     settings.forEach((setting, value) -> fields.put(SETTING + setting, value));
-    return new ConfigsReplaced(resource(id), fields);
+    return HiddenConfig.deletedTopic(id).replacedBy(fields);
   }
 
   /** The event that removes this entry. */
   public MetadataEvent removed() {
-    return new ConfigsReplaced(resource(id), Map.of());
-  }
-
-  /** The last slash keeps an id that ends in "-1" from looking like a node's resource. */
-  private static ConfigResource resource(Uuid id) {
-    return new ConfigResource(ConfigResource.Type.UNKNOWN, RESOURCE + id + "/");
+    return HiddenConfig.deletedTopic(id).replacedBy(Map.of());
   }
 }

@@ -9,9 +9,10 @@ import java.util.TreeMap;
 import milena.common.AddressRange;
 import milena.common.Outcome;
 import milena.common.config.GroupDefaults;
-import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
-import milena.metadata.FinalLevels;
+import milena.metadata.FormatVersion;
+import milena.metadata.HiddenConfig;
+import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.MetadataEvent;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
@@ -23,18 +24,15 @@ import org.apache.kafka.common.config.ConfigResource;
  * can read the metadata.
  *
  * <p>A new cluster has the newest levels. Elsewhere an operator raises them, which takes nodes that
- * all know them. The levels of Kafka 4.4 become final ({@link FinalLevels}) when they are raised or
- * first used. Until then, a node of an earlier release lowers them, because a new cluster can't
- * tell which releases its nodes will run.
+ * all know them. The levels of Kafka 4.4 become final ({@link Flag#FINAL_LEVELS}) when they are
+ * raised or first used. Until then, a node of an earlier release lowers them, because a new cluster
+ * can't tell which releases its nodes will run.
  */
 public final class FeatureLevels {
   public static final String TRANSACTION_VERSION = "transaction.version";
 
   /** The level of a cluster in which nobody has changed it. */
   public static final short NEWEST_TRANSACTION_VERSION = 2;
-
-  private static final ConfigResource STORED =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "features");
 
   /** The consumer group protocol (KIP-848). */
   public static final String GROUP_VERSION = "group.version";
@@ -51,10 +49,6 @@ public final class FeatureLevels {
           new TreeMap<>(
               Map.of(
                   GROUP_VERSION, (short) 1, SHARE_VERSION, (short) 2, STREAMS_VERSION, (short) 1)));
-
-  /** Apart from the other, which controllers of earlier releases replace. */
-  private static final ConfigResource STORED_PROTOCOLS =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "group-protocols");
 
   /**
    * Tells Kafka's tools that the quorum is dynamic (KIP-853). Voters can change at either level.
@@ -76,9 +70,7 @@ public final class FeatureLevels {
   /** The last level of Kafka 4.4. */
   public static final short NEWEST_METADATA_VERSION = 33;
 
-  /**
-   * The highest levels that nodes know which don't read {@link ReadableMetadata#WITH_KAFKA_4_4}.
-   */
+  /** The highest levels that nodes know which don't read {@link FormatVersion#WITH_KAFKA_4_4}. */
   private static final Map<String, Short> OF_4_3 =
       Map.of(METADATA_VERSION, METADATA_OF_4_3, SHARE_VERSION, (short) 1);
 
@@ -98,7 +90,7 @@ public final class FeatureLevels {
                     ClusterImage.EMPTY,
                     atMost(levels, TRANSACTION_VERSION, NEWEST_TRANSACTION_VERSION))
                 .events());
-    events.add(new ClusterEvent.ConfigsReplaced(STORED_PROTOCOLS, stored));
+    events.add(HiddenConfig.FEATURE_LEVELS.replacedBy(stored));
     return events;
   }
 
@@ -107,7 +99,7 @@ public final class FeatureLevels {
   }
 
   public static short transactionVersion(ClusterImage image) {
-    String level = image.config(STORED).get(TRANSACTION_VERSION);
+    String level = HiddenConfig.TRANSACTION_LEVEL.in(image).get(TRANSACTION_VERSION);
     return level == null ? NEWEST_TRANSACTION_VERSION : Short.parseShort(level);
   }
 
@@ -115,14 +107,16 @@ public final class FeatureLevels {
   public static Proposal<Outcome> changeTransactionVersion(ClusterImage image, short level) {
     MetadataDelta delta = new MetadataDelta(image);
     if (level != transactionVersion(image)) {
-      delta.replaceConfig(STORED, Map.of(TRANSACTION_VERSION, Short.toString(level)));
+      delta.replaceConfig(
+          HiddenConfig.TRANSACTION_LEVEL, Map.of(TRANSACTION_VERSION, Short.toString(level)));
     }
     return delta.propose(Outcome.SUCCESS);
   }
 
   /** The level of a feature other than {@link #TRANSACTION_VERSION}. */
   public static short groupProtocol(ClusterImage image, String feature) {
-    short stored = Short.parseShort(image.config(STORED_PROTOCOLS).getOrDefault(feature, "0"));
+    short stored =
+        Short.parseShort(HiddenConfig.FEATURE_LEVELS.in(image).getOrDefault(feature, "0"));
     return feature.equals(METADATA_VERSION) ? (short) Math.max(METADATA_OF_4_3, stored) : stored;
   }
 
@@ -138,8 +132,8 @@ public final class FeatureLevels {
   /** The version of the metadata that a node reads if it knows this level. */
   public static int knownSince(String feature, short level) {
     return isOf44(feature, level)
-        ? ReadableMetadata.WITH_KAFKA_4_4
-        : ReadableMetadata.WITH_GROUP_PROTOCOLS;
+        ? FormatVersion.WITH_KAFKA_4_4
+        : FormatVersion.WITH_GROUP_PROTOCOLS;
   }
 
   private static boolean isOf44(String feature, short level) {
@@ -157,18 +151,18 @@ public final class FeatureLevels {
             .filter(each -> each.getValue() > groupProtocol(image, each.getKey()))
             .mapToInt(each -> knownSince(each.getKey(), each.getValue()))
             .max()
-            .orElse(ReadableMetadata.OLDEST);
+            .orElse(FormatVersion.OLDEST);
     Outcome known = ReadableMetadata.check(image, needed);
     if (!known.ok()) {
       return Proposal.reply(known);
     }
-    Map<String, String> stored = new HashMap<>(image.config(STORED_PROTOCOLS));
+    Map<String, String> stored = new HashMap<>(HiddenConfig.FEATURE_LEVELS.in(image));
     levels.forEach((feature, level) -> stored.put(feature, level.toString()));
     MetadataDelta delta = new MetadataDelta(image);
-    if (needed >= ReadableMetadata.WITH_KAFKA_4_4) {
-      makeFinal(delta);
+    if (needed >= FormatVersion.WITH_KAFKA_4_4) {
+      delta.set(Flag.FINAL_LEVELS);
     }
-    delta.replaceConfig(STORED_PROTOCOLS, stored);
+    delta.replaceConfig(HiddenConfig.FEATURE_LEVELS, stored);
     return delta.propose(Outcome.SUCCESS);
   }
 
@@ -182,7 +176,7 @@ public final class FeatureLevels {
     if (resource.type() == ConfigResource.Type.GROUP
         && !settings.getOrDefault(GroupDefaults.DEAD_LETTER_TOPIC, "").isBlank()
         && allowsDeadLetters(delta.image())) {
-      makeFinal(delta);
+      delta.set(Flag.FINAL_LEVELS);
     }
   }
 
@@ -190,23 +184,17 @@ public final class FeatureLevels {
   static void prepare(MetadataDelta delta, AclBinding rule) {
     if (AddressRange.isMeant(rule.entry().host())
         && metadataVersion(delta.image()) >= WITH_ADDRESS_RANGES) {
-      makeFinal(delta);
-    }
-  }
-
-  private static void makeFinal(MetadataDelta delta) {
-    if (!FinalLevels.areMarked(delta.image())) {
-      delta.add(FinalLevels.MARK);
+      delta.set(Flag.FINAL_LEVELS);
     }
   }
 
   /** Returns to the levels of Kafka 4.3, for a node that knows no others. */
   static void admitEarlierRelease(MetadataDelta delta) {
-    Map<String, String> stored = new HashMap<>(delta.image().config(STORED_PROTOCOLS));
+    Map<String, String> stored = new HashMap<>(HiddenConfig.FEATURE_LEVELS.in(delta.image()));
     stored.replaceAll(
         (feature, level) ->
             isOf44(feature, Short.parseShort(level)) ? OF_4_3.get(feature).toString() : level);
-    delta.replaceConfig(STORED_PROTOCOLS, stored);
+    delta.replaceConfig(HiddenConfig.FEATURE_LEVELS, stored);
   }
 
   /** Gives a cluster that begins all group protocols, and the newest {@link #METADATA_VERSION}. */
@@ -214,6 +202,6 @@ public final class FeatureLevels {
     Map<String, String> newest = new HashMap<>();
     GROUP_PROTOCOLS.forEach((feature, level) -> newest.put(feature, level.toString()));
     newest.put(METADATA_VERSION, Short.toString(NEWEST_METADATA_VERSION));
-    return new ClusterEvent.ConfigsReplaced(STORED_PROTOCOLS, newest);
+    return HiddenConfig.FEATURE_LEVELS.replacedBy(newest);
   }
 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.keys.KeyNames;
 import milena.metadata.keys.StoredKeys;
 
@@ -31,14 +32,14 @@ final class KeyBindings {
     if (ids.size() == 1 && !KeyNames.bound(delta.image()).containsKey(name)) {
       Map<String, String> bound = new HashMap<>(KeyNames.bound(delta.image()));
       bound.put(name, ids.iterator().next());
-      delta.replaceConfig(KeyNames.BINDINGS, bound);
+      delta.replaceConfig(HiddenConfig.KEY_BINDINGS, bound);
     }
   }
 
   /** Brings the bindings in line with the settings, the brokers' keys and the stored records. */
   static void update(MetadataDelta delta) {
     if (AnnouncedKeys.isInUse(delta.image())) {
-      delta.replaceConfig(KeyNames.BINDINGS, new KeyBindings(delta.image()).next());
+      delta.replaceConfig(HiddenConfig.KEY_BINDINGS, new KeyBindings(delta.image()).next());
     }
   }
 

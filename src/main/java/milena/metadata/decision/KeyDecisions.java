@@ -7,6 +7,9 @@ import milena.common.Outcome;
 import milena.common.config.LogConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
+import milena.metadata.HiddenConfig;
+import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.keys.KeyNames;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -31,7 +34,7 @@ public final class KeyDecisions {
     MetadataDelta delta = new MetadataDelta(image);
     // An earlier release has bound no names, and only its announcements show which keys it used.
     KeyBindings.update(delta);
-    delta.replaceConfig(AnnouncedKeys.resource(brokerId), ids);
+    delta.replaceConfig(HiddenConfig.brokerKeys(brokerId), ids);
     Outcome outcome = begins ? supported(image) : Outcome.SUCCESS;
     if (begins && outcome.ok()) {
       begin(delta);
@@ -46,8 +49,8 @@ public final class KeyDecisions {
    */
   public static int knownSince(String setting, String value) {
     return setting.equals(LogConfig.ENCRYPTION_KEY) && value != null
-        ? ReadableMetadata.WITH_ENCRYPTION
-        : ReadableMetadata.OLDEST;
+        ? FormatVersion.WITH_ENCRYPTION
+        : FormatVersion.OLDEST;
   }
 
   /** Judges a resource's next settings, if they name another key than its present ones. */
@@ -81,7 +84,7 @@ public final class KeyDecisions {
   }
 
   private static Outcome supported(ClusterImage image) {
-    return ReadableMetadata.check(image, ReadableMetadata.WITH_ENCRYPTION);
+    return ReadableMetadata.check(image, FormatVersion.WITH_ENCRYPTION);
   }
 
   private static Outcome everywhere(ClusterImage image, String name) {
@@ -112,9 +115,7 @@ public final class KeyDecisions {
   }
 
   private static void begin(MetadataDelta delta) {
-    if (!AnnouncedKeys.isInUse(delta.image())) {
-      delta.add(AnnouncedKeys.FIRST_USE);
-    }
+    delta.set(Flag.ENCRYPTION);
   }
 
   private static Outcome invalid(String message) {

@@ -7,7 +7,8 @@ import milena.common.Outcome;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
-import milena.metadata.FinalLevels;
+import milena.metadata.FormatVersion;
+import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
@@ -58,9 +59,9 @@ public final class MembershipDecisions {
               "node.id %d is in use: the node at %s has it. Give this node an id of its own."
                   .formatted(node.id(), addressOf(image, node.id()))));
     }
-    boolean isEarlierRelease = metadataVersion < ReadableMetadata.WITH_KAFKA_4_4;
-    boolean cannotTier = metadataVersion < ReadableMetadata.WITH_TIERING;
-    if ((isEarlierRelease && (FinalLevels.areMarked(image) || AnnouncedKeys.isInUse(image)))
+    boolean isEarlierRelease = metadataVersion < FormatVersion.WITH_KAFKA_4_4;
+    boolean cannotTier = metadataVersion < FormatVersion.WITH_TIERING;
+    if ((isEarlierRelease && (Flag.FINAL_LEVELS.isSet(image) || AnnouncedKeys.isInUse(image)))
         || (cannotTier && TieredTopics.first(image).isPresent())) {
       return Proposal.reply(
           Outcome.of(

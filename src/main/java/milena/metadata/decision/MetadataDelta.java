@@ -7,6 +7,7 @@ import java.util.function.Function;
 import milena.common.Outcome;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -44,6 +45,18 @@ final class MetadataDelta {
       add(new ClusterEvent.ConfigsReplaced(resource, settings));
     }
     return isNew;
+  }
+
+  void replaceConfig(HiddenConfig config, Map<String, String> entries) {
+    if (!config.in(image).equals(entries)) {
+      add(config.replacedBy(entries));
+    }
+  }
+
+  void set(HiddenConfig.Flag flag) {
+    if (!flag.isSet(image)) {
+      add(flag.event());
+    }
   }
 
   int size() {

@@ -8,6 +8,8 @@ import java.util.stream.Collectors;
 import milena.common.Outcome;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
+import milena.metadata.HiddenConfig;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.EventCodec;
@@ -24,35 +26,6 @@ import org.apache.kafka.common.protocol.Errors;
  * can read them, as with {@link FeatureLevels}.
  */
 public final class ReadableMetadata {
-  /** The version that nodes read which announce none. */
-  public static final int OLDEST = 2;
-
-  /**
-   * Releases that read this version also know transactions, and the controller's commands about
-   * security and quotas.
-   */
-  public static final int WITH_SECURITY = EventCodec.SECURITY_VERSION;
-
-  /** The first version that nodes announce, for commands that came with it. */
-  public static final int FIRST_ANNOUNCED = 4;
-
-  /** Releases that read this version also serve the newer group protocols. */
-  public static final int WITH_GROUP_PROTOCOLS = 5;
-
-  /** Releases that read this version also know dead letters, and address ranges in access rules. */
-  public static final int WITH_KAFKA_4_4 = EventCodec.FINAL_LEVELS_VERSION;
-
-  /** Releases that read this version also know encrypted batches. */
-  public static final int WITH_ENCRYPTION = EventCodec.ENCRYPTION_VERSION;
-
-  /** Releases that read this version also know tiered storage. */
-  public static final int WITH_TIERING = EventCodec.TIERING_VERSION;
-
-  /** Releases that read this version verify replicas, remote segments and keys against the data. */
-  public static final int WITH_DATA_CHECKS = EventCodec.DATA_CHECKS_VERSION;
-
-  /** The latest version that this release reads. */
-  public static final int LATEST = EventCodec.LATEST_VERSION;
 
   private static final String VERSION = "metadata.version";
   private static final String RUN = "run";
@@ -62,19 +35,19 @@ public final class ReadableMetadata {
   /** A run of a node has announced what it reads. */
   static void announced(MetadataDelta delta, MemberNode node, int version) {
     Map<String, String> settings =
-        version <= OLDEST
+        version <= FormatVersion.OLDEST
             ? Map.of()
             : Map.of(VERSION, Integer.toString(version), RUN, Long.toString(node.uid()));
-    delta.replaceConfig(resource(node.id()), settings);
+    delta.replaceConfig(HiddenConfig.nodeVersion(node.id()), settings);
   }
 
   static boolean hasAnnounced(ClusterImage image, int nodeId) {
-    return !image.config(resource(nodeId)).isEmpty();
+    return !HiddenConfig.nodeVersion(nodeId).in(image).isEmpty();
   }
 
   /** The node has left the cluster for good. */
   static void forget(MetadataDelta delta, int nodeId) {
-    delta.replaceConfig(resource(nodeId), Map.of());
+    delta.replaceConfig(HiddenConfig.nodeVersion(nodeId), Map.of());
   }
 
   /** Refuses settings that a node can't read, so that the rest of their request can succeed. */
@@ -84,12 +57,12 @@ public final class ReadableMetadata {
 
   /** Refuses events that a node can't read. */
   public static Outcome check(ClusterImage image, List<MetadataEvent> events) {
-    return check(image, EventCodec.versionOf(events));
+    return check(image, FormatVersion.of(events));
   }
 
   /** Refuses what a running or registered node doesn't support, unless it is in use already. */
   public static Outcome check(ClusterImage image, int version) {
-    if (version <= OLDEST) {
+    if (version <= FormatVersion.OLDEST) {
       return Outcome.SUCCESS;
     }
     return check(image, nodes(image), version);
@@ -113,7 +86,7 @@ public final class ReadableMetadata {
             .filter(node -> readBy(image, node) < version)
             .map(node -> Integer.toString(node))
             .collect(Collectors.joining(", "));
-    return behind.isEmpty() || EventCodec.versionOf(ImageCodec.events(image)) >= version
+    return behind.isEmpty() || FormatVersion.of(ImageCodec.events(image)) >= version
         ? Outcome.SUCCESS
         : Outcome.of(
             Errors.UNSUPPORTED_VERSION,
@@ -121,14 +94,12 @@ public final class ReadableMetadata {
   }
 
   private static int readBy(ClusterImage image, int nodeId) {
-    Map<String, String> settings = image.config(resource(nodeId));
+    Map<String, String> settings = HiddenConfig.nodeVersion(nodeId).in(image);
     MemberNode now = image.membership().nodes().get(nodeId);
     // Controllers of earlier releases commit new runs without their versions.
     boolean isOutdated = now != null && !Long.toString(now.uid()).equals(settings.get(RUN));
-    return settings.isEmpty() || isOutdated ? OLDEST : Integer.parseInt(settings.get(VERSION));
-  }
-
-  private static ConfigResource resource(int nodeId) {
-    return new ConfigResource(ConfigResource.Type.UNKNOWN, "node-" + nodeId);
+    return settings.isEmpty() || isOutdated
+        ? FormatVersion.OLDEST
+        : Integer.parseInt(settings.get(VERSION));
   }
 }

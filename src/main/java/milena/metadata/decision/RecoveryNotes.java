@@ -2,6 +2,7 @@ package milena.metadata.decision;
 
 import java.util.List;
 import milena.common.TopicIdPartition;
+import milena.metadata.HiddenConfig;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
 import milena.metadata.RecoveryNote.Brokers;
@@ -60,6 +61,6 @@ final class RecoveryNotes {
   }
 
   static void put(MetadataDelta delta, TopicIdPartition id, RecoveryNote note) {
-    delta.replaceConfig(RecoveryNote.resource(id), note.settings());
+    delta.replaceConfig(HiddenConfig.recovery(id), note.settings());
   }
 }

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
 import milena.metadata.PartitionImage;
@@ -174,6 +175,6 @@ public record ReplicaEvidence(
   }
 
   private boolean doAllReport() {
-    return ReadableMetadata.isReadByAll(cluster, ReadableMetadata.WITH_DATA_CHECKS);
+    return ReadableMetadata.isReadByAll(cluster, FormatVersion.WITH_DATA_CHECKS);
   }
 }

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
@@ -21,7 +22,7 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
 
   /** Throws one of Kafka's exceptions unless the request selects exactly one deleted topic. */
   static Undeletion of(ClusterImage image, NewTopic request) {
-    ReadableMetadata.check(image, ReadableMetadata.WITH_DATA_CHECKS).requireOk();
+    ReadableMetadata.check(image, FormatVersion.WITH_DATA_CHECKS).requireOk();
     String id = request.configs().get(DeletedTopic.UNDELETE);
     List<DeletedTopic> found =
         DeletedTopic.all(image).stream()

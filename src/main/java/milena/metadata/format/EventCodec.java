@@ -6,12 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import milena.metadata.AnnouncedKeys;
-import milena.metadata.FinalLevels;
+import milena.metadata.FormatVersion;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
-import milena.metadata.SecurityEvent;
-import milena.metadata.TieredTopics;
 import milena.metadata.format.EventKinds.Kind;
 
 /**
@@ -26,32 +23,8 @@ import milena.metadata.format.EventKinds.Kind;
  * stay readable.
  */
 public final class EventCodec {
-  /**
-   * Version 2 added a partition's reassignment, version 3 the {@link SecurityEvent}s. Versions 4
-   * and 5 have no new events. Nodes announce them to say what else they know ({@code
-   * ReadableMetadata}).
-   */
-  private static final byte OLDEST_VERSION = 1;
-
-  private static final byte VERSION = 2;
-
-  /** The first version with {@link SecurityEvent}s. */
-  public static final byte SECURITY_VERSION = 3;
-
-  /** The first version with {@link FinalLevels#MARK}. */
-  public static final byte FINAL_LEVELS_VERSION = 6;
-
-  /** The first version with {@link AnnouncedKeys#FIRST_USE}. */
-  public static final byte ENCRYPTION_VERSION = 7;
-
-  /** The first version with {@link TieredTopics}. */
-  public static final byte TIERING_VERSION = 8;
-
-  /** The first version of the releases that verify data before they destroy it. */
-  public static final byte DATA_CHECKS_VERSION = 9;
-
-  /** The latest version that this release reads. */
-  public static final byte LATEST_VERSION = 9;
+  /** Version 1 lacks reassignments. It is still read, but never written. */
+  private static final byte FIRST_VERSION = 1;
 
   private static final Map<Class<?>, Kind> BY_TYPE =
       EventKinds.ALL.stream().collect(Collectors.toMap(Kind::type, kind -> kind));
@@ -80,29 +53,17 @@ public final class EventCodec {
     }
   }
 
-  /** The earliest version that has all these events: releases that read it can read them. */
-  public static byte versionOf(List<MetadataEvent> events) {
-    if (events.stream().anyMatch(TieredTopics::isOfOne)) {
-      return TIERING_VERSION;
-    } else if (events.contains(AnnouncedKeys.FIRST_USE)) {
-      return ENCRYPTION_VERSION;
-    } else if (events.contains(FinalLevels.MARK)) {
-      return FINAL_LEVELS_VERSION;
-    }
-    return events.stream().anyMatch(SecurityEvent.class::isInstance) ? SECURITY_VERSION : VERSION;
-  }
-
   static void write(Layout.Output out, List<MetadataEvent> events) {
-    Layout.BYTE.write(out, versionOf(events));
+    Layout.BYTE.write(out, (byte) FormatVersion.of(events));
     EVENTS.write(out, events);
   }
 
   static List<MetadataEvent> read(ByteBuffer bytes) {
     byte version = bytes.get();
-    if (version > LATEST_VERSION) {
+    if (version > FormatVersion.LATEST) {
       throw new LaterReleaseException("version " + version);
     }
-    if (version < OLDEST_VERSION) {
+    if (version < FIRST_VERSION) {
       throw new IllegalArgumentException("Metadata events of an unknown version: " + version);
     }
     return EVENTS.read(new Layout.Input(bytes, version, new ArrayList<>()));

@@ -14,7 +14,7 @@ import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
-import milena.metadata.FinalLevels;
+import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.FeatureLevels;
 import milena.record.RecordBatch;
@@ -300,7 +300,7 @@ public final class KafkaCluster {
     events.add(new ProducerIdsAllocated(nextProducerId));
     events.addAll(FeatureLevels.founding(features));
     if (FeatureLevels.areOf44(ClusterImage.EMPTY.applyAll(events))) {
-      events.add(FinalLevels.MARK); // its rules and share groups may use them
+      events.add(Flag.FINAL_LEVELS.event()); // its rules and share groups may use them
     }
     events.addAll(topics.founding());
     configs.forEach(

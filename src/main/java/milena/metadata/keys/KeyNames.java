@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import milena.common.config.LogConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -13,8 +14,6 @@ import org.apache.kafka.common.config.ConfigResource;
  * bindings are settings of a resource that no API reaches, so earlier releases can read them.
  */
 public final class KeyNames {
-  public static final ConfigResource BINDINGS =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "key-names");
 
   /** What {@link #inSettings} has for a name that brokers use as their default. */
   public static final String DEFAULT_USER = "the default";
@@ -23,7 +22,7 @@ public final class KeyNames {
 
   /** The bound key ids by name. */
   public static Map<String, String> bound(ClusterImage image) {
-    return image.config(BINDINGS);
+    return HiddenConfig.KEY_BINDINGS.in(image);
   }
 
   /** The names that new records are encrypted with, each with one topic that uses it. */

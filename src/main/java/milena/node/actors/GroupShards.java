@@ -6,6 +6,7 @@ import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import milena.metadata.FormatVersion;
 import milena.metadata.ImageSource;
 import milena.metadata.decision.ReadableMetadata;
 
@@ -28,7 +29,7 @@ final class GroupShards {
         (old, now) -> {
           if (old.membership() != now.membership()
               && !isServed.get()
-              && !ReadableMetadata.check(now, ReadableMetadata.WITH_SECURITY).ok()
+              && !ReadableMetadata.check(now, FormatVersion.WITH_SECURITY).ok()
               && isServed.compareAndSet(false, true)) {
             blocking.execute(
                 () -> PinnedShards.init(system, Entity.of(GROUP, entity -> Behaviors.stopped())));

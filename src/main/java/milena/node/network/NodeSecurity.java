@@ -2,7 +2,6 @@ package milena.node.network;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,12 +17,11 @@ import milena.common.config.SettingsException;
 import milena.kafka.authentication.ClientSecurity;
 import milena.kafka.authentication.OwnAccountCallbacks;
 import milena.kafka.authentication.SecureListener;
-import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.ImageSource;
 import milena.metadata.MetadataEvent;
 import milena.node.settings.AclSettings;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
@@ -34,10 +32,6 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
   /** The refusal of a peer without a login, by a node that can't tell how its cluster began. */
   static final String UNDECIDED =
       "a node must log in at this port until this node has its metadata";
-
-  /** Marks a cluster that began with logins. In others, nodes of earlier releases have none. */
-  private static final ConfigResource LOGIN =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "node-login");
 
   private final ListenerSecurity settings;
   private final Set<String> superUsers;
@@ -138,7 +132,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
   /** What a new cluster stores about its nodes' logins. */
   public List<MetadataEvent> founding() {
     return settings.usesSasl() && settings.usesTls()
-        ? List.of(new ClusterEvent.ConfigsReplaced(LOGIN, Map.of("required", "true")))
+        ? List.of(Flag.NODE_AUTHENTICATION.event())
         : List.of();
   }
 
@@ -178,7 +172,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
   }
 
   private boolean isLoginRequired() {
-    return !isLogOpen() || !image().config(LOGIN).isEmpty();
+    return !isLogOpen() || Flag.NODE_AUTHENTICATION.isSet(image());
   }
 
   @Override

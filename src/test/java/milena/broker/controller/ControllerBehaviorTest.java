@@ -30,6 +30,7 @@ import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.DelegationToken;
+import milena.metadata.FormatVersion;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
 import milena.metadata.NewPartitions;
@@ -43,7 +44,6 @@ import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.Policies;
-import milena.metadata.decision.ReadableMetadata;
 import milena.testing.ShownMetrics;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -418,7 +418,7 @@ public class ControllerBehaviorTest extends JUnitSuite {
     MemberNode run = new MemberNode(id, "host", port, uid, false);
     return ask(
             Controller.NodeAnnounced.class,
-            replyTo -> new Controller.AnnounceNode(run, ReadableMetadata.LATEST, replyTo))
+            replyTo -> new Controller.AnnounceNode(run, FormatVersion.LATEST, replyTo))
         .outcome();
   }
 
@@ -449,7 +449,7 @@ public class ControllerBehaviorTest extends JUnitSuite {
     MemberNode run = new MemberNode(1, "host", 1, 10, false);
     ask(
         Controller.NodeAnnounced.class,
-        replyTo -> new Controller.AnnounceNode(run, ReadableMetadata.LATEST, replyTo));
+        replyTo -> new Controller.AnnounceNode(run, FormatVersion.LATEST, replyTo));
     heartbeat(epoch);
     Uuid newDisk = new Uuid(8, 8);
     assertEquals(
@@ -459,7 +459,7 @@ public class ControllerBehaviorTest extends JUnitSuite {
     MemberNode next = new MemberNode(1, "host", 2, 11, false);
     ask(
         Controller.NodeAnnounced.class,
-        replyTo -> new Controller.AnnounceNode(next, ReadableMetadata.LATEST, replyTo));
+        replyTo -> new Controller.AnnounceNode(next, FormatVersion.LATEST, replyTo));
     assertTrue(register(1, new Uuid(2, 2), newDisk).outcome().ok());
   }
 

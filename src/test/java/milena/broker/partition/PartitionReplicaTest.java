@@ -38,8 +38,8 @@ import milena.common.config.TestSettings;
 import milena.log.LogSlice;
 import milena.log.disk.BootMark;
 import milena.log.disk.LogDirectory.Checkpoint;
-import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
 import milena.record.AppendOrigin;
@@ -109,7 +109,7 @@ public class PartitionReplicaTest extends JUnitSuite {
     RecoveryNote unclean = new RecoveryNote(Map.of()).with(RecoveryNote.Epoch.UNCLEAN, 1);
     ClusterImage cluster =
         ClusterImage.EMPTY.apply(
-            new ConfigsReplaced(RecoveryNote.resource(Replicas.id(0)), unclean.settings()));
+            HiddenConfig.recovery(Replicas.id(0)).replacedBy(unclean.settings()));
     node.host.replication().connect(null, null, () -> cluster);
     replica.tell(become(Replicas.image(1, 1, 2, 1, 2), DEFAULT));
     var fetcher = node.kit.<FetcherCommand>createTestProbe();

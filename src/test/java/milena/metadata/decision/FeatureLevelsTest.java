@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import milena.common.Outcome;
 import milena.common.config.GroupDefaults;
-import milena.metadata.AnnouncedKeys;
 import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigChange.Kind;
 import milena.metadata.ConfigChange.Op;
+import milena.metadata.FormatVersion;
+import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.EventCodec;
@@ -36,8 +37,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class FeatureLevelsTest extends JUnitSuite {
   private static final ClusterImage NEW =
       ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols());
-  private static final ClusterImage OF_4_3 =
-      announce(NEW, 2, ReadableMetadata.WITH_GROUP_PROTOCOLS);
+  private static final ClusterImage OF_4_3 = announce(NEW, 2, FormatVersion.WITH_GROUP_PROTOCOLS);
 
   @Test
   public void aChangedLevelIsStored() {
@@ -80,10 +80,10 @@ public class FeatureLevelsTest extends JUnitSuite {
   @Test
   public void aNodeOfAnEarlierReleaseTakesTheClusterBackToTheLevelsThatItKnows() {
     ClusterImage image = ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols());
-    image = announce(image, 1, ReadableMetadata.WITH_KAFKA_4_4);
+    image = announce(image, 1, FormatVersion.WITH_KAFKA_4_4);
     assertEquals(33, FeatureLevels.metadataVersion(image));
     assertTrue(FeatureLevels.allowsDeadLetters(image));
-    for (int version : List.of(ReadableMetadata.WITH_GROUP_PROTOCOLS, ReadableMetadata.LATEST)) {
+    for (int version : List.of(FormatVersion.WITH_GROUP_PROTOCOLS, FormatVersion.LATEST)) {
       image = announce(image, 2, version);
       assertEquals(30, FeatureLevels.metadataVersion(image));
       assertEquals(1, FeatureLevels.groupProtocol(image, FeatureLevels.SHARE_VERSION));
@@ -92,7 +92,7 @@ public class FeatureLevelsTest extends JUnitSuite {
 
   @Test
   public void raisedLevelsAreFinal() {
-    ClusterImage upgraded = announce(OF_4_3, 2, ReadableMetadata.LATEST);
+    ClusterImage upgraded = announce(OF_4_3, 2, FormatVersion.LATEST);
     assertAdmitsEarlierRelease(true, upgraded);
     assertAdmitsEarlierRelease(true, set(upgraded, FeatureLevels.SHARE_VERSION, 1));
     assertAdmitsEarlierRelease(false, set(upgraded, FeatureLevels.METADATA_VERSION, 33));
@@ -117,17 +117,17 @@ public class FeatureLevelsTest extends JUnitSuite {
 
   @Test
   public void aNodeThatCantReadAnEncryptingClusterLowersNothing() {
-    assertAdmitsEarlierRelease(false, NEW.apply(AnnouncedKeys.FIRST_USE));
+    assertAdmitsEarlierRelease(false, NEW.apply(Flag.ENCRYPTION.event()));
   }
 
   /** Such a node may also be the controller, so the metadata itself must stop it. */
   private static void assertAdmitsEarlierRelease(boolean admits, ClusterImage image) {
-    int earlier = ReadableMetadata.WITH_GROUP_PROTOCOLS;
-    assertEquals(admits, EventCodec.versionOf(ImageCodec.events(image)) <= earlier);
+    int earlier = FormatVersion.WITH_GROUP_PROTOCOLS;
+    assertEquals(admits, FormatVersion.of(ImageCodec.events(image)) <= earlier);
     Proposal<Outcome> announced = announcement(image, 3, earlier);
     assertEquals(admits, announced.reply().ok());
     assertEquals(admits, !announced.events().isEmpty());
-    assertTrue(announcement(image, 3, ReadableMetadata.LATEST).reply().ok());
+    assertTrue(announcement(image, 3, FormatVersion.LATEST).reply().ok());
   }
 
   private static ClusterImage set(ClusterImage image, String feature, int level) {

@@ -13,15 +13,15 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ConfigRules;
 import milena.common.config.SettingsRules;
 import milena.metadata.AnnouncedKeys;
-import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigChange.Kind;
 import milena.metadata.ConfigChange.Op;
+import milena.metadata.FormatVersion;
+import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
 import milena.metadata.MemberNode;
 import milena.metadata.NewTopic;
-import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
 import milena.metadata.keys.KeyNames;
 import org.apache.kafka.common.config.ConfigResource;
@@ -52,7 +52,7 @@ public class KeyDecisionsTest extends JUnitSuite {
   @Before
   public void allBrokersHaveTheKey() {
     for (int broker = 1; broker <= 3; broker++) {
-      run(broker, ReadableMetadata.LATEST);
+      run(broker, FormatVersion.LATEST);
       announce(broker, SHOP, false);
     }
   }
@@ -73,28 +73,28 @@ public class KeyDecisionsTest extends JUnitSuite {
 
   @Test
   public void aNodeOfAnEarlierReleaseIsNamed() {
-    run(2, ReadableMetadata.WITH_GROUP_PROTOCOLS);
+    run(2, FormatVersion.WITH_GROUP_PROTOCOLS);
     announce(2, Map.of(), false);
     assertRefusedEverywhere(Errors.UNSUPPORTED_VERSION, "first: 2.");
   }
 
   @Test
   public void theDefaultInANodesFileWaitsForEarlierReleases() {
-    run(2, ReadableMetadata.WITH_GROUP_PROTOCOLS);
+    run(2, FormatVersion.WITH_GROUP_PROTOCOLS);
     assertEquals(Errors.UNSUPPORTED_VERSION, announce(1, SHOP, true).toError());
     assertFalse(AnnouncedKeys.isInUse(image));
-    run(2, ReadableMetadata.LATEST);
+    run(2, FormatVersion.LATEST);
     assertTrue(announce(1, SHOP, true).ok());
     assertTrue(AnnouncedKeys.isInUse(image));
   }
 
   @Test
   public void earlierReleasesReadTheMetadataUntilAKeyIsUsedAndNeverAgain() {
-    assertEquals(ReadableMetadata.OLDEST, EventCodec.versionOf(ImageCodec.events(image)));
+    assertEquals(FormatVersion.OLDEST, FormatVersion.of(ImageCodec.events(image)));
     assertTrue(alter(TOPIC, false, ENCRYPTION_KEY, "shop").ok());
     assertTrue(alter(TOPIC, false, ENCRYPTION_KEY, "").ok());
     ClusterImage stored = ImageCodec.decode(ImageCodec.encode(image));
-    assertEquals(ReadableMetadata.WITH_ENCRYPTION, EventCodec.versionOf(ImageCodec.events(stored)));
+    assertEquals(FormatVersion.WITH_ENCRYPTION, FormatVersion.of(ImageCodec.events(stored)));
   }
 
   @Test
@@ -132,7 +132,7 @@ public class KeyDecisionsTest extends JUnitSuite {
   @Test
   public void aNameThatAnEarlierReleaseUsedIsBoundToTheKeyThatItAnnounced() {
     assertTrue(alter(TOPIC, false, ENCRYPTION_KEY, "shop").ok());
-    image = image.apply(new ClusterEvent.ConfigsReplaced(KeyNames.BINDINGS, Map.of()));
+    image = image.apply(HiddenConfig.KEY_BINDINGS.replacedBy(Map.of()));
     announce(1, Map.of("shop", "00000000000000bb"), false);
     assertEquals(SHOP, KeyNames.bound(image));
   }

@@ -8,6 +8,7 @@ import milena.common.Outcome;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
 import milena.metadata.Images;
 import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
@@ -50,19 +51,19 @@ public class ReadableMetadataTest extends JUnitSuite {
 
   @Test
   public void aRuleWaitsForTheLastNodeAndTheErrorNamesIt() {
-    announce(run(1, 10), ReadableMetadata.LATEST);
+    announce(run(1, 10), FormatVersion.LATEST);
     announce(run(2, 20), 0);
     assertEquals(Errors.UNSUPPORTED_VERSION, check().toError());
     assertTrue(check().message(), check().message().endsWith("first: 2."));
     assertTrue(ReadableMetadata.check(image, List.of()).ok());
-    announce(run(2, 21), ReadableMetadata.LATEST);
+    announce(run(2, 21), FormatVersion.LATEST);
     assertTrue(check().ok());
   }
 
   @Test
   public void anEarlierReleaseThatReturnsCountsAgain() {
-    announce(run(1, 10), ReadableMetadata.LATEST);
-    announce(run(2, 20), ReadableMetadata.LATEST);
+    announce(run(1, 10), FormatVersion.LATEST);
+    announce(run(2, 20), FormatVersion.LATEST);
     // The controller of an earlier release commits no more than this.
     image = image.apply(new MemberEvent.NodePresent(run(2, 21)));
     assertTrue(check().message(), check().message().endsWith("first: 2."));
@@ -70,7 +71,7 @@ public class ReadableMetadataTest extends JUnitSuite {
 
   @Test
   public void aBrokerThatIsAwayCountsUntilItIsUnregistered() {
-    announce(run(1, 10), ReadableMetadata.LATEST);
+    announce(run(1, 10), FormatVersion.LATEST);
     assertTrue(check().message(), check().message().endsWith("first: 2."));
     BrokerDecisions brokers = new BrokerDecisions(new ElectionRules(1, false));
     BrokerImage gone = image.brokers().get(2);

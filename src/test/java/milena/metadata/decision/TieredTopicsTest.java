@@ -18,13 +18,13 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigChange.Kind;
 import milena.metadata.ConfigChange.Op;
+import milena.metadata.FormatVersion;
 import milena.metadata.Images;
 import milena.metadata.MemberNode;
 import milena.metadata.NewTopic;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.ReplicaEvidence.Cut;
 import milena.metadata.decision.ReplicaEvidence.Verdict;
-import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
@@ -48,8 +48,8 @@ public class TieredTopicsTest extends JUnitSuite {
 
   @Before
   public void allNodesCanTier() {
-    run(1, ReadableMetadata.LATEST);
-    run(2, ReadableMetadata.LATEST);
+    run(1, FormatVersion.LATEST);
+    run(2, FormatVersion.LATEST);
   }
 
   @Test
@@ -119,14 +119,14 @@ public class TieredTopicsTest extends JUnitSuite {
     assertRefused(Errors.UNSUPPORTED_VERSION, "first: 2.", create("new", ON));
     assertRefused(Errors.UNSUPPORTED_VERSION, "first: 2.", alter(TOPIC, false, ON));
     assertTrue(alter(TOPIC, false, "remote.storage.enable=false local.retention.ms=5").ok());
-    assertEquals(ReadableMetadata.OLDEST, EventCodec.versionOf(ImageCodec.events(image)));
+    assertEquals(FormatVersion.OLDEST, FormatVersion.of(ImageCodec.events(image)));
   }
 
   @Test
   public void earlierReleasesCanNeitherReadNorJoinOnceATopicIsTiered() {
     assertTrue(alter(TOPIC, false, "remote.storage.enable=TRUE").ok());
     ClusterImage stored = ImageCodec.decode(ImageCodec.encode(image));
-    assertEquals(8, EventCodec.versionOf(ImageCodec.events(stored)));
+    assertEquals(8, FormatVersion.of(ImageCodec.events(stored)));
     assertRefused(Errors.DUPLICATE_BROKER_REGISTRATION, "a later release", run(2, BEFORE_TIERING));
   }
 

@@ -10,6 +10,7 @@ import milena.common.config.Setting;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent.AclCreated;
 import milena.metadata.SecurityEvent.QuotaReplaced;
@@ -24,7 +25,7 @@ public final class StoredImage {
 
   /** The cluster as its store knows it. */
   public static Owner owner(ClusterImage image) {
-    return Owner.parse(image.config(TieredTopics.STORE).getOrDefault("owner", ""))
+    return Owner.parse(HiddenConfig.REMOTE_STORAGE.in(image).getOrDefault("owner", ""))
         .orElse(Owner.FIRST);
   }
 
@@ -36,7 +37,7 @@ public final class StoredImage {
 
   /** The event that gives a new or restored cluster its {@link #owner}, and drops its seal. */
   public static MetadataEvent ownedBy(Owner owner) {
-    return new ConfigsReplaced(TieredTopics.STORE, Map.of("owner", owner.name()));
+    return HiddenConfig.REMOTE_STORAGE.replacedBy(Map.of("owner", owner.name()));
   }
 
   /**
@@ -62,8 +63,7 @@ public final class StoredImage {
     String name = event.resource().name();
     return switch (event.resource().type()) {
       case BROKER -> name.isEmpty() ? withoutSecrets(event.settings()) : Map.of();
-      // The notes about a single node end with its id.
-      case UNKNOWN -> name.matches(".*-\\d+") ? Map.of() : event.settings();
+      case UNKNOWN -> new HiddenConfig(name).isOfNodeOrPartition() ? Map.of() : event.settings();
       default -> event.settings();
     };
   }

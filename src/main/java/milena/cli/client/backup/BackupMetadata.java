@@ -21,11 +21,12 @@ import milena.cli.client.backup.PartitionCopy.Extent;
 import milena.common.config.LogConfig;
 import milena.common.config.TierConfig;
 import milena.log.RetentionDefaults;
-import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
+import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.SecurityEvent.AclCreated;
@@ -104,10 +105,10 @@ record BackupMetadata(
         .forEach((group, all) -> own(group, all).ifPresent(events::add));
     Map<String, String> notes = new HashMap<>(retentionDefaults(settings).values());
     keyName.ifPresent(name -> notes.put(BackupDirectory.KEY_NAME, name));
-    events.add(new ConfigsReplaced(BackupDirectory.NOTES, notes));
+    events.add(HiddenConfig.BACKUP.replacedBy(notes));
     SortedMap<String, String> keyNames = keyNames(settings);
     if (keyName.isPresent() || !keyNames.isEmpty()) {
-      events.add(AnnouncedKeys.FIRST_USE);
+      events.add(Flag.ENCRYPTION.event());
     }
     events.addAll(rules(admin));
     if (controller != null) {

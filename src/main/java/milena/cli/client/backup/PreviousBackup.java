@@ -16,6 +16,7 @@ import milena.common.config.LogConfig;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.TopicImage;
 import milena.restore.BackupDirectory;
 import milena.restore.BackupSegment;
@@ -84,8 +85,8 @@ record PreviousBackup(
   /** By the retention at the time of the backup, since a wrong new one is a way to lose records. */
   private static boolean hasExpired(
       String topic, LastBatch batch, ClusterImage before, ClusterImage now, long nowMs) {
-    Map<String, String> settings = new HashMap<>(now.config(BackupDirectory.NOTES));
-    settings.putAll(before.config(BackupDirectory.NOTES));
+    Map<String, String> settings = new HashMap<>(HiddenConfig.BACKUP.in(now));
+    settings.putAll(HiddenConfig.BACKUP.in(before));
     settings.putAll(before.config(Configs.topic(topic)));
     LogConfig.Retention limits = LogConfig.of(settings, ConfigLayers.of(Map.of())).retention();
     boolean isOld = limits.ms() >= 0 && nowMs - batch.newestMs() > limits.ms();

@@ -10,6 +10,7 @@ import milena.common.Outcome;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.admin.topic.TopicReadiness;
+import milena.metadata.FormatVersion;
 import milena.metadata.NewTopic;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.ReadableMetadata;
@@ -78,7 +79,7 @@ public final class CoordinatorTopic {
     Outcome supported =
         isForGroups()
             ? Outcome.SUCCESS
-            : ReadableMetadata.check(images.current(), ReadableMetadata.WITH_SECURITY);
+            : ReadableMetadata.check(images.current(), FormatVersion.WITH_SECURITY);
     return supported.ok()
         ? controller
             .<Controller.TopicsCreated>ask(

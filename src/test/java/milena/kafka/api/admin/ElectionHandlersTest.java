@@ -10,10 +10,10 @@ import java.util.Map;
 import milena.kafka.api.ServedFeatures;
 import milena.metadata.BrokerEvent;
 import milena.metadata.ClusterEvent;
+import milena.metadata.FormatVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.FeatureLevels;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -208,7 +208,7 @@ public class ElectionHandlersTest extends JUnitSuite {
 
   @Test
   public void anOperatorTurnsGroupProtocolsOnAndOff() {
-    allNodesRead(ReadableMetadata.WITH_GROUP_PROTOCOLS);
+    allNodesRead(FormatVersion.WITH_GROUP_PROTOCOLS);
     assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, "group.version", 2));
     assertEquals(Errors.NONE, updated(2, "group.version", 1));
     assertEquals(
@@ -220,11 +220,11 @@ public class ElectionHandlersTest extends JUnitSuite {
 
   @Test
   public void theLevelsOfKafka44WaitUntilAllNodesKnowThem() {
-    allNodesRead(ReadableMetadata.WITH_GROUP_PROTOCOLS);
+    allNodesRead(FormatVersion.WITH_GROUP_PROTOCOLS);
     assertEquals(Errors.NONE, updated(2, "share.version", 1));
     assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, "share.version", 2));
     assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, "metadata.version", 33));
-    allNodesRead(ReadableMetadata.WITH_KAFKA_4_4);
+    allNodesRead(FormatVersion.WITH_KAFKA_4_4);
     assertFalse(FeatureLevels.allowsDeadLetters(admin.images.current()));
     assertEquals(30, FeatureLevels.metadataVersion(admin.images.current()));
     assertEquals(Errors.NONE, updated(2, "share.version", 2));
@@ -235,7 +235,7 @@ public class ElectionHandlersTest extends JUnitSuite {
 
   @Test
   public void theMetadataVersionGoesDownOnlyWhereNothingCanBeLost() {
-    allNodesRead(ReadableMetadata.WITH_KAFKA_4_4);
+    allNodesRead(FormatVersion.WITH_KAFKA_4_4);
     assertEquals(Errors.NONE, updated(2, "metadata.version", 31));
     assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, downgrade(2, "metadata.version", 29)));
     assertEquals(Errors.NONE, updated(2, downgrade(2, "metadata.version", 30)));
@@ -252,7 +252,7 @@ public class ElectionHandlersTest extends JUnitSuite {
   /** The request of {@code kafka-features upgrade --release-version 4.3}. */
   @Test
   public void theCurrentReleaseCanBeSetAsAWhole() {
-    allNodesRead(ReadableMetadata.WITH_GROUP_PROTOCOLS);
+    allNodesRead(FormatVersion.WITH_GROUP_PROTOCOLS);
     FeatureUpdateKeyCollection updates = new FeatureUpdateKeyCollection();
     Map.of(
             "metadata.version", 30,

@@ -15,6 +15,7 @@ import milena.kafka.api.RequestContext;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.ServedFeatures.Feature;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
 import milena.metadata.ImageSource;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.ReadableMetadata;
@@ -175,7 +176,7 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
     }
     int needed = FeatureLevels.knownSince(feature.name(), level);
     Outcome known = ReadableMetadata.check(image, needed);
-    return known.ok() || needed < ReadableMetadata.WITH_KAFKA_4_4
+    return known.ok() || needed < FormatVersion.WITH_KAFKA_4_4
         ? Outcome.SUCCESS
         : invalid(update, known.message());
   }

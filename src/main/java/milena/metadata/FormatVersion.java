@@ -1,0 +1,58 @@
+package milena.metadata;
+
+import java.util.List;
+
+/**
+ * Lists the versions of Milena's metadata format. Each commit and snapshot is written with the
+ * oldest version that can hold it, and a node rejects a version newer than its {@link #LATEST}.
+ * Nodes also announce their latest version to show which features they support. These numbers are
+ * unrelated to the levels of Kafka's {@code metadata.version} feature.
+ */
+public final class FormatVersion {
+  /** Added partition reassignments. A node that announces no version reads this one. */
+  public static final int OLDEST = 2;
+
+  /** Added the {@link SecurityEvent}s and their commands, and transactions. */
+  public static final int WITH_SECURITY = 3;
+
+  /** The first version that nodes announce. It added commands, but no events. */
+  public static final int FIRST_ANNOUNCED = 4;
+
+  /** Added consumer, share and streams groups, but no events. */
+  public static final int WITH_GROUP_PROTOCOLS = 5;
+
+  /** Added dead-letter topics, and address ranges in ACLs. */
+  public static final int WITH_KAFKA_4_4 = 6;
+
+  /** Added encrypted batches. */
+  public static final int WITH_ENCRYPTION = 7;
+
+  /** Added tiered storage. */
+  public static final int WITH_TIERING = 8;
+
+  /** Added the checks of replicas, remote segments and keys against the data, but no events. */
+  public static final int WITH_DATA_CHECKS = 9;
+
+  /** The latest version that this release reads. */
+  public static final int LATEST = 9;
+
+  private FormatVersion() {}
+
+  /** The oldest version that can hold all these events. */
+  public static int of(List<MetadataEvent> events) {
+    int version = OLDEST;
+    for (MetadataEvent event : events) {
+      version = Math.max(version, of(event));
+    }
+    return version;
+  }
+
+  private static int of(MetadataEvent event) {
+    if (event instanceof ClusterEvent.ConfigsReplaced replaced) {
+      return TieredTopics.isTiered(replaced.resource(), replaced.settings())
+          ? WITH_TIERING
+          : HiddenConfig.Flag.versionOf(replaced);
+    }
+    return event instanceof SecurityEvent ? WITH_SECURITY : OLDEST;
+  }
+}
