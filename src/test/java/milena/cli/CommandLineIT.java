@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.node.FreePorts;
 import org.junit.After;
 import org.junit.Rule;

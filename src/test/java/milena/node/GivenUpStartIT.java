@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.node.network.NodeSystem;
 import milena.node.settings.Settings;
 import org.junit.Assert;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.node.network.StartupThread;
 import milena.streams.MilenaClient;
 import org.apache.kafka.clients.admin.Admin;

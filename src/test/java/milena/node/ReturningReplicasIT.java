@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.broker.partition.PartitionHandle;
 import milena.common.Problem;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.metadata.PartitionImage;
 import milena.record.RecordBatch;
 import milena.testing.WireClient;

@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import milena.broker.raft.VoterStory;
 import milena.common.Platform;
 import milena.common.config.TestSettings;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.log.LogSlice;
 import milena.log.LogStory;
 import milena.log.PartitionLog;

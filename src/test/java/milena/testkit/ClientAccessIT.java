@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.node.FreePorts;
 import milena.node.MilenaNode;
 import org.apache.kafka.clients.admin.Admin;

@@ -16,7 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import milena.common.config.LogConfig;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.keys.TestKeys;
 import milena.node.MilenaNode;
 import org.apache.kafka.clients.admin.Admin;

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.node.CannotStart;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.Assert;

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.Level;
 import java.util.List;
 import milena.broker.controller.Controller;
 import milena.common.Problems;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.node.MilenaNode;
 import milena.testing.LogLines;
 import org.junit.After;

@@ -14,7 +14,7 @@ import java.util.Properties;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import milena.cli.client.BrokerQuestions;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.kafka.api.admin.cluster.KeysQuestion;
 import milena.metadata.keys.KeyStatus;
 import milena.node.MilenaNode;

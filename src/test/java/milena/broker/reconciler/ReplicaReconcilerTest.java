@@ -35,7 +35,7 @@ import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.log.disk.LogDirectory;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;

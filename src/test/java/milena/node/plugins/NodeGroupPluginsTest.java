@@ -25,7 +25,7 @@ import milena.group.streams.Task;
 import milena.group.streams.Task.Role;
 import milena.group.streams.TaskAssignor.Application;
 import milena.group.streams.TaskAssignor.Member;
-import milena.it.OwnGroupPlugins.FirstOnly;
+import milena.it.group.OwnGroupPlugins.FirstOnly;
 import milena.testing.CombinedNode;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Uuid;

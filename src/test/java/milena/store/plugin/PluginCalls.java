@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import milena.it.Await;
+import milena.it.fixture.Await;
 
 /** Notes the calls of a test's plug-ins, and makes those fail or hang that the test names. */
 final class PluginCalls {

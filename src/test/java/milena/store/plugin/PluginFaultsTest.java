@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.tier.Listing;
 import milena.tier.StoredSegment;
 import org.apache.kafka.common.utils.internals.Exit;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.metadata.TopicEvent.TopicDeleted;
 import milena.tier.StoredSegment;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;

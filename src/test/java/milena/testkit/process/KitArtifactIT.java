@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import org.junit.After;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FilePartition;
 import milena.broker.reading.TieredReplica;
 import milena.common.config.TierConfig;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.kafka.api.RequestContexts;
 import milena.record.ControlRecord;
 import milena.testing.ShownMetrics;

@@ -26,7 +26,7 @@ import milena.broker.share.delivery.ShareHandle;
 import milena.broker.share.delivery.ShareLeaders;
 import milena.common.FirstOffset;
 import milena.common.config.ThrottleConfig.Windows;
-import milena.it.Await;
+import milena.it.fixture.Await;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.data.LocalTopics;

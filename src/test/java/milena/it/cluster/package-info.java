@@ -1,0 +1,2 @@
+/** These tests cover the metadata quorum, leader elections and partition reassignment. */
+package milena.it.cluster;

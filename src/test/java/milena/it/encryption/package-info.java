@@ -1,0 +1,2 @@
+/** These tests cover encrypted topics and key management. */
+package milena.it.encryption;

@@ -1,0 +1,96 @@
+package milena.it.project;
+
+import milena.it.fixture.StockTool;
+import milena.it.fixture.Installed;
+import milena.it.fixture.TestBroker;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** The examples, each by the one command that its page names. */
+public class ExamplesIT extends JUnitSuite {
+
+  @Test
+  public void ordersGoThroughWhateverDies() {
+    run("orders")
+        .printed(
+            "300 orders, 274 of them paid; services died 15 times.",
+            "300 customers told, 274 parcels shipped, 274 items taken from stock",
+            "Dead letters: 'not an event' from inventory, 'not an event' from notification,"
+                + " 'not an event' from shipping.");
+  }
+
+  @Test
+  public void aLogIsFollowedAndCounted() {
+    run("weblog").printed("1000 lines counted.");
+    StockTool nothing = run("weblog", "nowhere.log");
+    assertEquals(1, nothing.exitCode());
+    assertTrue(nothing.errors(), nothing.errors().contains("there is no file nowhere.log"));
+  }
+
+  @Test
+  public void aFileOfYoursIsCountedUntilYouStopIt() throws IOException {
+    Path file = Files.createTempFile("access", ".log");
+    Files.writeString(file, "a GET / 200\n\nb GET / 404\nc GET / 200\n");
+    String run = TestBroker.PROJECT.resolve("examples/run").toString();
+    Process process = new ProcessBuilder(run, "weblog", file.toString()).start();
+    try (BufferedReader lines =
+        new BufferedReader(new InputStreamReader(process.getInputStream()))) {
+      assertTrue(lines.lines().anyMatch(line -> line.matches("4 lines .*200=2.*404=1.*")));
+    } finally {
+      process.destroyForcibly();
+      Files.delete(file);
+    }
+  }
+
+  @Test
+  public void clicksAreCountedByWindow() {
+    run("activity").printed("clicks counted in");
+  }
+
+  @Test
+  public void threeLanguagesShareATopic() {
+    Installed.require("node", "--version");
+    Installed.require("npm", "--version");
+    Installed.require("/usr/bin/python3", "-c", "import confluent_kafka");
+    String output = run("polyglot").succeeded();
+    assertEquals(
+        output,
+        List.of(
+            "java has read {java=100, node=100, python=100}",
+            "node has read {\"java\":100,\"node\":100,\"python\":100}",
+            "python has read {'java': 100, 'node': 100, 'python': 100}"),
+        output
+            .lines()
+            .filter(line -> line.contains(" has read "))
+            .map(line -> line.startsWith("node") ? sortedJson(line) : line)
+            .sorted()
+            .toList());
+  }
+
+  /** kafkajs tells in the order of arrival. */
+  private static String sortedJson(String line) {
+    int from = line.indexOf('{');
+    String inner = line.substring(from + 1, line.length() - 1);
+    return line.substring(0, from)
+        + "{"
+        + String.join(",", List.of(inner.split(",")).stream().sorted().toList())
+        + "}";
+  }
+
+  private static StockTool run(String... arguments) {
+    List<String> command =
+        new ArrayList<>(List.of(TestBroker.PROJECT.resolve("examples/run").toString()));
+    command.addAll(List.of(arguments));
+    return StockTool.run("", command);
+  }
+}

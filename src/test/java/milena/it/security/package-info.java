@@ -1,0 +1,2 @@
+/** These tests cover TLS, SASL and ACLs. */
+package milena.it.security;
