@@ -18,28 +18,35 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The time of all files in archives: the same source makes the same bytes. -->
+    <!-- A fixed timestamp in archives makes the build reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <scala.binary>2.13</scala.binary>
     <!-- 2.8.5 exactly: later 2.8.x are still BSL, see NOTICE. -->
     <akka.version>2.8.5</akka.version>
     <test.jvms>2</test.jvms>
-    <!-- Only what runs for long, such as the simulation, is worth the JVM's second compiler. -->
+    <!-- Higher thresholds keep the C2 compiler for long-running tests, such as the simulation. -->
     <test.jit>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jit>
-    <!-- What a profile tells the tests. -->
+    <!-- Profiles pass system properties to the tests here. -->
     <test.properties/>
-    <alone>**/chaos/*IT.java</alone>
+    <!-- By default only the fast tests run. The profiles below choose other JUnit categories. -->
+    <fastOnly>true</fastOnly>
+    <excludedGroups>milena.testing.Slow</excludedGroups>
+    <maven.test.redirectTestOutputToFile>${fastOnly}</maven.test.redirectTestOutputToFile>
+    <!-- These slow tests need the whole machine. ArchiveIT waits for a process of the lowest priority. -->
+    <alone>**/chaos/**/*IT.java, **/ArchiveIT.java</alone>
     <skipAlone>${skipITs}</skipAlone>
-    <!-- Leaves out the archive and the Debian package. -->
-    <skipPackages>${installOnly}</skipPackages>
-    <!-- `mvn install -DskipTests` makes only what other projects need: see the execution install-only. -->
+    <!-- The archive and the Debian package are built for the slow tests, and by the profile "packages". -->
+    <skipPackages>${fastOnly}</skipPackages>
+    <!-- `mvn -DskipTests install` builds only what other projects need: see the execution install-only. -->
     <maven.test.skip>${installOnly}</maven.test.skip>
     <spotless.skip>${installOnly}</spotless.skip>
+    <!-- `mvn deploy` publishes both artifacts here. The format is ID::URL. -->
+    <altDeploymentRepository>build::${project.baseUri}target/repository</altDeploymentRepository>
     <kafka.version>4.4.0</kafka.version>
-    <!-- The oldest libraries of Kafka that a program may run Milena with. -->
+    <!-- An application that embeds Milena may pin Kafka's libraries to this version or later. -->
     <kafka.oldest>4.3.1</kafka.oldest>
-    <!-- Connect's own version, since MirrorMaker and the file connectors of 4.4.0 can't be fetched yet. -->
+    <!-- Connect has its own version, since MirrorMaker and the file connectors of 4.4.0 can't be fetched yet. -->
     <connect.version>4.3.1</connect.version>
     <aws.version>2.59.7</aws.version>
     <jupiter.version>5.13.4</jupiter.version>
@@ -82,7 +89,7 @@
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-cluster-typed_${scala.binary}</artifactId>
       <exclusions>
-        <!-- For distributed data that is kept on disk: nothing here is. -->
+        <!-- Only durable Distributed Data needs LMDB, and Milena doesn't use it. -->
         <exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion>
       </exclusions>
     </dependency>
@@ -101,7 +108,7 @@
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-stream_${scala.binary}</artifactId>
     </dependency>
-    <!-- Akka brings a Jackson with known holes. These stand before it, so that whoever embeds a node gets them. -->
+    <!-- Akka's Jackson has known vulnerabilities. Declaring these first gives embedding applications the fixed version. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -144,7 +151,7 @@
       <artifactId>kafka-clients</artifactId>
       <version>${kafka.version}</version>
     </dependency>
-    <!-- What assignors of one's own implement. -->
+    <!-- Custom group assignors implement this API. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-group-coordinator-api</artifactId>
@@ -156,7 +163,7 @@
       <artifactId>snappy-java</artifactId>
       <version>1.1.10.7</version>
     </dependency>
-    <!-- With it, kafka-clients checks the signatures of OAUTHBEARER's tokens; in the version it was built with. -->
+    <!-- kafka-clients verifies OAUTHBEARER tokens with jose4j, and was built with this version. -->
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
@@ -180,8 +187,8 @@
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-aarch_64</classifier>
     </dependency>
-    <!-- Encrypts at more than twice the speed of Java. It brings the files of all platforms, so each
-         is named here. -->
+    <!-- BoringSSL encrypts more than twice as fast as the JDK. Naming each platform keeps the other
+         platforms' libraries out. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-classes</artifactId>
@@ -209,7 +216,7 @@
       <artifactId>ratis-server</artifactId>
       <version>3.3.0</version>
     </dependency>
-    <!-- Matches patterns of subscriptions in linear time. -->
+    <!-- RE2/J matches subscription patterns in linear time. -->
     <dependency>
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
@@ -226,7 +233,7 @@
       <version>${slf4j.version}</version>
     </dependency>
 
-    <!-- For tiered storage in a bucket. A program that embeds a node adds them if it needs them. -->
+    <!-- Tiered storage in S3 needs the AWS SDK. An application that embeds a node adds it if necessary. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -255,7 +262,7 @@
       <version>${aws.version}</version>
       <optional>true</optional>
     </dependency>
-    <!-- What Kafka's plug-ins for tiered storage implement. -->
+    <!-- Kafka's tiered storage plugins implement this API. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-storage-api</artifactId>
@@ -266,7 +273,7 @@
       </exclusions>
     </dependency>
 
-    <!-- For bin/milena alone. A program that embeds a node logs by means of its own. -->
+    <!-- Only bin/milena needs these. An application that embeds a node has its own logging backend. -->
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
@@ -286,7 +293,7 @@
       <optional>true</optional>
     </dependency>
 
-    <!-- For milena.testkit: whoever uses its rule or extension brings JUnit along, and Spring if any. -->
+    <!-- milena.testkit compiles against JUnit and Spring. Its users supply their own versions. -->
     <dependency>
       <groupId>junit</groupId>
       <artifactId>junit</artifactId>
@@ -346,7 +353,7 @@
       <artifactId>akka-actor-testkit-typed_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- There is no 2.8.5 of it: src/test/resources/reference.conf lets the two stand side by side.
+    <!-- This module has no 2.8.5; src/test/resources/reference.conf allows the mixed versions.
          Apache-2.0 since 2026-06-30. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -360,7 +367,7 @@
       <version>2.1.2</version>
       <scope>test</scope>
     </dependency>
-    <!-- Renders the Helm chart and knows what Kubernetes accepts. -->
+    <!-- These render the Helm chart and validate it against Kubernetes' API model. -->
     <dependency>
       <groupId>com.marcnuri.helm-java</groupId>
       <artifactId>helm-java</artifactId>
@@ -411,7 +418,7 @@
       <version>0.27.0</version>
       <scope>test</scope>
     </dependency>
-    <!-- What Kafka's users add to their brokers. Tests add it to a node in the same way. -->
+    <!-- Kafka's users add these to their brokers. Tests add them to a node in the same way. -->
     <dependency>
       <groupId>io.strimzi</groupId>
       <artifactId>kafka-quotas-plugin</artifactId>
@@ -452,9 +459,27 @@
             <configuration>
               <name>installOnly</name>
               <value>${session.userProperties(skipTests)} ${session.userProperties(maven.test.skip)} ${session.goals}</value>
-              <regex>.*true.*[\[ ]install[,\]].*</regex>
+              <regex>.*true.*[\[ ](install|deploy)[,\]].*</regex>
               <replacement>true</replacement>
               <failIfNoMatch>false</failIfNoMatch>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- deploy-file, which publishes milena-test, takes the repository's ID and URL separately. -->
+            <id>split-repository</id>
+            <phase>install</phase>
+            <goals><goal>regex-properties</goal></goals>
+            <configuration>
+              <regexPropertySettings>
+                <regexPropertySetting>
+                  <name>repository.id</name><value>${altDeploymentRepository}</value>
+                  <regex>(.+?)::.*</regex><replacement>$1</replacement>
+                </regexPropertySetting>
+                <regexPropertySetting>
+                  <name>repository.url</name><value>${altDeploymentRepository}</value>
+                  <regex>.+?::(default::)?(.*)</regex><replacement>$2</replacement>
+                </regexPropertySetting>
+              </regexPropertySettings>
             </configuration>
           </execution>
         </executions>
@@ -468,7 +493,7 @@
         <version>3.8.1</version>
         <executions>
           <execution>
-            <!-- Jars of other versions of Kafka. One class path couldn't have them. -->
+            <!-- These jars are copied, because one class path can't hold several versions of Kafka. -->
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
@@ -491,7 +516,7 @@
                   <outputDirectory>target/oldest-kafka</outputDirectory></jar>
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-storage-api</artifactId><version>${kafka.oldest}</version>
                   <outputDirectory>target/oldest-kafka</outputDirectory></jar>
-                <!-- Kafka's store for tests, LocalTieredStorage, and what it needs. -->
+                <!-- These hold LocalTieredStorage, the remote storage plugin of Kafka's own tests. -->
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version>
                   <classifier>test-fixtures</classifier><outputDirectory>target/tiered-plugin</outputDirectory></jar>
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version>
@@ -515,7 +540,7 @@
                  classfile/path: complaints about other people's jars. -->
             <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
             <arg>-Werror</arg>
-            <!-- A concatenation put together at run time costs a start more than it ever gives back. -->
+            <!-- String concatenation by invokedynamic costs more at start-up than it saves later. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
           <proc>none</proc>
@@ -525,16 +550,16 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <dependencies>
-          <!-- Our tests are JUnit 4's; Jupiter is here to be tested, not to test with. -->
+          <!-- The tests use JUnit 4 with categories. Jupiter is present only to test the test kit. -->
           <dependency>
             <groupId>org.apache.maven.surefire</groupId>
-            <artifactId>surefire-junit4</artifactId>
+            <artifactId>surefire-junit47</artifactId>
             <version>3.5.4</version>
           </dependency>
         </dependencies>
         <configuration>
           <forkCount>${test.jvms}</forkCount>
-          <!-- The simulation takes longest, and so begins early. -->
+          <!-- The simulation takes longest, so it starts early. -->
           <runOrder>reversealphabetical</runOrder>
           <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} ${test.properties} --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
         </configuration>
@@ -543,10 +568,10 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.4</version>
         <dependencies>
-          <!-- Our tests are JUnit 4's; Jupiter is here to be tested, not to test with. -->
+          <!-- The tests use JUnit 4 with categories. Jupiter is present only to test the test kit. -->
           <dependency>
             <groupId>org.apache.maven.surefire</groupId>
-            <artifactId>surefire-junit4</artifactId>
+            <artifactId>surefire-junit47</artifactId>
             <version>3.5.4</version>
           </dependency>
         </dependencies>
@@ -560,7 +585,6 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Their clusters need the whole machine. -->
             <id>alone</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
@@ -593,7 +617,7 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
-        <!-- Kafka's tools and broker stand here because they must never meet our libraries:
+        <!-- Kafka's tools and broker are declared here to keep them off our class path:
              they bring a Scala, a Jackson and a PCollections of their own. -->
         <dependencies>
           <dependency>
@@ -715,6 +739,26 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <version>3.1.4</version>
+        <executions>
+          <execution>
+            <id>milena-test</id>
+            <phase>deploy</phase>
+            <goals><goal>deploy-file</goal></goals>
+            <configuration>
+              <skip>${maven.deploy.skip}</skip>
+              <repositoryId>${repository.id}</repositoryId>
+              <url>${repository.url}</url>
+              <file>target/artifacts/milena-test.jar</file>
+              <pomFile>target/artifacts/milena-test.pom</pomFile>
+              <sources>target/artifacts/milena-sources.jar</sources>
+              <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>2.46.1</version>
@@ -737,20 +781,62 @@
 
   <profiles>
     <profile>
-      <!-- Tests that are named run once. -->
-      <id>named</id>
-      <activation>
-        <property><name>it.test</name></property>
-      </activation>
-      <properties><skipAlone>true</skipAlone></properties>
+      <!-- Runs the tests that `mvn verify` leaves out. -->
+      <id>slow</id>
+      <properties>
+        <fastOnly>false</fastOnly>
+        <excludedGroups/>
+        <groups>milena.testing.Slow</groups>
+      </properties>
     </profile>
     <profile>
-      <!-- The tests at their full length, with new seeds: more fuzzing, all crash rounds. -->
+      <!-- Runs the fast and the slow tests. -->
+      <id>all</id>
+      <properties>
+        <fastOnly>false</fastOnly>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs all tests with new seeds, more fuzzing and more simulated power losses. -->
       <id>long</id>
-      <properties><test.properties>-Dlong=true</test.properties></properties>
+      <properties>
+        <fastOnly>false</fastOnly>
+        <excludedGroups/>
+        <test.properties>-Dlong=true</test.properties>
+      </properties>
     </profile>
     <profile>
-      <!-- The simulation alone, in as many worlds as wanted: mvn -Psimulate -Dseeds=1000000 -->
+      <!-- A test named by -Dtest runs whatever its category. -->
+      <id>named-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <fastOnly>false</fastOnly>
+        <excludedGroups/>
+        <groups/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test named by -Dit.test runs whatever its category, and only once. -->
+      <id>named-it</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <fastOnly>false</fastOnly>
+        <excludedGroups/>
+        <groups/>
+        <skipAlone>true</skipAlone>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Builds the archive and the Debian package: mvn -DskipTests package, or mvn -Ppackages verify -->
+      <id>packages</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties>
+        <skipPackages>${installOnly}</skipPackages>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs only the simulation, with any number of seeds: mvn -Psimulate -Dseeds=1000000 -->
       <id>simulate</id>
       <properties>
         <seeds>100000</seeds>
@@ -763,12 +849,14 @@
       <build><defaultGoal>test-compile org.codehaus.mojo:exec-maven-plugin:3.6.2:exec</defaultGoal></build>
     </profile>
     <profile>
-      <!-- Chaos alone, for as long as wanted: mvn -Pchaos -Dchaos.minutes=60 -Dchaos.nodes=5 verify -->
+      <!-- Runs only the chaos test, for any duration: mvn -Pchaos -Dchaos.minutes=60 -Dchaos.nodes=5 verify -->
       <id>chaos</id>
       <properties>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>ChaosIT</it.test>
+        <excludedGroups/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <skipAlone>true</skipAlone>
         <chaos.minutes>10</chaos.minutes>
         <test.properties>-Dchaos.minutes=${chaos.minutes}</test.properties>

@@ -1,4 +1,4 @@
-<!-- milena-VERSION.tar.gz: what somebody without the source needs. -->
+<!-- Describes the binary distribution, milena-VERSION.tar.gz. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
   <id>archive</id>
   <formats>

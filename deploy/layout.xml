@@ -1,8 +1,8 @@
-<!-- Lays out in target/ what runs. The pom calls this once the jar is made, and packs the result. -->
+<!-- Assembles the runnable layout in target/. The pom calls this after it has built the jar. -->
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
 
-  <target name="layout" depends="node, milena-test, tools, debian, tests"/>
+  <target name="layout" depends="node, milena-test, tools, debian, tests, s3proxy"/>
 
   <!-- milena.jar runs, with lib/ beside it. The jar that other projects depend on has no Class-Path,
        since compilers and servers would warn of it. -->
@@ -66,7 +66,7 @@
     </copy>
   </target>
 
-  <!-- The sources, and the pages of the public API. Both artifacts are installed with them. -->
+  <!-- Both artifacts are published with the sources and the public API's Javadoc. -->
   <target name="for-ides">
     <jar destfile="${out}/artifacts/milena-sources.jar" modificationtime="${project.build.outputTimestamp}">
       <fileset dir="../src/main/java"/>
@@ -100,15 +100,14 @@
     </sync>
   </target>
 
-  <!-- What the Debian package has besides the archive. -->
+  <!-- The Debian package adds these files to the archive. -->
   <target name="debian">
     <mkdir dir="${out}/debian/etc/milena"/>
     <copy file="systemd/milena.service" todir="${out}/debian/usr/lib/systemd/system"/>
     <copy file="systemd/sysusers.conf" tofile="${out}/debian/usr/lib/sysusers.d/milena.conf"/>
   </target>
 
-  <!-- Apache Kafka with its own libraries, which tests run as processes (-Dbroker=kafka), what its
-       users add to their brokers, and a server for S3. -->
+  <!-- Tests run Apache Kafka's broker and tools with their own libraries, and load third-party plugins. -->
   <target name="tests" unless="${skipTests}">
     <sync todir="${out}/kafka-tools">
       <mappedresources>
@@ -126,6 +125,13 @@
       <file file="${io.strimzi:kafka-quotas-plugin:jar}"/>
       <file file="${io.prometheus.jmx:jmx_prometheus_javaagent:jar}"/>
     </copy>
+  </target>
+
+  <!-- Some slow tests run S3Proxy. A second Maven resolves its libraries separately from ours. -->
+  <condition property="skipS3Proxy">
+    <or><istrue value="${skipTests}"/><istrue value="${fastOnly}"/></or>
+  </condition>
+  <target name="s3proxy" unless="skipS3Proxy">
     <condition property="settings" value="--settings=${maven.settings}" else="--batch-mode">
       <available file="${maven.settings}"/>
     </condition>

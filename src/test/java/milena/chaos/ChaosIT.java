@@ -5,8 +5,10 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.List;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
@@ -15,6 +17,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * doubled or out of order, nothing read vanishes, no group forgets or skips. A third of a minute of
  * it, or {@code -Dchaos.minutes}.
  */
+@Category(Slow.class)
 public class ChaosIT extends JUnitSuite {
   private static final int MINUTES = Integer.getInteger("chaos.minutes", 0);
   private static final int BRIEF_SECONDS = 20;

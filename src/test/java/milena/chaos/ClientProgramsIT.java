@@ -42,6 +42,7 @@ import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.Control;
 import milena.streams.javadsl.Producer;
 import milena.testing.Described;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -53,9 +54,11 @@ import org.junit.AfterClass;
 import org.junit.Before;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Programs that are members of a cluster, whose nodes are processes that are killed. */
+@Category(Slow.class)
 public class ClientProgramsIT extends JUnitSuite {
   private static final long SOON_MS = 4_000;
 

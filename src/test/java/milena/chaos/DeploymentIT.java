@@ -11,16 +11,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import milena.node.FreePorts;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * The settings in {@code deploy/three-nodes}, with addresses of this machine in place of names,
  * make a cluster: in any order, and again after all have stopped.
  */
+@Category(Slow.class)
 public class DeploymentIT extends JUnitSuite {
   private static final Path SET = NodeProcess.PROJECT.resolve("deploy/three-nodes");
 

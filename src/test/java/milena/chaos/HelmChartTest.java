@@ -23,13 +23,16 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import milena.node.MilenaNode;
+import milena.testing.Slow;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** What {@code helm install} would send to Kubernetes, and what its pods would start. */
+@Category(Slow.class)
 public class HelmChartTest extends JUnitSuite {
   private static final String[] EVERYTHING = {
     "replicaCount: 5",

@@ -16,13 +16,16 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import milena.node.FreePorts;
+import milena.testing.Slow;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * The pods of the Helm chart as processes. As in Kubernetes, they know each other by names, and a
  * pod has another address after each restart.
  */
+@Category(Slow.class)
 public class KubernetesIT extends JUnitSuite {
 
   @Test

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -23,12 +24,14 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * A node with a vote stands still, as its whole process, for longer than anybody waits for it: the
  * one that leads the metadata log, and then one that follows.
  */
+@Category(Slow.class)
 public class PausedVoterIT extends JUnitSuite {
   private static final String TOPIC = "paused";
   private static final int PARTITIONS = 6;

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import milena.testing.TeamClicks;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -19,6 +20,7 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.KafkaStreams.State;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
@@ -26,6 +28,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * -Drolling.releases=FOLDER,FOLDER,...}, they begin with the release that was built in the first
  * folder, and go on to each of the others.
  */
+@Category(Slow.class)
 public class RollingRestartIT extends JUnitSuite {
   private static final String TOPIC = "rolling";
   private static final int PARTITIONS = 6;

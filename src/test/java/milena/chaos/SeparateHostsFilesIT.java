@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import milena.node.FreePorts;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Nodes that can't resolve the names by which the controllers call themselves. */
+@Category(Slow.class)
 public class SeparateHostsFilesIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

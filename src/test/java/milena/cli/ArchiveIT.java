@@ -22,16 +22,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import milena.node.FreePorts;
+import milena.testing.Slow;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.junit.rules.Timeout;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The archive, unpacked into a folder of its own and used through Apache Kafka's scripts. */
+@Category(Slow.class)
 public class ArchiveIT extends JUnitSuite {
   private static final String ID = "5L6g3nShT-eMCtK--X86sw";
 

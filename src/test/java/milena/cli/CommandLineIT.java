@@ -19,14 +19,17 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import milena.it.fixture.Await;
 import milena.node.FreePorts;
+import milena.testing.Slow;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.junit.rules.Timeout;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The output and exit codes of {@code bin/milena}. */
+@Category(Slow.class)
 public class CommandLineIT extends JUnitSuite {
   private static final Path SCRIPT =
       Path.of(System.getProperty("basedir", System.getProperty("user.dir")), "bin", "milena");

@@ -9,14 +9,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import milena.testing.Slow;
 import org.junit.Assert;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The package, installed by dpkg into a folder. A script stands for systemd. */
+@Category(Slow.class)
 public class DebianPackageIT extends JUnitSuite {
   /** Keeps the unit's state in files, and notes each start and stop. */
   private static final String SYSTEMCTL =

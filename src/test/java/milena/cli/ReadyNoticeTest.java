@@ -19,9 +19,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import milena.testing.Slow;
 import org.junit.Assume;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -39,6 +41,7 @@ public class ReadyNoticeTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void systemdIsToldWithoutANativeLibrary() throws Exception {
     Assume.assumeTrue("systemd is installed", Files.exists(Path.of("/usr/bin/systemd-notify")));
     String file = folder.getRoot().toPath().resolve("notify").toString();

@@ -17,12 +17,14 @@ import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.junit.Assume;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -30,6 +32,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Kafka's own {@code kafka-dump-log} reads a log's files, in a process with a class path of its
  * own: the directory of jars named by {@code kafka.tools.classpath.dir}.
  */
+@Category(Slow.class)
 public class DumpLogIT extends JUnitSuite {
   private static final long NOW = TestBatches.NOW;
   private static final Path JARS =

@@ -18,13 +18,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import milena.node.settings.Settings;
+import milena.testing.Slow;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A node that is removed from its cluster or stopped at the worst moment of a start. */
+@Category(Slow.class)
 public class BeginAnewIT extends JUnitSuite {
   private static final int PATIENCE_SECONDS = 120;
 

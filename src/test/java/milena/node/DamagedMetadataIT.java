@@ -14,12 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import milena.broker.raft.RaftSettings;
 import milena.testing.EachBroker;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -27,6 +29,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * A voter whose metadata log is damaged before its end doesn't start, even if others have the
  * missing entries: it may have acknowledged what it can no longer read.
  */
+@Category(Slow.class)
 public class DamagedMetadataIT extends JUnitSuite {
   /** An offset in the first entry. */
   private static final int DAMAGED_BYTE = 14;

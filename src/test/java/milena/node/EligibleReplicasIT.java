@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import milena.broker.controller.Controller;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -33,6 +35,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * the same partitions as before; after a crash of the machine it may not (KIP-966). Node 1 is the
  * controller; the replicas are on 2 and 3.
  */
+@Category(Slow.class)
 public class EligibleReplicasIT extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("kept", 0);
   private static final int RECORDS = 20;

@@ -14,13 +14,16 @@ import java.util.concurrent.TimeUnit;
 import milena.it.fixture.Await;
 import milena.node.network.NodeSystem;
 import milena.node.settings.Settings;
+import milena.testing.Slow;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A node that still waits for its controllers. */
+@Category(Slow.class)
 public class GivenUpStartIT extends JUnitSuite {
   private static final int PATIENCE_SECONDS = 180;
 

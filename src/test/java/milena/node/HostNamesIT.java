@@ -11,16 +11,19 @@ import java.util.stream.IntStream;
 import milena.it.fixture.Await;
 import milena.node.network.StartupThread;
 import milena.streams.MilenaClient;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Nodes whose settings spell the loopback address differently. */
+@Category(Slow.class)
 public class HostNamesIT extends JUnitSuite {
   private static final int VOTERS = 3;
   private static final int BROKER = 4;

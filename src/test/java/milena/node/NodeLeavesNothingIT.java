@@ -6,14 +6,17 @@ import java.util.List;
 import java.util.Set;
 import milena.testing.OpenFiles;
 import milena.testing.OwnThreads;
+import milena.testing.Slow;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A node leaves no thread and no open file in its JVM, however it ends. */
+@Category(Slow.class)
 public class NodeLeavesNothingIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FIRST = new TemporaryFolder();
   @Rule public final TemporaryFolder folder = new TemporaryFolder();

@@ -20,16 +20,19 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import milena.broker.raft.RaftSettings;
 import milena.metadata.ClusterImage;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Nodes form one cluster or none, whatever they have lost and in whatever order they start. */
+@Category(Slow.class)
 public class OneClusterIT extends JUnitSuite {
   /** Several times the duration of an election. */
   private static final int NOTHING_SECONDS = 4;

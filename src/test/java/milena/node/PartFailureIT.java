@@ -8,12 +8,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import milena.broker.controller.BrokerLifecycle;
 import milena.node.settings.Settings;
+import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A node stops when an essential part fails. */
+@Category(Slow.class)
 public class PartFailureIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

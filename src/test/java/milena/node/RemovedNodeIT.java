@@ -16,14 +16,17 @@ import milena.broker.membership.ClusterMember;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.node.actors.NodeCore;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 import scala.Option;
 
 /** A node that its cluster has removed returns as the same broker, in the same process. */
+@Category(Slow.class)
 public class RemovedNodeIT extends JUnitSuite {
 
   @Test

@@ -26,6 +26,7 @@ import milena.common.Problem;
 import milena.it.fixture.Await;
 import milena.metadata.PartitionImage;
 import milena.record.RecordBatch;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -50,10 +51,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Brokers return with less than they had. Node 1 is the controller. */
+@Category(Slow.class)
 public class ReturningReplicasIT extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
   private static final String SEGMENT = "t-0/00000000000000000000.log";

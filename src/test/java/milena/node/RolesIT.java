@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.node.network.StartupThread;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -34,6 +35,7 @@ import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -41,6 +43,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Three controllers (1, 2, 3) and three brokers (4, 5, 6), configured with Kafka's own files, form
  * a cluster and survive the loss of one of each.
  */
+@Category(Slow.class)
 public class RolesIT extends JUnitSuite {
   private static final String HOST = "127.0.0.1";
   private static final List<Integer> CONTROLLERS = List.of(1, 2, 3);

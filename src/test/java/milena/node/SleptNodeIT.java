@@ -9,11 +9,14 @@ import java.util.stream.StreamSupport;
 import milena.broker.membership.ClusterMember;
 import milena.metadata.MemberNode;
 import milena.node.actors.NodeCore;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A node that was paused until the others removed it. */
+@Category(Slow.class)
 public class SleptNodeIT extends JUnitSuite {
 
   @Test

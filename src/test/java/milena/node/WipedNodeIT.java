@@ -11,17 +11,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import milena.broker.raft.RatisMetadataLog;
 import milena.testing.EachBroker;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * A node that lost all data returns as the same broker, and is in sync again when it has caught up.
  */
+@Category(Slow.class)
 public class WipedNodeIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

@@ -24,11 +24,13 @@ import milena.log.disk.DurableFiles;
 import milena.power.Outage.Loss;
 import milena.store.FolderStory;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitSuite;
@@ -105,6 +107,7 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void aVoterKeepsEntriesAndVotes() throws Exception {
     check(steps(ALONE, 0), 15 * EFFORT);
     check(steps(LEADING, 0), 5 * EFFORT);
@@ -112,12 +115,14 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void aNodeAndTheCommandsKeepWhatTheyAnswered() throws Exception {
     check(steps(SERVED, 0), 60 * EFFORT);
     check(steps(IMPORTED, 0), 40 * EFFORT);
   }
 
   @Test
+  @Category(Slow.class)
   public void aRepeatedBackupLeavesAWholeOne() throws Exception {
     check(steps(BACKED_UP, 0), 200 * EFFORT);
   }
@@ -129,6 +134,7 @@ public class PowerLossTest extends JUnitSuite {
 
   /** If this fails, give the force a story in which it matters, or take it out. */
   @Test
+  @Category(Slow.class)
   public void aPromiseBreaksWithoutAnyOneForce() throws Exception {
     String name = DurableFiles.class.getName().replace('.', '/') + ".class";
     Path file = Path.of(DurableFiles.class.getResource("/" + name).toURI());

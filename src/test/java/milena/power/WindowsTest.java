@@ -28,6 +28,7 @@ import milena.log.disk.LogDirectory;
 import milena.log.disk.LogFiles;
 import milena.record.BatchBuilder;
 import milena.store.FolderStory;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import milena.testkit.TopicRecord;
 import org.apache.kafka.clients.admin.Admin;
@@ -45,6 +46,7 @@ import org.junit.Assert;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitSuite;
@@ -54,6 +56,7 @@ import org.scalatestplus.junit.JUnitSuite;
  */
 @RunWith(WatchedClasses.class)
 @WatchedBy(WindowsFiles.class)
+@Category(Slow.class)
 public class WindowsTest extends JUnitSuite {
   private static final TopicPartition NAME = new TopicPartition("orders", 0);
 

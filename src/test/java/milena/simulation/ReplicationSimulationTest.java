@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongFunction;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
@@ -18,22 +20,44 @@ import org.scalatestplus.junit.JUnitSuite;
  */
 public class ReplicationSimulationTest extends JUnitSuite {
   private static final int WORLDS = 1000;
+  private static final int FAST_WORLDS = 100;
 
   @Rule public final SeedRule seeds = new SeedRule();
 
   @Test
   public void nothingCommittedIsLost() {
+    runWithFaults(0, FAST_WORLDS);
+  }
+
+  @Test
+  @Category(Slow.class)
+  public void nothingCommittedIsLostInMoreWorlds() {
+    runWithFaults(FAST_WORLDS, WORLDS);
+  }
+
+  private void runWithFaults(int from, int to) {
     long acknowledgements = 0;
-    for (int i = 0; i < WORLDS; i++) {
+    for (int i = from; i < to; i++) {
       acknowledgements +=
           run(seeds.seed() + i, seed -> new ReplicationWorld(seed, Bug.NONE)).acknowledgements();
     }
-    assertTrue("records were acknowledged: " + acknowledgements, acknowledgements > WORLDS * 20L);
+    assertTrue(
+        "records were acknowledged: " + acknowledgements, acknowledgements > (to - from) * 20L);
   }
 
   @Test
   public void anIntactCopySurvivesWhatOperatorsDoToDisks() {
-    for (int i = 0; i < WORLDS / 2; i++) {
+    runWithOperator(0, FAST_WORLDS / 2);
+  }
+
+  @Test
+  @Category(Slow.class)
+  public void anIntactCopySurvivesWhatOperatorsDoToDisksInMoreWorlds() {
+    runWithOperator(FAST_WORLDS / 2, WORLDS / 2);
+  }
+
+  private void runWithOperator(int from, int to) {
+    for (int i = from; i < to; i++) {
       run(seeds.seed() + i, ReplicationWorld::operated);
     }
   }
@@ -48,6 +72,7 @@ public class ReplicationSimulationTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void everySeededBugIsFound() {
     Set<Bug> bugs = EnumSet.complementOf(EnumSet.of(Bug.NONE));
     assertEquals(

@@ -7,8 +7,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
@@ -17,23 +19,34 @@ import org.scalatestplus.junit.JUnitSuite;
  */
 public class TierSimulationTest extends JUnitSuite {
   private static final int WORLDS = 200;
+  private static final int FAST_WORLDS = 40;
 
   @Rule public final SeedRule seeds = new SeedRule();
 
   @Test
   public void thereIsNeverAGap() {
+    runWithFaults(0, FAST_WORLDS);
+  }
+
+  @Test
+  @Category(Slow.class)
+  public void thereIsNeverAGapInMoreWorlds() {
+    runWithFaults(FAST_WORLDS, WORLDS);
+  }
+
+  private void runWithFaults(int from, int to) {
     long copies = 0;
     long deletions = 0;
     long left = 0;
-    for (int i = 0; i < WORLDS; i++) {
+    for (int i = from; i < to; i++) {
       TierInvariants checked = run(seeds.seed() + i).tiering.invariants;
       copies += checked.copies();
       deletions += checked.deletions();
       left += checked.recordsLeft();
     }
-    assertTrue("segments were copied: " + copies, copies > WORLDS * 10L);
-    assertTrue("segments were deleted: " + deletions, deletions > WORLDS * 3L);
-    assertTrue("records have left the disks: " + left, left > WORLDS * 50L);
+    assertTrue("segments were copied: " + copies, copies > (to - from) * 10L);
+    assertTrue("segments were deleted: " + deletions, deletions > (to - from) * 3L);
+    assertTrue("records have left the disks: " + left, left > (to - from) * 50L);
   }
 
   private static ReplicationWorld run(long seed) {
@@ -46,6 +59,7 @@ public class TierSimulationTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void everySeededBugIsFound() {
     Set<TierBug> bugs = EnumSet.complementOf(EnumSet.of(TierBug.NONE));
     assertEquals(

@@ -27,16 +27,19 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import milena.common.config.TierStore;
 import milena.testing.S3Server;
+import milena.testing.Slow;
 import milena.testing.TestKeys;
 import org.junit.After;
 import org.junit.BeforeClass;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.junit.rules.Timeout;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Servers on loopback that are no good S3. None of their answers passes for data. */
+@Category(Slow.class)
 public class OddServersIT extends JUnitSuite {
   private static final InetSocketAddress ANY =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -26,13 +26,16 @@ import milena.testing.FaultProxy;
 import milena.testing.FaultProxy.Fault;
 import milena.testing.FaultProxy.Request;
 import milena.testing.S3Server;
+import milena.testing.Slow;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.function.ThrowingRunnable;
 
 /** A bucket of S3Proxy, directly and with faults. */
+@Category(Slow.class)
 public class S3ObjectsIT extends ObjectStoreContract {
   @ClassRule public static final S3Server SERVER = S3Server.withTls();
   private static int buckets;

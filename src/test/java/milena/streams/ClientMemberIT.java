@@ -29,6 +29,7 @@ import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.Producer;
 import milena.testing.Described;
 import milena.testing.EachBroker;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -41,9 +42,11 @@ import org.junit.AfterClass;
 import org.junit.Assert;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Streams of a client and of a node's own JVM, in a cluster of three nodes that lose others. */
+@Category(Slow.class)
 public class ClientMemberIT extends JUnitSuite {
   private static final int PATIENCE_SECONDS = 180;
 

@@ -30,15 +30,18 @@ import milena.streams.javadsl.Producer;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
+import milena.testing.Slow;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.Assert;
 import org.junit.Before;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** An unfinished batch of offsets is committed while its source can still commit. */
+@Category(Slow.class)
 public class GatheredOffsetsIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
 

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
+import milena.testing.Slow;
 import milena.testkit.DisposableBroker;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -27,9 +28,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Streams in a program whose actor system checks all messages, and whose node may end. */
+@Category(Slow.class)
 public class HostIT extends JUnitSuite {
   private final DisposableBroker broker = DisposableBroker.with().topic("orders", 1).start();
   private final ActorSystem system =

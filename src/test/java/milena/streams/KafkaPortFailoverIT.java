@@ -19,14 +19,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Streams over the Kafka port go on when a broker hangs or dies. */
+@Category(Slow.class)
 public class KafkaPortFailoverIT extends JUnitSuite {
   private static final int PARTITIONS = 6;
   private static final int STEP = 600;

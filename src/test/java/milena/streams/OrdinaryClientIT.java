@@ -26,6 +26,7 @@ import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.Transactional;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -52,6 +53,7 @@ import org.junit.Assert;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -59,6 +61,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Streams over the Kafka port of a node with SASL, ACLs and quotas, behind a NAT: it advertises the
  * address of a relay. Ann is a super user, and bob has no ACL.
  */
+@Category(Slow.class)
 public class OrdinaryClientIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 

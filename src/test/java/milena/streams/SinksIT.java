@@ -34,6 +34,7 @@ import milena.streams.javadsl.SendProducer;
 import milena.streams.javadsl.Transactional;
 import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -54,9 +55,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Records that can't be written, producer properties and plugins, and {@link SendProducer}. */
+@Category(Slow.class)
 public class SinksIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
 

@@ -30,6 +30,7 @@ import milena.streams.javadsl.MetadataClient;
 import milena.streams.javadsl.PartitionAssignmentHandler;
 import milena.streams.javadsl.ShareConsumer;
 import milena.streams.link.BrokerLink;
+import milena.testing.Slow;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.common.Cluster;
@@ -44,9 +45,11 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.Assert;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Blocking handlers, failures of the application's code, lost brokers, and the end of a source. */
+@Category(Slow.class)
 public class SourceLifecycleIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
 

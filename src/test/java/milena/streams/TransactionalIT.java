@@ -31,6 +31,7 @@ import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.Transactional;
 import milena.testing.EachBroker;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -42,9 +43,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Transactional streams of a client and of a node's own JVM, in a cluster of three nodes. */
+@Category(Slow.class)
 public class TransactionalIT extends JUnitSuite {
   private static MilenaCluster cluster;
   private static MilenaClient client;

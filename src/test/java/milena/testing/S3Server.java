@@ -117,7 +117,7 @@ public final class S3Server extends TemporaryFolder implements AutoCloseable {
     }
     String said = Files.readString(log);
     close();
-    throw new IOException("S3Proxy doesn't start; `mvn package` lays it out. " + said);
+    throw new IOException("S3Proxy doesn't start; `mvn verify -Pslow` downloads it. " + said);
   }
 
   public URI endpoint() {

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import milena.it.fixture.Await;
 import milena.node.FreePorts;
 import milena.node.MilenaNode;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -22,10 +23,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** How clients reach the kit's brokers: ports, TLS and SASL, also when nodes fail and restart. */
+@Category(Slow.class)
 public class ClientAccessIT extends JUnitSuite {
   private static final String BUNDLE = "milena.test.bundle";
   private static final String ODD_PASSWORD = "a \"b\" \\ ;=${c} é";

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import milena.node.MilenaNode;
 import milena.testing.OpenFiles;
 import milena.testing.OwnThreads;
+import milena.testing.Slow;
 import milena.testing.TieredOrders;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -23,10 +24,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A closed cluster leaves no thread, no file and no open file, whatever happened to its nodes. */
+@Category(Slow.class)
 public class ClusterLeavesNothingIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FOLDER = new TemporaryFolder();
 

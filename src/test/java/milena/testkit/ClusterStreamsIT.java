@@ -19,6 +19,7 @@ import milena.streams.ProducerSettings;
 import milena.streams.Subscriptions;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
+import milena.testing.Slow;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -26,9 +27,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Streams on {@link MilenaCluster#brokers} outlive each node, without being restarted. */
+@Category(Slow.class)
 public class ClusterStreamsIT extends JUnitSuite {
   private final ActorSystem system =
       ActorSystem.create(

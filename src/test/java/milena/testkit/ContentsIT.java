@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import milena.testing.Slow;
 import milena.testkit.Contents.Outcome;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -19,8 +20,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 
 /** A test's assertions about its brokers, and the reset that follows it. */
+@Category(Slow.class)
 public class ContentsIT extends OnEachSetup {
 
   @Test

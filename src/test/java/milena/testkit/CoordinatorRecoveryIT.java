@@ -12,6 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -24,9 +25,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A group's rebalance outlasts what happens to the replicas of its partition meanwhile. */
+@Category(Slow.class)
 public class CoordinatorRecoveryIT extends JUnitSuite {
   private static final TopicPartition OFFSETS = new TopicPartition("__consumer_offsets", 0);
   private static final TopicPartition READ = new TopicPartition("read", 0);

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import milena.testkit.Contents.Outcome;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -48,9 +49,11 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 
 /** What real clients meet when a test makes its brokers fail. */
+@Category(Slow.class)
 public class FaultsIT extends OnEachSetup {
   private static final Duration FOR_EVER = Duration.ofDays(1);
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import milena.it.fixture.Await;
 import milena.testing.Described;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -28,9 +29,11 @@ import org.apache.kafka.common.replica.ReplicaView;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A Kafka consumer with a rack reads from the follower in its rack (KIP-392). */
+@Category(Slow.class)
 public class FollowerFetchIT extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("near", 0);
   private static final int RECORDS = 300;

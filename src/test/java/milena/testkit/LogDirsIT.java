@@ -19,6 +19,7 @@ import milena.common.config.LogConfig;
 import milena.it.fixture.Await;
 import milena.keys.TestKeys;
 import milena.node.MilenaNode;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -34,10 +35,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Replicas move between the log directories of a node while producers write (KIP-113). */
+@Category(Slow.class)
 public class LogDirsIT extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("moved", 0);
   private static final TopicPartitionReplica REPLICA =

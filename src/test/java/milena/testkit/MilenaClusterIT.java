@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import milena.node.CannotStart;
 import milena.testing.Described;
 import milena.testing.EachBroker;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -23,9 +24,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Kafka's clients see three nodes in one JVM as a cluster. */
+@Category(Slow.class)
 public class MilenaClusterIT extends JUnitSuite {
   private static final int PARTITIONS = 6;
   private static final int LIMIT_SECONDS = 180;

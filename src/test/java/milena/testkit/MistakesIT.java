@@ -15,14 +15,17 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.node.CannotStart;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The test kit in hands that use it otherwise than its examples do. */
+@Category(Slow.class)
 public class MistakesIT extends JUnitSuite {
   private static final String LOGIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"ann\" password=\"open\"";

@@ -11,13 +11,16 @@ import milena.common.Problems;
 import milena.it.fixture.Await;
 import milena.node.MilenaNode;
 import milena.testing.LogLines;
+import milena.testing.Slow;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Nodes warn of an outage only if no test has ordered it. */
+@Category(Slow.class)
 public class OrderedOutagesIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

@@ -12,6 +12,7 @@ import java.util.Set;
 import milena.broker.coordinator.Coordinators;
 import milena.common.TopicIdPartition;
 import milena.share.state.SharePartitionKey;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -27,9 +28,11 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Share groups go on, and remember what they have accepted, whichever nodes die meanwhile. */
+@Category(Slow.class)
 public class ShareGroupFailoverIT extends JUnitSuite {
   private static final String TOPIC = "jobs";
   private static final int BATCH = 200;

@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import milena.testing.Slow;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** How clients see a cut-off node. */
+@Category(Slow.class)
 public class StandstillTest extends JUnitSuite {
   private static boolean canConnect(InetSocketAddress port, int patienceMs) throws IOException {
     try (Socket client = new Socket()) {

@@ -3,10 +3,13 @@ package milena.testkit;
 import static org.junit.Assert.assertTrue;
 
 import milena.node.FreePorts;
+import milena.testing.Slow;
 import org.junit.Assert;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
+@Category(Slow.class)
 public class StartTimeoutIT extends JUnitSuite {
 
   @Test

@@ -18,6 +18,7 @@ import milena.it.fixture.Await;
 import milena.kafka.api.admin.cluster.KeysQuestion;
 import milena.metadata.keys.KeyStatus;
 import milena.node.MilenaNode;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -33,6 +35,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * on one node and on three. On the three, node 1 had given up a topic whose records were deleted up
  * to the middle of a batch; it must take part again.
  */
+@Category(Slow.class)
 public class ReleasedDataIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

@@ -11,11 +11,14 @@ import milena.broker.raft.TestVoters.Leading;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
+import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Three voters elect a leader, replicate and catch up through actors only. */
+@Category(Slow.class)
 public class VotersTest extends JUnitSuite {
   @Rule public final TestVoters voters = new TestVoters(1_500);
 

@@ -1,9 +1,5 @@
 package milena.it.admin;
 
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.Read;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 
@@ -13,7 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import javax.tools.ToolProvider;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Read;
+import milena.it.fixture.TestBroker;
 import milena.node.FreePorts;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -31,10 +32,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Plug-ins that count on the libraries and the classes of Apache Kafka's broker. */
+@Category(Slow.class)
 public class PluginsIT extends JUnitSuite {
   /** Kafka's authorizer is not on the class path of tests, so the test compiles this. */
   private static final String AUTHORIZER =

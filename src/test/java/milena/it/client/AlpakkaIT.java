@@ -1,8 +1,5 @@
 package milena.it.client;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.Read;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 
 import akka.Done;
@@ -28,6 +25,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Read;
+import milena.testing.Slow;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -36,9 +37,11 @@ import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Alpakka Kafka: streams of Akka's over the wire. */
+@Category(Slow.class)
 public class AlpakkaIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 

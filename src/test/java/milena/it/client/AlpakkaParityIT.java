@@ -1,6 +1,5 @@
 package milena.it.client;
 
-import milena.it.fixture.TestBroker;
 import static org.junit.Assert.assertEquals;
 
 import akka.actor.ActorSystem;
@@ -8,18 +7,21 @@ import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
 import java.util.Map;
 import java.util.Optional;
+import milena.it.fixture.TestBroker;
 import milena.streams.Brokers;
 import milena.streams.MilenaClient;
 import milena.streams.parity.Outcome;
 import milena.streams.parity.Scenarios;
 import milena.streams.parity.Target;
 import milena.streams.parity.TestClients;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.ErrorCollector;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
@@ -28,6 +30,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Runs the scenarios of {@link milena.streams.parity} with Alpakka Kafka and with {@code
  * milena.streams} on the same broker, and requires equal outcomes.
  */
+@Category(Slow.class)
 public class AlpakkaParityIT extends JUnitSuite {
   private static final Map<String, String> BROKER_SETTINGS =
       Map.of(

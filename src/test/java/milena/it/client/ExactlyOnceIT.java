@@ -1,19 +1,22 @@
 package milena.it.client;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.TestBroker;
 import static org.junit.Assert.assertTrue;
 
 import java.util.Map;
+import milena.it.fixture.Await;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import milena.testing.TeamClicks;
 import org.apache.kafka.streams.KafkaStreams;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * Kafka Streams counts each record once, though the broker is killed in between and the application
  * goes on elsewhere, without its state.
  */
+@Category(Slow.class)
 public class ExactlyOnceIT extends JUnitSuite {
   private static final int ROUNDS = 2;
 

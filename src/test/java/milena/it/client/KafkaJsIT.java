@@ -1,9 +1,5 @@
 package milena.it.client;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Installed;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.BrokerRule;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.Assert.assertEquals;
@@ -14,12 +10,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Installed;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** kafkajs: a client that shares no line with Kafka's own or with librdkafka. */
+@Category(Slow.class)
 public class KafkaJsIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 

@@ -1,8 +1,5 @@
 package milena.it.client;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Installed;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -11,12 +8,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Installed;
+import milena.it.fixture.StockTool;
+import milena.testing.Slow;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** kcat, and with it librdkafka: the C client under most clients that are not Java. */
+@Category(Slow.class)
 public class KcatIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 

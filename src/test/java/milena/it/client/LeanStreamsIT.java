@@ -1,7 +1,5 @@
 package milena.it.client;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.TestBroker;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -13,18 +11,23 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.it.fixture.Await;
+import milena.it.fixture.TestBroker;
 import milena.testing.OldestKafka;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * Streams against Apache Kafka, in an application that has only Akka Streams and the oldest
  * supported kafka-clients.
  */
+@Category(Slow.class)
 public class LeanStreamsIT extends JUnitSuite {
   private static final String LIBRARIES =
       "(akka-(actor|stream|slf4j|protobuf)|scala-|config-|ssl-config|reactive-streams|slf4j-api"

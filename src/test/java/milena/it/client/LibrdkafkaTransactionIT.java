@@ -1,24 +1,27 @@
 package milena.it.client;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Installed;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Installed;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * librdkafka's transactional producer, through its Python client. It adds partitions and offsets to
  * its transactions by itself, where the Java producer leaves that to the broker.
  */
+@Category(Slow.class)
 public class LibrdkafkaTransactionIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 

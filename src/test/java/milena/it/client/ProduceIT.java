@@ -1,9 +1,5 @@
 package milena.it.client;
 
-import milena.it.fixture.Refusal;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.LogSizes;
-import milena.it.fixture.Read;
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
@@ -18,6 +14,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.LogSizes;
+import milena.it.fixture.Read;
+import milena.it.fixture.Refusal;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;

@@ -1,6 +1,5 @@
 package milena.it.client;
 
-import milena.it.fixture.Await;
 import static org.junit.Assert.assertEquals;
 
 import akka.Done;
@@ -12,12 +11,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import milena.it.fixture.Await;
 import milena.node.FreePorts;
 import milena.node.MilenaNode;
 import milena.streams.Brokers;
 import milena.streams.ProducerSettings;
 import milena.streams.javadsl.Producer;
 import milena.testing.LogLines;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -25,10 +26,12 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A client finds back to its cluster when its broker's address belongs to another (KIP-1242). */
+@Category(Slow.class)
 public class RebootstrapIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

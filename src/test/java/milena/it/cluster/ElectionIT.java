@@ -1,7 +1,5 @@
 package milena.it.cluster;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.StockTool;
 import static org.junit.Assert.assertEquals;
 
 import java.util.List;
@@ -10,7 +8,10 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
 import milena.testing.Described;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -29,9 +30,11 @@ import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Leaders go back, on demand and by themselves; and where nobody is left, an operator decides. */
+@Category(Slow.class)
 public class ElectionIT extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("led", 0);
 

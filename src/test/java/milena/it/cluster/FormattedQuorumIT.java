@@ -1,8 +1,5 @@
 package milena.it.cluster;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.LocalNodes;
-import milena.it.fixture.StockTool;
 import static org.junit.Assert.assertEquals;
 
 import java.nio.file.Files;
@@ -13,16 +10,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import milena.it.fixture.Await;
+import milena.it.fixture.LocalNodes;
+import milena.it.fixture.StockTool;
 import milena.node.Warnings;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.common.Uuid;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Clusters as Kafka's manual sets them up, with its own tools. */
+@Category(Slow.class)
 public class FormattedQuorumIT extends JUnitSuite {
   private static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
   private static final String BOTH = "broker,controller";

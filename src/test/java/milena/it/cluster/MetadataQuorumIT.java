@@ -1,7 +1,5 @@
 package milena.it.cluster;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.StockTool;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -13,9 +11,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
 import milena.node.FreePorts;
 import milena.node.MilenaNode;
 import milena.testing.EachBroker;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -28,10 +29,12 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Who keeps and who reads the metadata log, as kafka-metadata-quorum shows them. */
+@Category(Slow.class)
 public class MetadataQuorumIT extends JUnitSuite {
   private static final String TOOL = "org.apache.kafka.tools.MetadataQuorumCommand";
   private static final Set<Integer> BROKERS = Set.of(4, 5);

@@ -1,8 +1,5 @@
 package milena.it.cluster;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.ToolProcess;
-import milena.it.fixture.StockTool;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -20,7 +17,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
 import milena.testing.EachBroker;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -40,10 +41,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Partitions move between four nodes while they are written to, and nothing is lost. */
+@Category(Slow.class)
 public class ReassignmentIT extends JUnitSuite {
   private static final String TOPIC = "moved";
   private static final long LIMIT_SECONDS = Await.LIMIT.toSeconds();

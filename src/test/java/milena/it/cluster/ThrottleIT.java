@@ -1,8 +1,5 @@
 package milena.it.cluster;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.ToolProcess;
-import milena.it.fixture.StockTool;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -14,7 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
 import milena.testing.EachBroker;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -27,10 +28,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Partitions move no faster than they are told (KIP-73), by Kafka's tool and by our own. */
+@Category(Slow.class)
 public class ThrottleIT extends JUnitSuite {
   private static final String TOOL = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand";
   private static final TopicPartition HEAVY = new TopicPartition("heavy", 0);

@@ -1,6 +1,5 @@
 package milena.it.cluster;
 
-import milena.it.fixture.Await;
 import static org.junit.Assert.assertEquals;
 
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import milena.it.fixture.Await;
 import milena.testing.Described;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,10 +1,5 @@
 package milena.it.encryption;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.Read;
-import milena.it.fixture.ToolProcess;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.Assert.assertEquals;
@@ -32,6 +27,11 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
 import milena.common.config.LogConfig;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Read;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
 import milena.record.EncryptionKey;
 import milena.streams.ConsumerSettings;
 import milena.streams.ProducerSettings;

@@ -21,6 +21,7 @@ import milena.keys.TestKeys;
 import milena.node.MilenaNode;
 import milena.node.Warnings;
 import milena.testing.S3Server;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -34,10 +35,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** An operator removes, replaces and erases keys that stored records still need. */
+@Category(Slow.class)
 public class KeyMistakesIT extends JUnitSuite {
   private static final String TOPIC = "cards";
 

@@ -32,6 +32,7 @@ import milena.it.fixture.ToolProcess;
 import milena.keys.TestKeys;
 import milena.node.MilenaNode;
 import milena.node.Warnings;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
@@ -46,11 +47,13 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 import org.slf4j.LoggerFactory;
 
 /** Keys as an operator meets them: in files, behind a KMS, in the tools, and when they are gone. */
+@Category(Slow.class)
 public class KeysIT extends JUnitSuite {
   private static final String CARD = "card 4111-1111-1111-1111";
   private static final HttpClient HTTP = HttpClient.newHttpClient();

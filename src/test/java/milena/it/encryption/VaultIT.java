@@ -26,14 +26,17 @@ import milena.it.fixture.Installed;
 import milena.keys.TestKeys;
 import milena.node.MilenaNode;
 import milena.node.Warnings;
+import milena.testing.Slow;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The wrapping key is rotated in a real Vault, which the test starts for itself. */
+@Category(Slow.class)
 public class VaultIT extends JUnitSuite {
   private static final String TOKEN = "token-of-the-test";
 

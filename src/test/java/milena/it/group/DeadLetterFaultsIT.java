@@ -1,9 +1,5 @@
 package milena.it.group;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.ToolProcess;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.common.config.ConfigResource.Type.GROUP;
 import static org.apache.kafka.common.config.ConfigResource.Type.TOPIC;
@@ -20,8 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.config.LogConfig;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
 import milena.kafka.api.share.letters.DeadLetterSender;
 import milena.testing.LogLines;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -52,10 +53,12 @@ import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Dead letters in a cluster with access rules, while their topic fails and leaders move. */
+@Category(Slow.class)
 public class DeadLetterFaultsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 

@@ -1,10 +1,5 @@
 package milena.it.group;
 
-import milena.it.fixture.Installed;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.Browser;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
@@ -14,10 +9,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Browser;
+import milena.it.fixture.Installed;
+import milena.it.fixture.TestBroker;
 import milena.it.group.OwnGroupPlugins.Descriptions;
 import milena.it.group.OwnGroupPlugins.FirstOnly;
 import milena.it.group.OwnGroupPlugins.LastTask;
 import milena.node.FreePorts;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -59,6 +60,7 @@ import org.junit.Assert;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -66,6 +68,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * A broker with {@link OwnGroupPlugins} on its CLASSPATH. All groups share one coordinator
  * partition.
  */
+@Category(Slow.class)
 public class GroupPluginsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FOLDER = new TemporaryFolder();
   private static final String TOPIC = "lines";

@@ -1,8 +1,5 @@
 package milena.it.group;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -13,6 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
 
 /** A {@link GroupMember} in a process of its own, and all that it has said so far. */
 final class MemberProcess implements AutoCloseable {

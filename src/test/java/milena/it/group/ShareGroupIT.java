@@ -1,7 +1,5 @@
 package milena.it.group;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 
 import java.time.Duration;
@@ -10,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;

@@ -1,8 +1,5 @@
 package milena.it.group;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assume.assumeFalse;
 
@@ -14,6 +11,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -44,9 +45,11 @@ import org.junit.After;
 import org.junit.Before;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Heartbeats of streams groups on the wire, and instances of Kafka Streams that start again. */
+@Category(Slow.class)
 public class StreamsGroupIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 

@@ -1,9 +1,5 @@
 package milena.it.monitoring;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Await;
-import milena.it.fixture.Browser;
-import milena.it.fixture.ToolProcess;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -17,18 +13,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import milena.common.Problems;
+import milena.it.fixture.Await;
+import milena.it.fixture.Browser;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
 import milena.kafka.api.changes.ChangeLog;
 import milena.testing.LogLines;
+import milena.testing.Slow;
 import milena.testing.TestKeys;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** What the logs and {@code milena cluster health} tell an operator when things go wrong. */
+@Category(Slow.class)
 public class BadDayIT extends JUnitSuite {
   private static final String JAAS = "listener.name.plaintext.plain.sasl.jaas.config";
 

@@ -1,6 +1,5 @@
 package milena.it.monitoring;
 
-import milena.it.fixture.Await;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -29,6 +28,7 @@ import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
+import milena.it.fixture.Await;
 import milena.node.MilenaNode;
 import milena.testing.PushedMetrics;
 import milena.testing.ShownMetrics;

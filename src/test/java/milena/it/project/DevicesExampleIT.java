@@ -1,9 +1,5 @@
 package milena.it.project;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Installed;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -14,13 +10,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import milena.it.fixture.Await;
+import milena.it.fixture.Installed;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import org.junit.BeforeClass;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The example that bridges MQTT devices, with a real mosquitto. */
+@Category(Slow.class)
 public class DevicesExampleIT extends JUnitSuite {
   private static final String RUN = TestBroker.PROJECT.resolve("examples/run").toString();
   private static final Pattern ADDRESSES =

@@ -1,8 +1,5 @@
 package milena.it.project;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Installed;
-import milena.it.fixture.TestBroker;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -13,10 +10,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import milena.it.fixture.Installed;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The examples, each by the one command that its page names. */
+@Category(Slow.class)
 public class ExamplesIT extends JUnitSuite {
 
   @Test

@@ -1,6 +1,5 @@
 package milena.it.project;
 
-import milena.it.fixture.TestBroker;
 import static org.junit.Assert.assertEquals;
 
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.it.fixture.TestBroker;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 

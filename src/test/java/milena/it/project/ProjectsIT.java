@@ -1,7 +1,5 @@
 package milena.it.project;
 
-import milena.it.fixture.Installed;
-import milena.it.fixture.TestBroker;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 import static org.junit.Assume.assumeTrue;
@@ -15,10 +13,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathFactory;
+import milena.it.fixture.Installed;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import milena.testkit.process.Folders;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 import org.xml.sax.InputSource;
 
@@ -26,6 +28,7 @@ import org.xml.sax.InputSource;
  * Builds the projects in src/test/projects outside the checkout, against the artifacts of this
  * build. They get a Maven repository of their own, which links to the user's for all but Milena.
  */
+@Category(Slow.class)
 public class ProjectsIT extends JUnitSuite {
   private static final Path PROJECTS = TestBroker.PROJECT.resolve("src/test/projects");
   private static final Path ARTIFACTS = TestBroker.PROJECT.resolve("target/artifacts");

@@ -1,9 +1,5 @@
 package milena.it.protocol;
 
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.Read;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 import static org.junit.Assume.assumeFalse;
@@ -15,6 +11,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Read;
+import milena.it.fixture.TestBroker;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;

@@ -1,9 +1,5 @@
 package milena.it.protocol;
 
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.Read;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -18,7 +14,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Read;
+import milena.it.fixture.TestBroker;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -26,12 +27,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.ClassRule;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * Frames that no client should send. The broker answers with an error or closes that connection; it
  * stays up, its memory stays bounded, and another client is served all along.
  */
+@Category(Slow.class)
 public class BadFrameIT extends JUnitSuite {
   private static final int MAX_REQUEST = 4_000_000;
 

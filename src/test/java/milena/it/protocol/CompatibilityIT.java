@@ -1,8 +1,5 @@
 package milena.it.protocol;
 
-import java.util.stream.Stream;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 import static org.junit.Assume.assumeFalse;
@@ -15,6 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.TestBroker;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.ClassRule;
@@ -78,14 +78,17 @@ public class CompatibilityIT extends JUnitSuite {
 
   @Test
   public void theTestsThatThePageNamesExist() throws Exception {
-List<Path> sources;
-try (Stream<Path> files = Files.walk(TestBroker.PROJECT.resolve("src/test/java"))) { sources = files.toList(); }
+    List<Path> sources;
+    try (Stream<Path> files = Files.walk(TestBroker.PROJECT.resolve("src/test/java"))) {
+      sources = files.toList();
+    }
     for (Matcher row : rows()) {
       boolean served = !row.group(4).equals("not yet");
       assertTrue(row.group(2) + " is served without a test", !served || !row.group(5).isBlank());
       for (String test : row.group(5).isBlank() ? new String[0] : row.group(5).split(", ")) {
         String file = test.replace('.', '/') + ".java";
-assertTrue(test + " does not exist", sources.stream().anyMatch(path -> path.endsWith(file)));
+        assertTrue(
+            test + " does not exist", sources.stream().anyMatch(path -> path.endsWith(file)));
       }
     }
   }

@@ -1,7 +1,5 @@
 package milena.it.protocol;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 
 import java.util.List;
@@ -9,6 +7,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;

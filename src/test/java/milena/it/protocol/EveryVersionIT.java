@@ -1,7 +1,5 @@
 package milena.it.protocol;
 
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNotNull;
@@ -12,6 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.TestBroker;
 import milena.testing.WireClient;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;

@@ -1,6 +1,5 @@
 package milena.it.protocol;
 
-import milena.it.fixture.TestBroker;
 import static org.junit.Assert.assertTrue;
 
 import java.net.URL;
@@ -20,6 +19,7 @@ import milena.common.config.BrokerSettings;
 import milena.common.config.GroupDefaults;
 import milena.common.config.Setting;
 import milena.common.config.TopicSettings;
+import milena.it.fixture.TestBroker;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.ServedVersions;
 import milena.metadata.ClusterImage;

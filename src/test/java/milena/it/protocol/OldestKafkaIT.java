@@ -1,22 +1,25 @@
 package milena.it.protocol;
 
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A node that runs with the oldest kafka-clients, as it does in a program that pins that one. */
+@Category(Slow.class)
 public class OldestKafkaIT extends JUnitSuite {
   @ClassRule
   public static final BrokerRule kafka =

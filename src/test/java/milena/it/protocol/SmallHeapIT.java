@@ -1,6 +1,5 @@
 package milena.it.protocol;
 
-import milena.it.fixture.TestBroker;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -10,6 +9,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -21,9 +22,11 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Requests that become many objects, or ask for huge answers, don't fill a node's heap. */
+@Category(Slow.class)
 public class SmallHeapIT extends JUnitSuite {
   private static final int CLIENTS = 4;
 

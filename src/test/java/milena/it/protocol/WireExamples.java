@@ -1,8 +1,5 @@
 package milena.it.protocol;
 
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -10,6 +7,9 @@ import static org.junit.Assert.assertTrue;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.TestBroker;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;

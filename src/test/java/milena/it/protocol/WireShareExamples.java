@@ -1,7 +1,5 @@
 package milena.it.protocol;
 
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -9,6 +7,8 @@ import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.TestBroker;
 import milena.testing.WireClient;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.*;

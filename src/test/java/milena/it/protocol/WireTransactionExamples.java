@@ -1,12 +1,12 @@
 package milena.it.protocol;
 
-import milena.it.fixture.BrokerRule;
 import static org.junit.Assert.assertEquals;
 
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import milena.it.fixture.BrokerRule;
 import milena.testing.WireClient;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.*;

@@ -1,7 +1,5 @@
 package milena.it.restore;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.ToolProcess;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -11,7 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import milena.it.fixture.Await;
+import milena.it.fixture.ToolProcess;
 import milena.node.MilenaNode;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -29,10 +30,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A cluster is copied while it runs, and a new one made from the copy. */
+@Category(Slow.class)
 public class BackupIT extends JUnitSuite {
   private static final Map<String, String> SETTINGS =
       Map.of(

@@ -1,9 +1,5 @@
 package milena.it.restore;
 
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.Read;
-import milena.it.fixture.ToolProcess;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -23,7 +19,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import milena.it.fixture.Await;
+import milena.it.fixture.Read;
+import milena.it.fixture.TestBroker;
+import milena.it.fixture.ToolProcess;
 import milena.node.KafkaImport;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -63,10 +64,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Milena opens what Apache Kafka has stored, and everything is as it was. */
+@Category(Slow.class)
 public class MoveInIT extends JUnitSuite {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
   private static final int RECORDS = 300;

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.keys.TestKeys;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -24,10 +25,12 @@ import org.apache.kafka.common.config.ConfigResource.Type;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** An operator's mistakes with remote storage: a drill, other settings, a deleted topic. */
+@Category(Slow.class)
 public class RemoteRestoreSafetyIT extends JUnitSuite {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 

@@ -1,8 +1,5 @@
 package milena.it.restore;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.StockTool;
-import milena.it.fixture.ToolProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
 import milena.node.MilenaNode;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;

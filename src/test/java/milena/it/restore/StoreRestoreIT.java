@@ -27,6 +27,7 @@ import milena.keys.TestKeys;
 import milena.node.FreePorts;
 import milena.node.MilenaNode;
 import milena.testing.S3Server;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -47,6 +48,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -54,6 +56,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Three nodes lose all their disks and come back from a bucket. Then they lose them again, and one
  * comes back from the bucket's files as a folder.
  */
+@Category(Slow.class)
 public class StoreRestoreIT extends JUnitSuite {
   private static final long BILLION = 1_000_000_000;
   private static final long HOUR_MS = 3_600_000;

@@ -1,9 +1,5 @@
 package milena.it.security;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.ToolProcess;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -15,6 +11,10 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;

@@ -1,7 +1,5 @@
 package milena.it.security;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.LocalNodes;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -15,7 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import milena.it.fixture.LocalNodes;
+import milena.it.fixture.StockTool;
 import milena.node.CannotStart;
+import milena.testing.Slow;
 import milena.testing.TestKeys;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -25,9 +26,11 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Nodes and Kafka's tools share the controller listener, with TLS and logins. */
+@Category(Slow.class)
 public class ControllerPortIT extends JUnitSuite {
   private static final String TOOLS = "org.apache.kafka.tools.";
   private static final String JAAS = "listener.name.controller.plain.sasl.jaas.config";

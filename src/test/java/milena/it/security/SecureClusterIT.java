@@ -1,8 +1,5 @@
 package milena.it.security;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.Installed;
-import milena.it.fixture.StockTool;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -17,9 +14,13 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import milena.it.fixture.Await;
+import milena.it.fixture.Installed;
+import milena.it.fixture.StockTool;
 import milena.streams.MilenaClient;
 import milena.streams.ProducerSettings;
 import milena.streams.javadsl.Producer;
+import milena.testing.Slow;
 import milena.testing.TestKeys;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -46,10 +47,12 @@ import org.junit.Assert;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Stock clients of a cluster whose brokers, too, talk to one another over SASL_SSL. */
+@Category(Slow.class)
 public class SecureClusterIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 

@@ -1,10 +1,5 @@
 package milena.it.security;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Installed;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.client.KafkaJsIT;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
@@ -38,6 +33,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import milena.it.client.KafkaJsIT;
+import milena.it.fixture.Await;
+import milena.it.fixture.Installed;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
 import milena.node.MilenaNode;
 import milena.streams.Brokers;
 import milena.streams.ConsumerSettings;
@@ -45,6 +45,7 @@ import milena.streams.ProducerSettings;
 import milena.streams.Subscriptions;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
+import milena.testing.Slow;
 import milena.testing.TestKerberos;
 import milena.testing.TestKeys;
 import milena.testing.TokenServer;
@@ -65,6 +66,7 @@ import org.junit.Assert;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -72,6 +74,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Clients in Java, C and Python write and read through a listener for each way to secure one, as
  * ann by each mechanism. Nobody else may.
  */
+@Category(Slow.class)
 public class SecureListenersIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 

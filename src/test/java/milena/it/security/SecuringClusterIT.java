@@ -1,6 +1,5 @@
 package milena.it.security;
 
-import milena.it.fixture.Await;
 import static org.junit.Assert.assertEquals;
 
 import java.io.IOException;
@@ -18,7 +17,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import milena.it.fixture.Await;
 import milena.node.FreePorts;
+import milena.testing.Slow;
 import milena.testing.TestKeys;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -36,6 +37,7 @@ import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -43,6 +45,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * A plain cluster becomes a secure one as docs/security.md tells it, and then gets new
  * certificates. All the time, a producer writes numbers.
  */
+@Category(Slow.class)
 public class SecuringClusterIT extends JUnitSuite {
   private static final int NODES = 3;
   private static final TopicPartition NUMBERS = new TopicPartition("numbers", 0);

@@ -1,7 +1,5 @@
 package milena.it.security;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.StockTool;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -18,6 +16,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.testing.Slow;
 import milena.testing.TestKerberos;
 import milena.testing.TokenServer;
 import milena.testkit.MilenaCluster;
@@ -39,10 +40,12 @@ import org.junit.Assert;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Stock clients that log in with tokens or tickets instead of passwords. */
+@Category(Slow.class)
 public class TokensIT extends JUnitSuite {
   private static final String PLAIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required";

@@ -1,10 +1,5 @@
 package milena.it.storage;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.Read;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -17,6 +12,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Read;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -31,9 +32,11 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** What a broker leaves on disk is read by Kafka's own DumpLogSegments without a complaint. */
+@Category(Slow.class)
 public class DumpLogIT extends JUnitSuite {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 

@@ -1,8 +1,5 @@
 package milena.it.storage;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.ToolProcess;
-import milena.it.fixture.StockTool;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -13,8 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
 import milena.node.MilenaNode;
 import milena.testing.Described;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -26,10 +27,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.Assume;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Two log directories as Kafka's own tools see them, and what is left when one disk is full. */
+@Category(Slow.class)
 public class TwoDisksIT extends JUnitSuite {
   private static final String LOG_DIRS = "org.apache.kafka.tools.LogDirsCommand";
   private static final String REASSIGN =

@@ -1,9 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.ToolProcess;
 import static org.junit.Assert.assertEquals;
 
 import java.io.IOException;
@@ -15,6 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import milena.common.Problems;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.it.fixture.ToolProcess;
 import milena.testing.FaultProxy;
 import milena.testing.LogLines;
 import milena.testing.S3Server;

@@ -1,6 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.Await;
 import static milena.it.tier.TieredTopic.bytes;
 import static milena.it.tier.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
@@ -10,12 +9,16 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
+import milena.it.fixture.Await;
 import milena.testing.FaultProxy.Fault;
 import milena.testing.ShownMetrics;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 
 /** No disk drops a segment whose remote object is truncated or can't be read back. */
+@Category(Slow.class)
 public class DamagedObjectsIT extends BehindFaultProxy {
   @Test
   public void truncatedObjectsAreUploadedAgainBeforeTheDisksDropTheirRecords() throws Exception {

@@ -1,8 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.Refusal;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
 import static milena.it.tier.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
@@ -12,15 +9,21 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import milena.common.Problems;
+import milena.it.fixture.Await;
+import milena.it.fixture.Refusal;
+import milena.it.fixture.TestBroker;
 import milena.node.CannotStart;
 import milena.testing.LogLines;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.After;
 import org.junit.Assume;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A broker that lacks the cluster's store says so, and deletes nothing. */
+@Category(Slow.class)
 public class MissingStoreIT extends JUnitSuite {
   private final TieredCluster cluster = new TieredCluster(TestStore.Kind.FOLDER);
 

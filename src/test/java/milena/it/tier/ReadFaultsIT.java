@@ -1,7 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.Read;
 import static milena.it.tier.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
@@ -15,9 +13,12 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import milena.it.fixture.Await;
+import milena.it.fixture.Read;
 import milena.testing.FaultProxy;
 import milena.testing.FaultProxy.Fault;
 import milena.testing.FaultProxy.Request;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -30,8 +31,10 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 
 /** Records lie only in a store that fails. Their consumers wait, and are never reset. */
+@Category(Slow.class)
 public class ReadFaultsIT extends BehindFaultProxy {
   private final List<KafkaConsumer<String, String>> consumers = new ArrayList<>();
 

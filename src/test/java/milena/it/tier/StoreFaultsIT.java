@@ -1,6 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.Await;
 import static milena.it.tier.TieredTopic.bytes;
 import static milena.it.tier.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
@@ -13,14 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import milena.it.fixture.Await;
 import milena.testing.FaultProxy;
 import milena.testing.FaultProxy.Fault;
 import milena.testing.FaultProxy.Request;
+import milena.testing.Slow;
 import milena.testkit.Standstill;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 
 /** Copies, lists and deletions fail, and no record is lost. */
+@Category(Slow.class)
 public class StoreFaultsIT extends BehindFaultProxy {
   @Test
   public void aStoreThatIsAwayHoldsUpNoStopNoStartAndNoProducerAndIsReported() throws Exception {

@@ -1,6 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.TestBroker;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import milena.it.fixture.TestBroker;
 import milena.testing.S3Server;
 
 /**

@@ -1,10 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.Read;
-import milena.it.fixture.ToolProcess;
 import static milena.it.tier.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
@@ -22,13 +17,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import milena.common.Problems;
+import milena.it.fixture.Await;
+import milena.it.fixture.Read;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.it.fixture.ToolProcess;
 import milena.testing.LogLines;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.AfterClass;
 import org.junit.Assume;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -36,6 +38,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Kafka's plug-ins in a broker of Milena: with a store that is slow or away, and as Kafka's own
  * tools see them. {@link OnEachStore} runs the tests of all stores with them, too.
  */
+@Category(Slow.class)
 public class TierPluginsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FOLDER = new TemporaryFolder();
   private static final String DUMP = "org.apache.kafka.tools.DumpLogSegments";

@@ -1,10 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.LocalNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -12,6 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.LocalNodes;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
 import milena.node.MilenaNode;
 import milena.streams.Brokers;
 import org.apache.kafka.clients.admin.Admin;

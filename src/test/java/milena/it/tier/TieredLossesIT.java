@@ -1,8 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Await;
-import milena.it.fixture.ToolProcess;
 import static milena.it.tier.TieredTopic.bytes;
 import static milena.it.tier.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
@@ -17,6 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -24,9 +25,11 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Tiered topics after an operator's mishaps: lost disks, lost objects and outdated settings. */
+@Category(Slow.class)
 public class TieredLossesIT extends JUnitSuite {
   private static final TieredCluster CLUSTER = new TieredCluster(TestStore.Kind.FOLDER);
 

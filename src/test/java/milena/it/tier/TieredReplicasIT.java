@@ -1,7 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.Await;
-import milena.it.fixture.Read;
 import static milena.it.tier.TieredTopic.bytes;
 import static milena.it.tier.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
@@ -14,14 +12,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import milena.it.fixture.Await;
+import milena.it.fixture.Read;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.Before;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 
 /** A tiered topic loses nothing when its leader changes, or its replicas come and go. */
+@Category(Slow.class)
 public class TieredReplicasIT extends OnEachStore {
   private static final ConfigResource BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
   private static final String COPY_RATE = "remote.log.manager.copy.max.bytes.per.second";

@@ -1,6 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.ToolProcess;
 import static milena.testing.TieredOrders.VALUES;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import milena.it.fixture.ToolProcess;
 import milena.testing.TieredOrders;
 import milena.testkit.MilenaCluster;
 import milena.testkit.TopicRecord;

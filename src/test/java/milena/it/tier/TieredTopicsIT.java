@@ -1,12 +1,5 @@
 package milena.it.tier;
 
-import milena.it.fixture.Refusal;
-import milena.it.fixture.StockTool;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.fixture.Read;
-import milena.it.fixture.ToolProcess;
 import static milena.it.tier.TieredTopic.bytes;
 import static milena.it.tier.TieredTopic.offsets;
 import static org.junit.Assert.assertEquals;
@@ -20,9 +13,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Read;
+import milena.it.fixture.Refusal;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.it.fixture.ToolProcess;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscriptions;
 import milena.streams.javadsl.Consumer;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -35,8 +36,10 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.Assume;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 
 /** What clients see of a tiered topic, and what becomes of its segments in the store. */
+@Category(Slow.class)
 public class TieredTopicsIT extends OnEachStore {
   private static final List<Integer> NODE = List.of(1);
 

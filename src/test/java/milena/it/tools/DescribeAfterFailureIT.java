@@ -1,17 +1,20 @@
 package milena.it.tools;
 
-import milena.it.fixture.ToolProcess;
 import java.util.List;
 import java.util.Map;
+import milena.it.fixture.ToolProcess;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** {@code milena groups describe} finds a group's coordinator by itself. */
+@Category(Slow.class)
 public class DescribeAfterFailureIT extends JUnitSuite {
   @Test
   public void theCommandWaitsForTheNextCoordinator() throws Exception {

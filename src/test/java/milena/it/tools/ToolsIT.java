@@ -1,9 +1,5 @@
 package milena.it.tools;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.TestBroker;
-import milena.it.fixture.Await;
-import milena.it.fixture.ToolProcess;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -17,12 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.it.fixture.ToolProcess;
+import milena.testing.Slow;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The commands of {@code bin/milena} that work with a cluster, as a person runs them. */
+@Category(Slow.class)
 public class ToolsIT extends JUnitSuite {
   private static final Path SCRIPT = TestBroker.PROJECT.resolve("bin/milena");
 

@@ -1,10 +1,5 @@
 package milena.it.tools;
 
-import milena.it.fixture.StockTool;
-import milena.it.fixture.Await;
-import milena.it.fixture.BrokerRule;
-import milena.it.protocol.BadBatchIT;
-import milena.it.fixture.ToolProcess;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -15,6 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import milena.it.fixture.Await;
+import milena.it.fixture.BrokerRule;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
+import milena.it.protocol.BadBatchIT;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -27,12 +28,14 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * What describes and mends transactions: Kafka's {@code kafka-transactions} and {@code bin/milena
  * transactions}.
  */
+@Category(Slow.class)
 public class TransactionToolsIT extends JUnitSuite {
   /** Without verification, a producer can leave a transaction that no coordinator knows. */
   @ClassRule

@@ -28,12 +28,15 @@ import milena.metadata.ClusterImage;
 import milena.metadata.format.ImageCodec;
 import milena.node.settings.Remoting;
 import milena.node.settings.Settings;
+import milena.testing.Slow;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A voter that is behind gets a snapshot of 20 MB through a node's remoting. */
+@Category(Slow.class)
 public class LargeSnapshotIT extends JUnitSuite {
   private static final int ENTRIES = 600;
   private static final int ENTRY_BYTES = 35_000;

@@ -9,12 +9,15 @@ import java.nio.file.Path;
 import milena.log.disk.DiskEncryption;
 import milena.node.CannotStart;
 import milena.node.MilenaNode;
+import milena.testing.Slow;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
+@Category(Slow.class)
 public class EncryptedDisksTest extends JUnitSuite {
   @Rule public final TemporaryFolder mountPoint = new TemporaryFolder();
 

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Set;
 import milena.simulation.SeededBugs;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Transactions under faults, by the thousand, and the mistakes that the simulation must find. */
@@ -32,6 +34,7 @@ public class TransactionSimulationTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void everySeededBugIsFound() {
     Set<Bug> bugs = EnumSet.complementOf(EnumSet.of(Bug.NONE));
     assertEquals(

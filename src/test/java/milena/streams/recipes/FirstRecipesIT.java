@@ -31,6 +31,7 @@ import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.Transactional;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import milena.testkit.recipes.Recipes;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -41,10 +42,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.ClassRule;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The manual's first example, and its recipes for cluster members and transactions. */
+@Category(Slow.class)
 public class FirstRecipesIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
   @Rule public final TemporaryFolder temporary = new TemporaryFolder();

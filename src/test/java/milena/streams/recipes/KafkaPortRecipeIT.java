@@ -14,15 +14,18 @@ import milena.streams.ProducerSettings;
 import milena.streams.Subscriptions;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
+import milena.testing.Slow;
 import milena.testkit.junit4.MilenaRule;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The manual's recipe for streams over the Kafka port. */
+@Category(Slow.class)
 public class KafkaPortRecipeIT extends JUnitSuite {
   @Rule
   public final MilenaRule broker =

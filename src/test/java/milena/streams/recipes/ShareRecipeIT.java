@@ -18,6 +18,7 @@ import milena.streams.StreamsRule;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.ShareConsumer;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -26,9 +27,11 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The manual's recipe for share groups. */
+@Category(Slow.class)
 public class ShareRecipeIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
 

@@ -27,6 +27,7 @@ import milena.streams.ShareMessage;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.ShareConsumer;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -44,9 +45,11 @@ import org.junit.AfterClass;
 import org.junit.Assert;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The share source on three nodes. Each topic's group has the topic's name. */
+@Category(Slow.class)
 public class ShareSourceIT extends JUnitSuite {
   private static final int LOCK_MS = 3_000;
 

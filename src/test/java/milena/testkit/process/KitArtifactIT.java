@@ -18,15 +18,18 @@ import java.util.Set;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import milena.it.fixture.Await;
+import milena.testing.Slow;
 import org.junit.After;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The jar of {@code milena-test}, alone on a program's class path. */
+@Category(Slow.class)
 public class KitArtifactIT extends JUnitSuite {
   private static final String JAR = "target/artifacts/milena-test.jar";
 

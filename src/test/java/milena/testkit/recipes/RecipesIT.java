@@ -3,15 +3,18 @@ package milena.testkit.recipes;
 import static org.junit.Assert.assertEquals;
 
 import java.util.List;
+import milena.testing.Slow;
 import milena.testkit.DisposableBroker;
 import milena.testkit.MilenaCluster;
 import milena.testkit.TopicRecord;
 import milena.testkit.junit4.MilenaRule;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Runs recipes of docs/testing.md. Each stands word for word in this folder or in a project. */
+@Category(Slow.class)
 public class RecipesIT extends JUnitSuite {
   @ClassRule
   public static final MilenaRule BROKER =
