@@ -26,7 +26,7 @@ import milena.broker.membership.NodeGreeting;
 import milena.common.config.QuorumConfig.Address;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ClientGuardian;
-import milena.streams.link.ClientTls;
+import milena.streams.link.MemberTls;
 import milena.streams.link.CurrentLink;
 import milena.streams.link.WrongPort;
 import org.apache.kafka.common.KafkaException;
@@ -238,9 +238,9 @@ public final class MilenaClient implements AutoCloseable {
         doors.add(door);
       }
       SSLEngineProviderSetup engines =
-          tls.isEmpty() ? null : ClientTls.setup(tls, doors.stream().map(Address::host).toList());
+          tls.isEmpty() ? null : MemberTls.setup(tls, doors.stream().map(Address::host).toList());
       ControllerNames names =
-          new ControllerNames(doors, tls.isEmpty() ? NodeGreeting.PLAIN : ClientTls.lookup(tls));
+          new ControllerNames(doors, tls.isEmpty() ? NodeGreeting.PLAIN : MemberTls.lookup(tls));
       MilenaClient client = new MilenaClient(doors, names, config(isHere), engines);
       CompletableFuture<BrokerLink> joined = client.begin();
       failAtWrongPorts(doors, joined);

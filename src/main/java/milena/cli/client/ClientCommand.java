@@ -101,7 +101,7 @@ public abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** Prints rows as a table, or as a JSON list with {@code --json}. */
-  protected void show(Rows rows) {
+  protected void show(ResultTable rows) {
     if (json) {
       showJson(rows);
     } else {
@@ -110,7 +110,7 @@ public abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** The same, but people read a sentence instead of an empty table. */
-  protected void show(Rows rows, String ifEmpty) {
+  protected void show(ResultTable rows, String ifEmpty) {
     if (rows.isEmpty()) {
       tell(ifEmpty, rows);
     } else {
@@ -119,7 +119,7 @@ public abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** Prints a line and a table, or {@code answer} as JSON with {@code --json}. */
-  protected void show(String heading, Rows rows, Object answer) {
+  protected void show(String heading, ResultTable rows, Object answer) {
     tell(heading, answer);
     if (!json) {
       rows.print(out());

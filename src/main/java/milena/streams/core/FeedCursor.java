@@ -1,9 +1,9 @@
 package milena.streams.core;
 
 import java.util.concurrent.atomic.AtomicLong;
-import milena.streams.core.FetchPosition.Deliver;
-import milena.streams.core.FetchPosition.Question;
-import milena.streams.core.FetchPosition.Verdict;
+import milena.streams.core.ReadPosition.Deliver;
+import milena.streams.core.ReadPosition.Question;
+import milena.streams.core.ReadPosition.Verdict;
 
 /**
  * How far a partition is fetched and emitted, from one start offset on. A seek replaces the cursor,
@@ -11,7 +11,7 @@ import milena.streams.core.FetchPosition.Verdict;
  * the cursor's owner.
  */
 public final class FeedCursor {
-  private final FetchPosition fetching;
+  private final ReadPosition fetching;
   private final long endOffset;
   private final AtomicLong emittedOffset = new AtomicLong(-1);
 
@@ -26,14 +26,14 @@ public final class FeedCursor {
   /**
    * @param endOffset the first offset that is not emitted
    */
-  public FeedCursor(FetchPosition fetching, long endOffset) {
+  public FeedCursor(ReadPosition fetching, long endOffset) {
     this.fetching = fetching;
     this.endOffset = endOffset;
     this.passedOffset = fetching.offset();
   }
 
   /** Interprets the responses. */
-  public FetchPosition fetching() {
+  public ReadPosition fetching() {
     return fetching;
   }
 

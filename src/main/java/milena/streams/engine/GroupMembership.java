@@ -47,7 +47,7 @@ final class GroupMembership {
   private final TopicDirectory topics;
   private final Subscription subscription;
   private final Source source;
-  private final Owner owner;
+  private final SerialExecutor owner;
   private final Runnable onStable;
   private final Duration heartbeatInterval;
   private final Duration topicCheckInterval;
@@ -69,7 +69,7 @@ final class GroupMembership {
   /**
    * @param onStable called after each assignment and heartbeat outside a rebalance
    */
-  GroupMembership(ConsumerSession.Parts parts, Source source, Owner owner, Runnable onStable) {
+  GroupMembership(ConsumerSession.Parts parts, Source source, SerialExecutor owner, Runnable onStable) {
     this.member = parts.member();
     this.queries = parts.queries();
     this.coordinator = queries.coordinator();

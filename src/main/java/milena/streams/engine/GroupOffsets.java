@@ -59,12 +59,12 @@ final class GroupOffsets {
   private final GroupMember member;
   private final PartitionFeeds.Assigned feeds;
   private final SourcePlugins<?, ?> plugins;
-  private final Owner owner;
+  private final SerialExecutor owner;
   private final Duration backoff;
   private final Runnable commitNext = this::commitNext;
   private final PendingCommits<CompletableFuture<Done>> pending = new PendingCommits<>();
 
-  GroupOffsets(ConsumerSession.Parts parts, Owner owner) {
+  GroupOffsets(ConsumerSession.Parts parts, SerialExecutor owner) {
     this.coordinator = parts.queries().coordinator();
     this.settings = parts.settings();
     this.member = parts.member();

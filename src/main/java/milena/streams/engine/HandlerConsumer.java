@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import milena.streams.ConsumerSettings;
 import milena.streams.RestrictedConsumer;
-import milena.streams.core.FetchPosition;
-import milena.streams.core.OffsetReset;
+import milena.streams.core.ReadPosition;
+import milena.streams.core.AutoOffsetReset;
 import milena.streams.core.Position;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
@@ -27,8 +27,8 @@ final class HandlerConsumer implements RestrictedConsumer {
   private final PartitionFeeds.Assigned feeds;
   private final MetadataQueries queries;
   private final GroupOffsets offsets;
-  private final Owner session;
-  private final OffsetReset reset;
+  private final SerialExecutor session;
+  private final AutoOffsetReset reset;
   private final Duration limit;
 
   HandlerConsumer(
@@ -36,7 +36,7 @@ final class HandlerConsumer implements RestrictedConsumer {
       PartitionFeeds.Assigned feeds,
       MetadataQueries queries,
       GroupOffsets offsets,
-      Owner session) {
+      SerialExecutor session) {
     this.feeds = feeds;
     this.queries = queries;
     this.offsets = offsets;
@@ -119,7 +119,7 @@ final class HandlerConsumer implements RestrictedConsumer {
   @Override
   public void seek(TopicPartition partition, long offset) {
     requireNotNegative("offset", partition, offset);
-    feedOf(partition).seek(FetchPosition.at(partition, reset, offset));
+    feedOf(partition).seek(ReadPosition.at(partition, reset, offset));
   }
 
   @Override

@@ -95,13 +95,13 @@ public final class MetadataQueries implements AutoCloseable {
   }
 
   /** Fails the owner when no broker responds, if the settings enable the connection checker. */
-  public void watchConnection(Owner owner) {
+  public void watchConnection(SerialExecutor owner) {
     if (settings.connectionCheckerSettings().enable()) {
       onChecked(new ConnectionCheck(settings.connectionCheckerSettings()), null, owner);
     }
   }
 
-  private void onChecked(ConnectionCheck check, Throwable failure, Owner owner) {
+  private void onChecked(ConnectionCheck check, Throwable failure, SerialExecutor owner) {
     Optional<Duration> wait = check.after(failure == null);
     if (wait.isPresent()) {
       owner.later(
@@ -191,7 +191,7 @@ public final class MetadataQueries implements AutoCloseable {
     for (var each : byLeader.entrySet()) {
       all =
           all.thenCombine(
-              OffsetLookup.ask(link, each.getKey(), each.getValue(), settings.isReadCommitted()),
+              TimestampLookup.ask(link, each.getKey(), each.getValue(), settings.isReadCommitted()),
               (found, more) -> {
                 more.forEach((partition, one) -> check(one.errorCode(), Set.of(partition)));
                 found.putAll(more);

@@ -10,15 +10,15 @@ import java.util.function.Supplier;
 import milena.streams.ConsumerMessage.GroupTopicPartition;
 import milena.streams.core.Chunk;
 import milena.streams.core.FeedCursor;
-import milena.streams.core.FetchPosition;
-import milena.streams.core.FetchPosition.Deliver;
-import milena.streams.core.FetchPosition.Fail;
-import milena.streams.core.FetchPosition.FetchNext;
-import milena.streams.core.FetchPosition.Lookup;
-import milena.streams.core.FetchPosition.Question;
-import milena.streams.core.FetchPosition.Read;
-import milena.streams.core.FetchPosition.Retry;
-import milena.streams.core.FetchPosition.Verdict;
+import milena.streams.core.ReadPosition;
+import milena.streams.core.ReadPosition.Deliver;
+import milena.streams.core.ReadPosition.Fail;
+import milena.streams.core.ReadPosition.FetchNext;
+import milena.streams.core.ReadPosition.Lookup;
+import milena.streams.core.ReadPosition.Question;
+import milena.streams.core.ReadPosition.Read;
+import milena.streams.core.ReadPosition.Retry;
+import milena.streams.core.ReadPosition.Verdict;
 import milena.streams.core.Position;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;
@@ -120,7 +120,7 @@ public final class PartitionFeed {
   }
 
   /** Sets the start, unless a seek has. */
-  void startAt(FetchPosition position) {
+  void startAt(ReadPosition position) {
     change(() -> cursor = cursor == null ? new FeedCursor(position, endOffset) : cursor);
   }
 
@@ -128,7 +128,7 @@ public final class PartitionFeed {
    * Drops what was fetched, and continues at this position. A partition whose own source has
    * completed stays at its end, since nobody would read it again.
    */
-  void seek(FetchPosition position) {
+  void seek(ReadPosition position) {
     change(() -> cursor = isClosed && isAtEnd() ? cursor : new FeedCursor(position, endOffset));
   }
 
@@ -320,7 +320,7 @@ public final class PartitionFeed {
   private void ask(FeedCursor asking, Topic topic, Lookup lookup) {
     await(
         asking,
-        OffsetLookup.ask(
+        TimestampLookup.ask(
                 readSettings.link(),
                 topic.leader(partition.partition()),
                 Map.of(partition, lookup.timestamp()),

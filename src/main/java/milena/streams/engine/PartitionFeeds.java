@@ -20,8 +20,8 @@ import milena.streams.Subscription.AssignmentOffsetsForTimes;
 import milena.streams.Subscription.AssignmentWithOffset;
 import milena.streams.Subscription.Observed;
 import milena.streams.Subscription.Topics;
-import milena.streams.core.FetchPosition;
-import milena.streams.core.OffsetReset;
+import milena.streams.core.ReadPosition;
+import milena.streams.core.AutoOffsetReset;
 import milena.streams.core.Position;
 import milena.streams.source.SourceMetrics;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -64,12 +64,12 @@ final class PartitionFeeds {
 
   private final ConsumerSettings<?, ?> settings;
   private final PartitionFeed.ReadSettings readSettings;
-  private final OffsetReset reset;
+  private final AutoOffsetReset reset;
   private final Assigned assigned;
   private final MetadataQueries queries;
   private final SourceMetrics metrics;
   private final ConsumerSession.Listener listener;
-  private final Owner owner;
+  private final SerialExecutor owner;
   private Function<TopicPartition, Long> endOffsets = partition -> Long.MAX_VALUE;
   private long readings;
   private boolean isOver;
@@ -77,7 +77,7 @@ final class PartitionFeeds {
   /**
    * @param onEnd called on any thread when a feed has reached its end offset
    */
-  PartitionFeeds(ConsumerSession.Parts parts, Owner owner, Runnable onEnd) {
+  PartitionFeeds(ConsumerSession.Parts parts, SerialExecutor owner, Runnable onEnd) {
     this.settings = parts.settings();
     this.queries = parts.queries();
     this.metrics = parts.plugins().metrics();
@@ -145,7 +145,7 @@ final class PartitionFeeds {
     if (subscription instanceof AssignmentOffsetsForTimes at) {
       at.timestampsMs()
           .forEach(
-              (each, time) -> assigned.get(each).seek(FetchPosition.atTime(each, reset, time)));
+              (each, time) -> assigned.get(each).seek(ReadPosition.atTime(each, reset, time)));
     }
     start(opened, subscription instanceof AssignmentWithOffset with ? with.offsets() : Map.of());
   }
@@ -180,7 +180,7 @@ final class PartitionFeeds {
     for (PartitionFeed feed : opened) {
       Long offset = given.get(feed.partition());
       if (offset != null) {
-        feed.seek(FetchPosition.at(feed.partition(), reset, offset));
+        feed.seek(ReadPosition.at(feed.partition(), reset, offset));
       } else if (!feed.hasStart() && !feed.isClosed()) {
         unknown.add(feed.partition());
       }
@@ -198,8 +198,8 @@ final class PartitionFeeds {
       OffsetAndMetadata offset = committed.get(feed.partition());
       feed.startAt(
           offset == null
-              ? FetchPosition.unknown(feed.partition(), reset)
-              : FetchPosition.at(feed.partition(), reset, offset.offset()));
+              ? ReadPosition.unknown(feed.partition(), reset)
+              : ReadPosition.at(feed.partition(), reset, offset.offset()));
     }
     listener.added(opened.stream().filter(feed -> !feed.isClosed()).toList());
     readSettings.onEnd().run();

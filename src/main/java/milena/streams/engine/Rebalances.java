@@ -24,7 +24,7 @@ final class Rebalances implements GroupMembership.Source {
   private final SourceLeases leases;
   private final GroupOffsets offsets;
   private final RebalanceCallbacks callbacks;
-  private final Owner owner;
+  private final SerialExecutor owner;
 
   /**
    * The application's view: partitions from {@code onAssign} until {@code onRevoke}. An eager
@@ -40,7 +40,7 @@ final class Rebalances implements GroupMembership.Source {
       SourceLeases leases,
       GroupOffsets offsets,
       RebalanceCallbacks callbacks,
-      Owner owner) {
+      SerialExecutor owner) {
     this.parts = parts;
     this.feeds = feeds;
     this.leases = leases;

@@ -29,7 +29,7 @@ final class RecordWriter<K, V> {
   private static final long TOPICS_AGE_MAX_MS = TimeUnit.DAYS.toMillis(1);
 
   /** The stage that owns this object. */
-  interface Stage extends Owner {
+  interface Stage extends SerialExecutor {
 
     /** Whether more records may arrive soon, so that it is worth waiting for them. */
     boolean mayTakeMore();

@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class TransactionSources {
   /** The stage that owns this object. */
-  interface Stage extends Owner {
+  interface Stage extends SerialExecutor {
 
     /** A source has granted its lease: admit the waiting element again. */
     void granted();

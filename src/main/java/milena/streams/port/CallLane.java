@@ -4,10 +4,10 @@ import java.util.List;
 
 /** Calls that share a connection. */
 final class CallLane implements Lane {
-  private final Connection connection;
+  private final PortConnection connection;
   private final CallQueue waiting = new CallQueue();
 
-  CallLane(Connection connection) {
+  CallLane(PortConnection connection) {
     this.connection = connection;
   }
 
@@ -30,7 +30,7 @@ final class CallLane implements Lane {
   }
 
   @Override
-  public List<Connection> connections() {
+  public List<PortConnection> connections() {
     return List.of(connection);
   }
 }

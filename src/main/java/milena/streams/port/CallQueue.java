@@ -18,7 +18,7 @@ final class CallQueue {
   }
 
   /** As {@link Lane#send}. */
-  boolean sendTo(Connection connection, long nowMs) {
+  boolean sendTo(PortConnection connection, long nowMs) {
     expire(nowMs);
     while (!calls.isEmpty() && connection.isReady(nowMs)) {
       connection.send(calls.poll(), nowMs);

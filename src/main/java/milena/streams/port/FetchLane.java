@@ -24,7 +24,7 @@ final class FetchLane implements Lane {
   private static final short LATEST_VERSION = 17;
   private static final int SHORT_WAIT_MS = 10;
 
-  private final List<Connection> connections;
+  private final List<PortConnection> connections;
   private final KnownTopics topics;
   private final FetchSchedule schedule;
   private final int minBytes;
@@ -34,7 +34,7 @@ final class FetchLane implements Lane {
   /** The network client throttles only the connection of the response; a quota covers both. */
   private long throttledUntilMs;
 
-  FetchLane(List<Connection> connections, KnownTopics topics, PortConfig config) {
+  FetchLane(List<PortConnection> connections, KnownTopics topics, PortConfig config) {
     this.connections = connections;
     this.topics = topics;
     this.minBytes = config.getInt("fetch.min.bytes");
@@ -121,7 +121,7 @@ final class FetchLane implements Lane {
         if (read == null) {
           continue;
         }
-        ReadAnswer answer = FetchedRecords.answer(data);
+        ReadAnswer answer = FetchResults.answer(data);
         hadRecords |= answer.records().hasRemaining();
         read.answer().complete(answer);
       }
@@ -138,7 +138,7 @@ final class FetchLane implements Lane {
   }
 
   @Override
-  public List<Connection> connections() {
+  public List<PortConnection> connections() {
     return connections;
   }
 }

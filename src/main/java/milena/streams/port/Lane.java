@@ -15,5 +15,5 @@ interface Lane {
   /** Fails the requests that were not sent yet. */
   void failWaiting(RuntimeException cause);
 
-  List<Connection> connections();
+  List<PortConnection> connections();
 }

@@ -28,12 +28,12 @@ final class ProduceLane implements Lane {
   /** The first version with which the broker adds the partition to the transaction (KIP-890). */
   private static final short TRANSACTIONS_V2_VERSION = 12;
 
-  private final Connection connection;
+  private final PortConnection connection;
   private final KnownTopics topics;
   private final ProduceQueue waiting;
   private boolean hasSentWithoutAcks;
 
-  ProduceLane(Connection connection, KnownTopics topics, PortConfig config) {
+  ProduceLane(PortConnection connection, KnownTopics topics, PortConfig config) {
     this.connection = connection;
     this.topics = topics;
     this.waiting = new ProduceQueue(config.getInt("max.request.size"));
@@ -143,7 +143,7 @@ final class ProduceLane implements Lane {
   }
 
   @Override
-  public List<Connection> connections() {
+  public List<PortConnection> connections() {
     return List.of(connection);
   }
 }

@@ -34,10 +34,10 @@ final class Router {
 
   private static final int INQUIRY_TIMEOUT_MS = 5_000;
 
-  private static final Comparator<BrokerConnections> PREFERENCE =
-      Comparator.comparingLong(BrokerConnections::troubleMs)
-          .thenComparing(BrokerConnections::isBootstrapServer)
-          .thenComparingLong(BrokerConnections::chosenMs);
+  private static final Comparator<BrokerLanes> PREFERENCE =
+      Comparator.comparingLong(BrokerLanes::troubleMs)
+          .thenComparing(BrokerLanes::isBootstrapServer)
+          .thenComparingLong(BrokerLanes::chosenMs);
 
   private final NetworkClient client;
   private final PortConfig config;
@@ -46,12 +46,12 @@ final class Router {
   private final CallQueue anyCalls = new CallQueue();
 
   /** By id; bootstrap servers have negative ids. */
-  private final Map<Integer, BrokerConnections> brokers = new HashMap<>();
+  private final Map<Integer, BrokerLanes> brokers = new HashMap<>();
 
   /** The brokers of the latest metadata, which leaves out fenced ones. */
   private Set<Integer> inService = Set.of();
 
-  private BrokerConnections chosen;
+  private BrokerLanes chosen;
   private long nextInquiryMs;
 
   Router(NetworkClient client, PortConfig config, List<InetSocketAddress> bootstrapServers) {
@@ -124,11 +124,11 @@ final class Router {
 
   private void locate(int id, String host, int port) {
     Node node = new Node(id, host, port);
-    BrokerConnections known = brokers.get(id);
+    BrokerLanes known = brokers.get(id);
     if (node.isEmpty() || known != null && known.node().equals(node)) {
       return;
     }
-    brokers.put(id, new BrokerConnections(client, node, topics, config, clusterCheck));
+    brokers.put(id, new BrokerLanes(client, node, topics, config, clusterCheck));
     if (known != null) {
       chosen = null;
       known.disconnect(new DisconnectException("Broker " + id + " has a new address"));
@@ -138,7 +138,7 @@ final class Router {
   /** Sends what can be sent now. */
   void send(long nowMs) {
     boolean isAnySilent = false;
-    for (BrokerConnections broker : brokers.values()) {
+    for (BrokerLanes broker : brokers.values()) {
       broker.send(nowMs);
       if (broker.isSilent(nowMs)) {
         broker.suspect(nowMs);
@@ -153,11 +153,11 @@ final class Router {
     }
   }
 
-  private BrokerConnections anyBroker(long nowMs) {
+  private BrokerLanes anyBroker(long nowMs) {
     if (chosen == null
         || chosen.troubleMs() >= chosen.chosenMs()
         || nowMs - chosen.chosenMs() > TURN_MS) {
-      List<BrokerConnections> candidates = new ArrayList<>(brokers.values());
+      List<BrokerLanes> candidates = new ArrayList<>(brokers.values());
       boolean mayBootstrap = inService.isEmpty() || config.rebootstraps();
       candidates.removeIf(
           each -> each.isBootstrapServer() ? !mayBootstrap : !inService.contains(each.node().id()));
@@ -179,7 +179,7 @@ final class Router {
     result.whenComplete(
         (response, failure) -> {
           long answeredMs = System.currentTimeMillis();
-          nextInquiryMs = answeredMs + BrokerConnections.PATIENCE_MS;
+          nextInquiryMs = answeredMs + BrokerLanes.PATIENCE_MS;
           if (failure == null && !inService.isEmpty()) {
             disconnectFenced(answeredMs);
           }
@@ -198,7 +198,7 @@ final class Router {
 
   /** Whether a call to a certain broker is unfinished. */
   boolean hasCalls() {
-    return brokers.values().stream().anyMatch(BrokerConnections::hasCalls);
+    return brokers.values().stream().anyMatch(BrokerLanes::hasCalls);
   }
 
   /** Fails all requests. */

@@ -60,7 +60,7 @@ public class ByKeyStage<K, V>
 
   /** One run of the flow. Each timer's key is its task. */
   class Logic extends TimerGraphStageLogic implements InHandler, OutHandler {
-    private final KeyedWindow<Assignment, ConsumerRecord<K, V>, CommittableOffset> window =
+    private final KeyedWindow<SourceAssignment, ConsumerRecord<K, V>, CommittableOffset> window =
         new KeyedWindow<>(settings.parallelism(), settings.maxWindow(), settings.maxWaitingBytes());
     private final AsyncCallback<Runnable> tasks = createAsyncCallback(this::onTimer);
     private final SupervisionStrategy supervision;
@@ -98,7 +98,7 @@ public class ByKeyStage<K, V>
       CommittableOffset offset = message.committableOffset();
       int bytes =
           Math.max(0, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
-      window.add(Assignment.of(offset), record.key(), record, bytes, offset);
+      window.add(SourceAssignment.of(offset), record.key(), record, bytes, offset);
       isCutShort = false;
       advance();
     }
@@ -151,7 +151,7 @@ public class ByKeyStage<K, V>
     }
 
     private void dropLost() {
-      isCutShort |= window.drop(Assignment::isLost).stream().anyMatch(lost -> !lost.isRevoked());
+      isCutShort |= window.drop(SourceAssignment::isLost).stream().anyMatch(lost -> !lost.isRevoked());
     }
 
     /** Waits, so that finished work is committed and a restart doesn't overlap running steps. */
@@ -177,10 +177,10 @@ public class ByKeyStage<K, V>
 
     /** The processing of one record, which ends with {@link #finish} or {@link #fail}. */
     final class Job {
-      private final KeyedWindow<Assignment, ConsumerRecord<K, V>, CommittableOffset>.Entry entry;
+      private final KeyedWindow<SourceAssignment, ConsumerRecord<K, V>, CommittableOffset>.Entry entry;
       private int attempts;
 
-      private Job(KeyedWindow<Assignment, ConsumerRecord<K, V>, CommittableOffset>.Entry entry) {
+      private Job(KeyedWindow<SourceAssignment, ConsumerRecord<K, V>, CommittableOffset>.Entry entry) {
         this.entry = entry;
       }
 

@@ -12,7 +12,7 @@ import milena.common.TopicIdPartition;
 import milena.streams.core.Denials;
 import milena.streams.engine.Calls;
 import milena.streams.engine.CoordinatorLink;
-import milena.streams.engine.Owner;
+import milena.streams.engine.SerialExecutor;
 import milena.streams.engine.Topic;
 import milena.streams.engine.TopicDirectory;
 import milena.streams.link.BrokerLink;
@@ -37,7 +37,7 @@ final class ShareMembership {
   private final List<String> topics;
   private final CoordinatorLink coordinator;
   private final TopicDirectory directory;
-  private final Owner owner;
+  private final SerialExecutor owner;
   private final Runnable onChange;
   private final Runnable heartbeat = this::heartbeat;
   private final Runnable lookUp = this::lookUp;
@@ -50,7 +50,7 @@ final class ShareMembership {
    * @param onChange runs on the owner when {@link #byLeader} may have changed
    */
   ShareMembership(
-      ShareOptions options, Set<String> topics, BrokerLink link, Owner owner, Runnable onChange) {
+      ShareOptions options, Set<String> topics, BrokerLink link, SerialExecutor owner, Runnable onChange) {
     this.options = options;
     this.topics = List.copyOf(topics);
     this.coordinator = new CoordinatorLink(link, CoordinatorType.GROUP, options.groupId());

@@ -15,7 +15,7 @@ import milena.streams.core.ChunkReader;
 import milena.streams.core.Denials;
 import milena.streams.engine.Calls;
 import milena.streams.engine.MetadataQueries;
-import milena.streams.engine.Owner;
+import milena.streams.engine.SerialExecutor;
 import milena.streams.source.SourceMetrics;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicPartition;
@@ -37,7 +37,7 @@ final class ShareReader implements AutoCloseable {
   private final ShareMembership membership;
   private final ChunkReader chunks;
   private final SourceMetrics metrics;
-  private final Owner owner;
+  private final SerialExecutor owner;
   private final Runnable onChange;
   private final Map<Integer, ShareFetcher> fetchers = new HashMap<>();
   private final Deque<AcquiredRecord> buffer = new ArrayDeque<>();
@@ -49,7 +49,7 @@ final class ShareReader implements AutoCloseable {
       ConsumerSettings<?, ?> settings,
       Set<String> topics,
       SourceMetrics metrics,
-      Owner owner,
+      SerialExecutor owner,
       Runnable onChange) {
     this.options = ShareOptions.of(settings);
     this.queries = new MetadataQueries(settings);

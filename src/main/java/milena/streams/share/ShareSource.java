@@ -19,7 +19,7 @@ import milena.streams.ConsumerSettings;
 import milena.streams.ShareMessage;
 import milena.streams.engine.Calls;
 import milena.streams.engine.CommitterStage;
-import milena.streams.engine.Owner;
+import milena.streams.engine.SerialExecutor;
 import milena.streams.engine.SessionControl;
 import milena.streams.processing.RecordDeserializer;
 import milena.streams.source.SourceEnd;
@@ -82,7 +82,7 @@ public final class ShareSource<K, V>
     }
   }
 
-  private final class Logic extends TimerGraphStageLogic implements OutHandler, Owner {
+  private final class Logic extends TimerGraphStageLogic implements OutHandler, SerialExecutor {
     private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
     private final SessionControl control = new SessionControl(how -> then(() -> end(how)));
     private final Attributes attributes;

@@ -29,7 +29,7 @@ final class LocalNodes implements Nodes {
 
   private final Path directory;
   private final NodeStarts starts;
-  private final ClientSecurity security;
+  private final ListenerCredentials security;
   private final Consumer<LocalNodes> onClose;
   private final Map<Integer, MilenaNode> running = new TreeMap<>();
   private final Map<Integer, Standstill> disturbed = new HashMap<>();
@@ -54,7 +54,7 @@ final class LocalNodes implements Nodes {
     this.layout = layout;
     this.starts = new NodeStarts(plan);
     this.directory = directory;
-    this.security = new ClientSecurity(plan.access(), directory);
+    this.security = new ListenerCredentials(plan.access(), directory);
     this.onClose = onClose;
   }
 

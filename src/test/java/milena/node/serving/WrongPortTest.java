@@ -16,7 +16,7 @@ import milena.node.network.KafkaListeners;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
 import milena.streams.MilenaClient;
-import milena.streams.link.ClientTls;
+import milena.streams.link.MemberTls;
 import milena.testing.TestKeys;
 import org.junit.Assert;
 import org.junit.Rule;
@@ -81,7 +81,7 @@ public class WrongPortTest extends JUnitSuite {
                     ConfigFactory.parseMap(remoting)
                         .withFallback(ConfigFactory.defaultReference())
                         .resolve()),
-                ClientTls.setup(tls, List.of("127.0.0.1"))));
+                MemberTls.setup(tls, List.of("127.0.0.1"))));
     try {
       refuses(
           (Integer) ((ExtendedActorSystem) node).provider().getDefaultAddress().port().get(),

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.UsageError;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
@@ -65,8 +65,8 @@ public final class AclsCommand extends ClusterCommandGroup {
     return user.contains(":") ? user : "User:" + user;
   }
 
-  private static Rows table(Collection<AclBinding> rules) {
-    Rows rows = new Rows("resource", "name", "rule", "principal", "operation", "host");
+  private static ResultTable table(Collection<AclBinding> rules) {
+    ResultTable rows = new ResultTable("resource", "name", "rule", "principal", "operation", "host");
     rules.stream()
         .sorted(BY_RESOURCE)
         .forEach(

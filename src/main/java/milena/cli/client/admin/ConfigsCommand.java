@@ -11,7 +11,7 @@ import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Numbers;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -92,7 +92,7 @@ public final class ConfigsCommand extends ClusterCommandGroup {
       Admin admin = admin();
       ConfigResource resource = resource(admin);
       Config config = Configs.of(admin, resource);
-      Rows rows = new Rows("name", "value", "source");
+      ResultTable rows = new ResultTable("name", "value", "source");
       config.entries().stream()
           .filter(e -> all || Configs.isSet(resource, e))
           .sorted(Comparator.comparing(ConfigEntry::name))

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.UsageError;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -52,7 +52,7 @@ public final class QuotasCommand extends ClusterCommandGroup {
   static final class ListThem extends ClientCommand {
     @Override
     protected void run() {
-      Rows rows = new Rows("user", "client", "ip", "quota", "value");
+      ResultTable rows = new ResultTable("user", "client", "ip", "quota", "value");
       await(admin().describeClientQuotas(ClientQuotaFilter.all()).entities()).entrySet().stream()
           .sorted(Comparator.comparing(quota -> names(quota.getKey()).toString()))
           .forEach(

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import milena.broker.reading.RemoteGaps;
 import milena.cli.client.Json;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
 import milena.common.ClientText;
 import milena.common.OffsetRange;
@@ -56,7 +56,7 @@ record ReplicaTable(
       columns.addAll(List.of("only_in_store", "not_copied"));
     }
     columns.add("remarks");
-    Rows rows = new Rows(columns.toArray(String[]::new));
+    ResultTable rows = new ResultTable(columns.toArray(String[]::new));
     for (TopicPartitionInfo partition : topic.partitions()) {
       List<Object> cells = new ArrayList<>(List.of(partition.partition()));
       brokers.forEach(b -> cells.add(letter(partition, b)));

@@ -13,7 +13,7 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
 import milena.common.config.LogConfig;
@@ -62,7 +62,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
       Admin admin = admin();
       Collection<String> names =
           await(admin.listTopics(new ListTopicsOptions().listInternal(all)).names());
-      Rows rows = new Rows("topic", "partitions", "replication_factor", "out_of_sync");
+      ResultTable rows = new ResultTable("topic", "partitions", "replication_factor", "out_of_sync");
       for (TopicDescription topic : Topics.describe(admin, names)) {
         rows.add(
             topic.name(),

@@ -18,7 +18,7 @@ import milena.cli.client.CommandFailure;
 import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
 import milena.common.PartitionOrder;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
@@ -76,7 +76,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
                   .filter(listing -> UNDER_WAY.contains(listing.state()))
                   .map(TransactionListing::transactionalId)
                   .toList());
-      Rows rows = new Rows("transactional_id", "state", "open_seconds", "producer_id");
+      ResultTable rows = new ResultTable("transactional_id", "state", "open_seconds", "producer_id");
       for (TransactionListing listing : listed) {
         String id = listing.transactionalId();
         rows.add(id, listing.state().toString(), openSeconds(open.get(id)), listing.producerId());
@@ -101,7 +101,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       if (described == null) {
         throw new CommandFailure("There is no transactional id " + id + ".");
       }
-      Rows rows = new Rows("topic", "partition");
+      ResultTable rows = new ResultTable("topic", "partition");
       described.topicPartitions().stream()
           .sorted(PartitionOrder.BY_NAME)
           .forEach(p -> rows.add(p.topic(), p.partition()));
@@ -149,7 +149,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       Admin admin = admin();
       Collection<String> names = topics.isEmpty() ? Topics.all(admin) : topics;
       long now = System.currentTimeMillis();
-      Rows rows = new Rows("topic", "partition", "start_offset", "last_written", "producer_id");
+      ResultTable rows = new ResultTable("topic", "partition", "start_offset", "last_written", "producer_id");
       Set<TopicPartition> led = Topics.leaders(admin, names).keySet();
       HangingTransactions.find(admin, led, now - largestTimeoutMs(admin)).stream()
           .sorted(Comparator.comparing(HangingTransactions.Open::partition, PartitionOrder.BY_NAME))

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.TextInput;
 import milena.cli.client.UsageError;
 import org.apache.kafka.clients.admin.Admin;
@@ -49,7 +49,7 @@ public final class UsersCommand extends ClusterCommandGroup {
   static final class ListThem extends ClientCommand {
     @Override
     protected void run() {
-      Rows rows = new Rows("user", "mechanism", "iterations");
+      ResultTable rows = new ResultTable("user", "mechanism", "iterations");
       for (UserScramCredentialsDescription user :
           new TreeMap<>(await(admin().describeUserScramCredentials().all())).values()) {
         for (ScramCredentialInfo info : user.credentialInfos()) {

@@ -7,7 +7,7 @@ import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Json;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
@@ -36,7 +36,7 @@ public final class ClusterCommand extends ClusterCommandGroup {
       DescribeClusterResult cluster = BrokerChecks.describe(admin);
       Collection<TopicPartitionInfo> all =
           Topics.partitions(Topics.describe(admin, Topics.all(admin))).values();
-      Rows rows = new Rows("node", "address", "rack", "controller", "leaders", "replicas", "state");
+      ResultTable rows = new ResultTable("node", "address", "rack", "controller", "leaders", "replicas", "state");
       int controller = controller(admin, cluster);
       for (Node node : BrokerChecks.byId(cluster).values()) {
         int id = node.id();
@@ -77,7 +77,7 @@ public final class ClusterCommand extends ClusterCommandGroup {
     @Override
     protected void run() {
       QuorumInfo quorum = await(admin().describeMetadataQuorum().quorumInfo());
-      Rows rows = new Rows("node", "role", "log_end", "lag");
+      ResultTable rows = new ResultTable("node", "role", "log_end", "lag");
       long end = quorum.voters().stream().mapToLong(ReplicaState::logEndOffset).max().orElse(0);
       for (ReplicaState each : quorum.voters()) {
         String role = each.replicaId() == quorum.leaderId() ? "leader" : "voter";

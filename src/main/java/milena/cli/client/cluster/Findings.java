@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.common.Problem;
 import org.apache.kafka.common.TopicPartition;
 
@@ -55,7 +55,7 @@ final class Findings {
   /**
    * @param isGrouped false for a row for each partition
    */
-  Rows rows(boolean isGrouped) {
+  ResultTable rows(boolean isGrouped) {
     List<Finding> all = new ArrayList<>(findings);
     partitions.forEach(
         (alike, these) -> {
@@ -64,7 +64,7 @@ final class Findings {
             all.add(new Finding(alike.severity(), alike.what(), names + alike.detail()));
           }
         });
-    Rows rows = new Rows("severity", "what", "detail");
+    ResultTable rows = new ResultTable("severity", "what", "detail");
     for (String severity : List.of(ERROR, WARNING, NOTICE)) {
       all.stream()
           .filter(each -> each.severity().equals(severity))

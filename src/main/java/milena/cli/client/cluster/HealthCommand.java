@@ -4,7 +4,7 @@ import java.util.Map;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.BrokerQuestions;
 import milena.cli.client.ClientCommand;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import picocli.CommandLine.Command;
 
 /** Says whether the cluster is well, and if not, why. */
@@ -27,7 +27,7 @@ final class HealthCommand extends ClientCommand {
             .ifPresent(why -> findings.add(Findings.ERROR, "no groups", why));
       }
     }
-    Rows rows = findings.rows(!json);
+    ResultTable rows = findings.rows(!json);
     if (json) {
       showJson(Map.of("healthy", findings.isHealthy(), "findings", rows));
     } else {

@@ -10,8 +10,8 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Json;
 import milena.cli.client.Positions;
+import milena.cli.client.ResultTable;
 import milena.cli.client.Results;
-import milena.cli.client.Rows;
 import milena.cli.client.Topics;
 import milena.kafka.api.data.ReaderQuestion;
 import milena.kafka.api.share.group.LostLetters;
@@ -119,8 +119,8 @@ final class DescribeGroupCommand extends ClientCommand {
           default -> described.assignor();
         };
     int members = described.members().size();
-    Rows partitions = table(lag);
-    Rows standings = new Rows("client", "host", "standing");
+    ResultTable partitions = table(lag);
+    ResultTable standings = new ResultTable("client", "host", "standing");
     lag.slowMembers(System.currentTimeMillis())
         .forEach(
             (member, standing) -> standings.add(member.client(), member.host(), standing.text()));
@@ -152,9 +152,9 @@ final class DescribeGroupCommand extends ClientCommand {
   }
 
   /** A partition has a row for each of its readers. */
-  private static Rows table(GroupLag lag) {
-    Rows rows =
-        new Rows("topic", "partition", "committed", "end", "lag", "client", "host", "member");
+  private static ResultTable table(GroupLag lag) {
+    ResultTable rows =
+        new ResultTable("topic", "partition", "committed", "end", "lag", "client", "host", "member");
     for (PartitionLag each : lag.partitions()) {
       for (Member reader : each.readers().isEmpty() ? List.of(NOBODY) : each.readers()) {
         rows.add(

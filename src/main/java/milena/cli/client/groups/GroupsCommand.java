@@ -18,7 +18,7 @@ import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.Numbers;
 import milena.cli.client.Positions;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.StartingPoint;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
@@ -62,7 +62,7 @@ public final class GroupsCommand extends ClusterCommandGroup {
   static final class ListThem extends ClientCommand {
     @Override
     protected void run() {
-      Rows rows = new Rows("group", "state", "type", "protocol");
+      ResultTable rows = new ResultTable("group", "state", "type", "protocol");
       await(admin().listGroups().all()).stream()
           .sorted(Comparator.comparing(GroupListing::groupId))
           .forEach(
@@ -136,7 +136,7 @@ public final class GroupsCommand extends ClusterCommandGroup {
         plan.moves().forEach(m -> offsets.put(m.partition(), new OffsetAndMetadata(m.to())));
         await(admin.alterConsumerGroupOffsets(group, offsets).all());
       }
-      Rows rows = new Rows("topic", "partition", "from", "to", "change");
+      ResultTable rows = new ResultTable("topic", "partition", "from", "to", "change");
       for (OffsetReset.Move move : plan.moves()) {
         rows.add(
             move.partition().topic(),

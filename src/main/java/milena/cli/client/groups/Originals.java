@@ -34,14 +34,14 @@ final class Originals implements AutoCloseable {
   private record Ends(long stable, long all) {}
 
   private final Admin admin;
-  private final PartitionReader committed;
-  private final PartitionReader uncommitted;
+  private final SeekingConsumer committed;
+  private final SeekingConsumer uncommitted;
   private final Map<TopicPartition, Ends> ends = new HashMap<>();
 
   Originals(ClusterOptions cluster, Admin admin) {
     this.admin = admin;
-    this.committed = new PartitionReader(cluster, IsolationLevel.READ_COMMITTED);
-    this.uncommitted = new PartitionReader(cluster, IsolationLevel.READ_UNCOMMITTED);
+    this.committed = new SeekingConsumer(cluster, IsolationLevel.READ_COMMITTED);
+    this.uncommitted = new SeekingConsumer(cluster, IsolationLevel.READ_UNCOMMITTED);
   }
 
   /**

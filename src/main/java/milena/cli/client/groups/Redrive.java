@@ -34,7 +34,7 @@ final class Redrive {
           .thenComparing(DeadLetter::sourceOffset);
 
   private final String group;
-  private final PartitionReader letters;
+  private final SeekingConsumer letters;
   private final LetterSender sender;
   private final RedriveReport report;
   private final WaitNotices notices;
@@ -46,7 +46,7 @@ final class Redrive {
    */
   Redrive(
       String group,
-      PartitionReader letters,
+      SeekingConsumer letters,
       LetterSender sender,
       RedriveReport report,
       WaitNotices notices,

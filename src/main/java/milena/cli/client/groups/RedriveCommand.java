@@ -72,7 +72,7 @@ final class RedriveCommand extends ClientCommand {
     Map<TopicPartition, RedrivePosition> positions = positions(ends);
     RedriveReport report = new RedriveReport(isDryRun);
     boolean isComplete = false;
-    try (PartitionReader letters = new PartitionReader(cluster, IsolationLevel.READ_UNCOMMITTED);
+    try (SeekingConsumer letters = new SeekingConsumer(cluster, IsolationLevel.READ_UNCOMMITTED);
         LetterSender sender = new LetterSender(cluster, admin(), isDryRun)) {
       WaitNotices notices = new WaitNotices(err(), cluster.timeoutSeconds());
       Redrive redrive = new Redrive(group, letters, sender, report, notices, this::skips);

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Counts what became of a group's dead letters. */
@@ -14,8 +14,8 @@ final class RedriveReport {
 
   private final boolean isDryRun;
   private final Map<String, Long> sentByTopic = new TreeMap<>();
-  private final Rows unsent =
-      new Rows("letter_partition", "letter_offset", "record", "next_call", "reason");
+  private final ResultTable unsent =
+      new ResultTable("letter_partition", "letter_offset", "record", "next_call", "reason");
   private long fromCopies;
   private long repeated;
   private long skipped;
@@ -50,7 +50,7 @@ final class RedriveReport {
   }
 
   /** The first of the letters that weren't sent. */
-  Rows unsent() {
+  ResultTable unsent() {
     return unsent;
   }
 

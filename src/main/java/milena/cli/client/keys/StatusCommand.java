@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import milena.cli.client.BrokerQuestions;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.kafka.api.admin.cluster.KeysQuestion;
 import milena.metadata.keys.KeyStatus;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -35,7 +35,7 @@ final class StatusCommand extends ClientCommand {
       throw new CommandFailure("The cluster knows no key " + wanted.get() + ".");
     }
     boolean isComplete = status.gaps().isEmpty();
-    Rows rows = new Rows("key", "key_id", "state", "named_by", "records_in", "missing_on");
+    ResultTable rows = new ResultTable("key", "key_id", "state", "named_by", "records_in", "missing_on");
     for (KeyStatus.Key key : keys) {
       rows.add(
           cell(String.join(", ", key.names())),

@@ -19,7 +19,7 @@ import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.Numbers;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
 import milena.common.FileErrors;
 import milena.common.PartitionOrder;
@@ -165,7 +165,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
       Admin admin = admin();
       Map<TopicPartition, PartitionReassignment> moving =
           await(admin.listPartitionReassignments().reassignments());
-      Rows rows = new Rows("topic", "partition", "replicas", "adding", "removing");
+      ResultTable rows = new ResultTable("topic", "partition", "replicas", "adding", "removing");
       moving.entrySet().stream()
           .sorted(Map.Entry.comparingByKey(PartitionOrder.BY_NAME))
           .forEach(

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.record.EncryptedBatch;
 import milena.record.Keys;
 import milena.record.RecordBatch;
@@ -47,11 +47,11 @@ final class KeyUse {
   /**
    * @param keys give the ids their names
    */
-  Rows rows(Keys keys) {
+  ResultTable rows(Keys keys) {
     Map<String, String> names = new TreeMap<>();
     keys.present().forEach((name, key) -> names.put(key.id().toString(), name));
     keys.erased().forEach((name, id) -> names.put(id.toString(), name + " (erased)"));
-    Rows rows = new Rows("topic", "key_id", "key", "records", "bytes", "newest", "location");
+    ResultTable rows = new ResultTable("topic", "key_id", "key", "records", "bytes", "newest", "location");
     sums.forEach(
         (use, sum) ->
             rows.add(

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.CommandGroup;
 import milena.cli.client.Json;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.keys.KeyOptions;
 import milena.common.Amounts;
 import milena.log.disk.LogFiles;
@@ -263,7 +263,7 @@ public final class LogCommand extends CommandGroup {
   static final class Verify extends OnFiles {
     @Override
     public Integer call() throws IOException {
-      Rows damaged = new Rows("segment", "batches", "records", "bytes", "problems");
+      ResultTable damaged = new ResultTable("segment", "batches", "records", "bytes", "problems");
       List<Path> segments = segments();
       long records = 0;
       long bytes = 0;

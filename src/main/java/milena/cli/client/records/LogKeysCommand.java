@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.CommandGroup;
 import milena.cli.client.Json;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.keys.KeyOptions;
 import milena.common.ClientText;
 import milena.common.StartFailure;
@@ -76,7 +76,7 @@ final class LogKeysCommand implements Callable<Integer> {
       read(segment);
     }
     List<String> gaps = gaps(segments);
-    Rows rows = use.rows(keyOptions.keys(this::complain));
+    ResultTable rows = use.rows(keyOptions.keys(this::complain));
     PrintWriter out = spec.commandLine().getOut();
     if (json || CommandGroup.isJson(spec)) {
       out.println(Json.pretty(rows));

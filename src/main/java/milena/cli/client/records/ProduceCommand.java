@@ -20,7 +20,7 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Progress;
-import milena.cli.client.Rows;
+import milena.cli.client.ResultTable;
 import milena.cli.client.TextInput;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
@@ -241,7 +241,7 @@ public final class ProduceCommand extends ClientCommand {
   }
 
   private void report() {
-    Rows rows = new Rows("topic", "partition", "records", "first_offset", "last_offset");
+    ResultTable rows = new ResultTable("topic", "partition", "records", "first_offset", "last_offset");
     written.forEach((p, its) -> rows.add(topic, p, its.getCount(), its.getMin(), its.getMax()));
     if (json) {
       show(rows);

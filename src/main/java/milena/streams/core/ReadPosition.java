@@ -23,11 +23,11 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  *         --read: out of range--> LOST
  * </pre>
  */
-public final class FetchPosition {
+public final class ReadPosition {
   private static final long UNKNOWN = -1;
 
   private final TopicPartition partition;
-  private final OffsetReset reset;
+  private final AutoOffsetReset reset;
   private long offset;
   private long lookupTimestamp;
 
@@ -55,7 +55,7 @@ public final class FetchPosition {
   /** Reading can't continue. */
   public record Fail(RuntimeException cause) implements Verdict {}
 
-  private FetchPosition(TopicPartition partition, OffsetReset reset, long offset, long timestamp) {
+  private ReadPosition(TopicPartition partition, AutoOffsetReset reset, long offset, long timestamp) {
     this.partition = partition;
     this.reset = reset;
     this.offset = offset;
@@ -63,22 +63,22 @@ public final class FetchPosition {
   }
 
   /** Starts at this offset. */
-  public static FetchPosition at(TopicPartition partition, OffsetReset reset, long offset) {
-    return new FetchPosition(partition, reset, offset, 0);
+  public static ReadPosition at(TopicPartition partition, AutoOffsetReset reset, long offset) {
+    return new ReadPosition(partition, reset, offset, 0);
   }
 
   /** Starts where the reset policy says. */
-  public static FetchPosition unknown(TopicPartition partition, OffsetReset reset) {
-    return new FetchPosition(partition, reset, UNKNOWN, timestampOf(reset));
+  public static ReadPosition unknown(TopicPartition partition, AutoOffsetReset reset) {
+    return new ReadPosition(partition, reset, UNKNOWN, timestampOf(reset));
   }
 
   /** Starts at the first record with at least this timestamp. */
-  public static FetchPosition atTime(TopicPartition partition, OffsetReset reset, long timestamp) {
-    return new FetchPosition(partition, reset, UNKNOWN, timestamp);
+  public static ReadPosition atTime(TopicPartition partition, AutoOffsetReset reset, long timestamp) {
+    return new ReadPosition(partition, reset, UNKNOWN, timestamp);
   }
 
-  private static long timestampOf(OffsetReset reset) {
-    return reset == OffsetReset.EARLIEST
+  private static long timestampOf(AutoOffsetReset reset) {
+    return reset == AutoOffsetReset.EARLIEST
         ? ListOffsetsRequest.EARLIEST_TIMESTAMP
         : ListOffsetsRequest.LATEST_TIMESTAMP;
   }
@@ -97,7 +97,7 @@ public final class FetchPosition {
     if (offset != UNKNOWN) {
       return new Read(offset);
     }
-    if (reset == OffsetReset.NONE && lookupTimestamp < 0) {
+    if (reset == AutoOffsetReset.NONE && lookupTimestamp < 0) {
       throw new NoOffsetForPartitionException(partition);
     }
     return new Lookup(lookupTimestamp);
@@ -123,7 +123,7 @@ public final class FetchPosition {
   /** Handles the response to a {@link Read}. */
   public Verdict read(ReadAnswer answer) {
     if (answer.error() == Errors.OFFSET_OUT_OF_RANGE) {
-      if (reset == OffsetReset.NONE) {
+      if (reset == AutoOffsetReset.NONE) {
         return new Fail(new OffsetOutOfRangeException(Map.of(partition, offset)));
       }
       offset = UNKNOWN;

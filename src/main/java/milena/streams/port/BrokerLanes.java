@@ -11,33 +11,33 @@ import org.apache.kafka.common.errors.AuthenticationException;
  * A stream's connections to one broker, each opened when it is first needed: two for fetches, and
  * one each for writes, for JoinGroup and SyncGroup, for the share session, and for all other calls.
  */
-final class BrokerConnections implements Connection.Peer {
+final class BrokerLanes implements PortConnection.Peer {
   /** Silence after a response was due, before the broker is suspected. */
   static final int PATIENCE_MS = 500;
 
   private final Node node;
   private final ClusterCheck clusterCheck;
-  private final Connection general;
+  private final PortConnection general;
   private final CallLane calls;
   private final CallLane rebalances;
   private final CallLane shareSession;
   private final FetchLane fetches;
   private final ProduceLane writes;
   private final List<Lane> lanes;
-  private final List<Connection> connections;
+  private final List<PortConnection> connections;
   private long heardMs;
   private long blockedSinceMs = Long.MAX_VALUE;
   private long troubleMs;
   private long chosenMs;
 
-  BrokerConnections(
+  BrokerLanes(
       NetworkClient client,
       Node node,
       KnownTopics topics,
       PortConfig config,
       ClusterCheck clusterCheck) {
-    Function<String, Connection> connection =
-        purpose -> new Connection(client, node, purpose, this, config);
+    Function<String, PortConnection> connection =
+        purpose -> new PortConnection(client, node, purpose, this, config);
     this.node = node;
     this.clusterCheck = clusterCheck;
     this.general = connection.apply("calls");
@@ -124,7 +124,7 @@ final class BrokerConnections implements Connection.Peer {
   /** Whether the broker owes a response or a connection, and has been silent for too long. */
   boolean isSilent(long nowMs) {
     long dueMs = blockedSinceMs;
-    for (Connection connection : connections) {
+    for (PortConnection connection : connections) {
       dueMs = Math.min(dueMs, connection.dueMs());
     }
     return Math.max(dueMs, heardMs) < nowMs - PATIENCE_MS;
@@ -155,7 +155,7 @@ final class BrokerConnections implements Connection.Peer {
 
   /** Closes the connections, and fails all requests. */
   void disconnect(RuntimeException cause) {
-    connections.forEach(Connection::disconnect);
+    connections.forEach(PortConnection::disconnect);
     fail(cause);
   }
 

@@ -12,19 +12,19 @@ import java.util.stream.Collectors;
 import milena.common.ClientText;
 
 /** A table, printed with aligned columns or as a JSON list of objects. */
-public final class Rows {
+public final class ResultTable {
   private final List<String> columns;
   private final List<Object[]> rows = new ArrayList<>();
 
   /** Takes the names of the JSON fields: {@code end_offset} is printed as END OFFSET. */
-  public Rows(String... columns) {
+  public ResultTable(String... columns) {
     this.columns = List.of(columns);
   }
 
   /**
    * Adds a row with one cell for each column: a number, a string, a collection of these, or null.
    */
-  public Rows add(Object... cells) {
+  public ResultTable add(Object... cells) {
     if (cells.length != columns.size()) {
       throw new IllegalArgumentException(cells.length + " cells for " + columns);
     }

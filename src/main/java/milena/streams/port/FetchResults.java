@@ -16,8 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Converts a partition of a Fetch response into what the engine reads. */
-final class FetchedRecords {
-  private FetchedRecords() {}
+final class FetchResults {
+  private FetchResults() {}
 
   /**
    * Drops the incomplete batch with which Apache Kafka may end the records, and finds the end of

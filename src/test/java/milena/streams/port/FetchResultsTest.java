@@ -15,7 +15,7 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** What a Fetch response leaves to the client. */
-public class FetchedRecordsTest extends JUnitSuite {
+public class FetchResultsTest extends JUnitSuite {
   private final ByteBuffer log = ByteBuffer.allocate(1_000);
 
   @Test
@@ -56,7 +56,7 @@ public class FetchedRecordsTest extends JUnitSuite {
   }
 
   private ReadAnswer answer(FetchResponseData.AbortedTransaction... aborted) {
-    return FetchedRecords.answer(
+    return FetchResults.answer(
         new PartitionData()
             .setRecords(MemoryRecords.readableRecords(log.flip()))
             .setAbortedTransactions(List.of(aborted)));

@@ -24,15 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Encrypts a client's connections to the brokers, and the brokers' connections to it. */
-public final class ClientTls {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
+public final class MemberTls {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
   private static final ConfigDef SETTINGS = new ConfigDef();
 
   static {
     SslConfigs.addClientSslSupport(SETTINGS);
   }
 
-  private ClientTls() {}
+  private MemberTls() {}
 
   /**
    * @param settings Kafka's {@code ssl.*} settings, and the nodes' {@code super.users} and {@code

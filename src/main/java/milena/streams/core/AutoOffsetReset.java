@@ -4,12 +4,12 @@ import java.util.Locale;
 import org.apache.kafka.common.config.ConfigException;
 
 /** The values of {@code auto.offset.reset}. */
-public enum OffsetReset {
+public enum AutoOffsetReset {
   EARLIEST,
   LATEST,
   NONE;
 
-  public static OffsetReset of(String value) {
+  public static AutoOffsetReset of(String value) {
     return switch (value.toLowerCase(Locale.ROOT)) {
       case "earliest" -> EARLIEST;
       case "latest" -> LATEST;

@@ -14,11 +14,11 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 
 /** Looks up the offsets for timestamps at the partitions' leader. */
-final class OffsetLookup {
+final class TimestampLookup {
   private static final short VERSION = 7;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private OffsetLookup() {}
+  private TimestampLookup() {}
 
   /**
    * @param timestamps in ms, or Kafka's special values

@@ -10,12 +10,12 @@ import milena.streams.core.Position;
  *
  * @param position stands for any offset of the assignment
  */
-record Assignment(OffsetKeeper source, Position position) {
+record SourceAssignment(OffsetKeeper source, Position position) {
 
-  static Assignment of(CommittableOffset offset) {
+  static SourceAssignment of(CommittableOffset offset) {
     var only = ConsumerMessage.positions(offset).entrySet().iterator().next();
     Position next = only.getValue().get(0);
-    return new Assignment(only.getKey(), new Position(next.partition(), next.reading(), 0, -1, ""));
+    return new SourceAssignment(only.getKey(), new Position(next.partition(), next.reading(), 0, -1, ""));
   }
 
   /** Whether its offsets can't be committed any more, so that its records will be read again. */

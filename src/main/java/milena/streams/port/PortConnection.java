@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
  * One connection to a broker, which is opened on demand, and its requests in flight. It first asks
  * for the cluster's id, since a broker's former address may now belong to another cluster.
  */
-final class Connection {
+final class PortConnection {
   /** The broker at the other end. */
   interface Peer {
     /** Whether a new connection that leads to this cluster may be used. */
@@ -41,7 +41,7 @@ final class Connection {
   /**
    * @param purpose distinguishes the connections to one broker, also in the log
    */
-  Connection(NetworkClient client, Node broker, String purpose, Peer peer, PortConfig config) {
+  PortConnection(NetworkClient client, Node broker, String purpose, Peer peer, PortConfig config) {
     String id = broker.id() + "/" + purpose;
     this.client = client;
     this.peer = peer;

@@ -3,7 +3,7 @@ package milena.streams.engine;
 import java.time.Duration;
 
 /** The actor or stage that owns a part of a source or sink, and runs all of that part's work. */
-public interface Owner {
+public interface SerialExecutor {
 
   /** Runs a task on the owner, after the work that is already queued. Thread-safe. */
   void then(Runnable task);

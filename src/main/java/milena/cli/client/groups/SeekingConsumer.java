@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Reads records by their place. Rising offsets of one partition share their fetches. */
-final class PartitionReader implements AutoCloseable {
+final class SeekingConsumer implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final Consumer<byte[], byte[]> consumer;
@@ -27,7 +27,7 @@ final class PartitionReader implements AutoCloseable {
 
   private long askedOffset;
 
-  PartitionReader(ClusterOptions cluster, IsolationLevel isolation) {
+  SeekingConsumer(ClusterOptions cluster, IsolationLevel isolation) {
     Properties config = cluster.properties();
     config.remove("group.id");
     config.put("allow.auto.create.topics", "false");

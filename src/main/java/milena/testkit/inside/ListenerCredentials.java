@@ -12,7 +12,7 @@ import milena.testkit.ClientAccess;
  * The settings of brokers and clients for a test's TLS and SASL. Brokers replicate through the same
  * listener, with an account of their own, so that the test's users can be subject to ACLs.
  */
-final class ClientSecurity {
+final class ListenerCredentials {
   private static final String BROKER_USER = "milena-broker";
   private static final String SUPER_USERS = "super.users";
   private static final String STORE_PASSWORD = "milena";
@@ -24,7 +24,7 @@ final class ClientSecurity {
   /**
    * @param directory gets the certificate
    */
-  ClientSecurity(ClientAccess access, Path directory) {
+  ListenerCredentials(ClientAccess access, Path directory) {
     this.access = access;
     this.store = directory.resolve("tls.p12");
   }
