@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import milena.threads.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,9 +51,7 @@ final class ClassArchive {
   static void maintain() {
     String file = System.getProperty(FILE_PROPERTY);
     if (file != null) {
-      Thread thread = new Thread(new ClassArchive(Path.of(file))::see, "milena-class-archive");
-      thread.setDaemon(true);
-      thread.start();
+      Threads.start("milena-class-archive", new ClassArchive(Path.of(file))::see);
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import milena.common.FileErrors;
 import milena.node.CannotStart;
 import milena.node.LocalTimeouts;
+import milena.threads.Threads;
 
 /**
  * Runs a cluster on this machine with one process for each node, and prints their output behind the
@@ -111,9 +112,7 @@ final class DevCluster {
           "This machine is overloaded: the nodes will be slow, so they get longer timeouts.");
     }
     ids().forEach(this::start);
-    Thread teller = new Thread(() -> tellWhenUp(onUp), "milena-up");
-    teller.setDaemon(true);
-    teller.start();
+    Threads.start("milena-up", () -> tellWhenUp(onUp));
     over.await();
     try {
       Runtime.getRuntime().removeShutdownHook(stopper);
@@ -164,9 +163,7 @@ final class DevCluster {
       synchronized (processes) {
         processes.add(process);
       }
-      Thread reader = new Thread(() -> relay(id, process), "milena-node-" + id);
-      reader.setDaemon(true);
-      reader.start();
+      Threads.start("milena-node-" + id, () -> relay(id, process));
     } catch (IOException e) {
       stopAll();
       throw new CannotStart("Node " + id + " can't be started: " + FileErrors.reason(e) + ".", e);

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import milena.node.MilenaNode;
+import milena.threads.Threads;
 
 /** Runs a node as the only task of its process. */
 final class ProcessNode {
@@ -45,9 +46,7 @@ final class ProcessNode {
             "milena-stop");
     Runtime.getRuntime().addShutdownHook(stopper);
     if (Boolean.getBoolean(STOPS_WITH_INPUT)) {
-      Thread watcher = new Thread(ProcessNode::exitWithInput, "milena-parent");
-      watcher.setDaemon(true);
-      watcher.start();
+      Threads.start("milena-parent", ProcessNode::exitWithInput);
     }
     MilenaNode node;
     try {

@@ -4,7 +4,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -12,11 +11,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import milena.broker.dispatch.IdleThreads;
 import milena.broker.fetcher.FetcherConnection;
 import milena.kafka.authentication.ClientSecurity;
 import milena.kafka.server.EventLoops;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.threads.Threads;
 
 /** Opens a node's connections to other brokers, which have event loops of their own. */
 public final class BrokerConnections implements FetcherConnection.Dialer, AutoCloseable {
@@ -58,8 +57,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
     this.receiveBufferBytes = receiveBufferBytes;
     // Each connection has one step at a time, which bounds those that wait.
     this.logins =
-        IdleThreads.pool(
-            LOGIN_THREADS, Integer.MAX_VALUE, new DefaultThreadFactory("milena-link-login", true));
+        Threads.pool(LOGIN_THREADS, Integer.MAX_VALUE, Threads.numbered("milena-link-login"));
   }
 
   private synchronized EventLoopGroup group() {

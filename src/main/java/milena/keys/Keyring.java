@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import milena.common.Backoff;
 import milena.record.EncryptionKey;
 import milena.record.KeyId;
 import milena.record.Keys;
@@ -23,10 +24,9 @@ import org.slf4j.LoggerFactory;
  * since this may be its last copy. Single-threaded; time and chance are arguments.
  */
 final class Keyring {
-  private static final long FIRST_PAUSE_MS = 1000;
 
   /** With the second between two looks, a KMS that is back is asked within a minute. */
-  private static final long PAUSE_MS_MAX = 58_000;
+  private static final Backoff BACKOFF_MS = new Backoff(1000, 58_000);
 
   private static final double JITTER = 0.2;
   private static final Logger LOG = LoggerFactory.getLogger(Keyring.class);
@@ -44,7 +44,7 @@ final class Keyring {
   /** The attempts to open one line. */
   private static final class Attempts {
     private long dueMs = Long.MIN_VALUE;
-    private long pauseMs = FIRST_PAUSE_MS;
+    private long pauseMs = BACKOFF_MS.initial();
     private boolean isRunning;
     private String failure;
   }
@@ -96,7 +96,7 @@ final class Keyring {
           if (!attempts.isRunning && attempts.dueMs <= nowMs) {
             attempts.isRunning = true;
             attempts.dueMs = nowMs + (long) (attempts.pauseMs * (1 - JITTER * chance));
-            attempts.pauseMs = Math.min(2 * attempts.pauseMs, PAUSE_MS_MAX);
+            attempts.pauseMs = BACKOFF_MS.next(attempts.pauseMs);
             due.add(lines.get(name));
           }
         });

@@ -5,6 +5,7 @@ import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import milena.common.RateCounter;
 import milena.common.config.ThrottleConfig.Windows;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
@@ -44,8 +45,8 @@ public final class ConnectionRates {
 
   public ConnectionRates(Windows windows) {
     this.windows = windows;
-    this.all = new RateCounter(windows);
-    this.byAddress = Counters.ofAddresses(() -> new RateCounter(windows));
+    this.all = windows.newCounter();
+    this.byAddress = Counters.ofAddresses(() -> windows.newCounter());
   }
 
   /** Changes the limits for the node and its listeners. */
@@ -112,6 +113,6 @@ public final class ConnectionRates {
   }
 
   private RateCounter ofListener(String listener) {
-    return byListener.computeIfAbsent(listener, missing -> new RateCounter(windows));
+    return byListener.computeIfAbsent(listener, missing -> windows.newCounter());
   }
 }

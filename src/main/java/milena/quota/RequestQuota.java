@@ -2,6 +2,7 @@ package milena.quota;
 
 import java.util.Map;
 import java.util.Optional;
+import milena.common.RateCounter;
 
 /**
  * Counts what one request uses towards the quotas of its client, and how long the client must pause

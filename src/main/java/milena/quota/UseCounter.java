@@ -1,5 +1,6 @@
 package milena.quota;
 
+import milena.common.RateCounter;
 import milena.common.config.ThrottleConfig.Windows;
 
 /**
@@ -11,7 +12,7 @@ record UseCounter(RateCounter used, RateCounter pauses, RateCounter pausedMs) {
   static final double NANOS_PER_PERCENT = 1e7;
 
   UseCounter(Windows windows) {
-    this(new RateCounter(windows), new RateCounter(windows), new RateCounter(windows));
+    this(windows.newCounter(), windows.newCounter(), windows.newCounter());
   }
 
   void paused(long ms, long nowMs) {

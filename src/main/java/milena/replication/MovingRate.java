@@ -1,6 +1,6 @@
 package milena.replication;
 
-import java.util.Arrays;
+import milena.common.RateCounter;
 
 /**
  * The rate in bytes per second over a number of time windows, including the current one; it begins
@@ -10,10 +10,8 @@ import java.util.Arrays;
 public final class MovingRate {
   private static final double SECOND_MS = 1000;
 
-  private final long windowMs;
-  private final long[] sums;
-  private long newest = Long.MIN_VALUE;
-  private long total;
+  private final RateCounter counter;
+  private final double allMs;
   private long sinceMs;
 
   /**
@@ -21,23 +19,20 @@ public final class MovingRate {
    * @param windowMs the length of a window
    */
   public MovingRate(int windows, long windowMs) {
-    this.windowMs = windowMs;
-    this.sums = new long[windows];
+    this.counter = new RateCounter(windows, windowMs);
+    this.allMs = (double) windowMs * windows;
   }
 
   /** Adds bytes to the current window; the time must not go back. */
   public void moved(long bytes, long nowMs) {
-    advance(nowMs);
-    if (total == 0) {
+    if (counter.total(nowMs) == 0) {
       sinceMs = nowMs;
     }
-    sums[slot(newest)] += bytes;
-    total += bytes;
+    counter.add(bytes, nowMs);
   }
 
   public double bytesPerSecond(long nowMs) {
-    advance(nowMs);
-    return total * SECOND_MS / elapsedMs(nowMs);
+    return counter.total(nowMs) * SECOND_MS / elapsedMs(nowMs);
   }
 
   /**
@@ -50,31 +45,12 @@ public final class MovingRate {
     if (excess <= 0) {
       return 0;
     }
-    double allMs = (double) windowMs * sums.length;
-    double neededMs = bound > 0 ? total * SECOND_MS / bound - elapsedMs(nowMs) : allMs;
+    double neededMs =
+        bound > 0 ? counter.total(nowMs) * SECOND_MS / bound - elapsedMs(nowMs) : allMs;
     return (long) Math.ceil(Math.min(neededMs, allMs));
   }
 
   private long elapsedMs(long nowMs) {
-    long oldestMs = (newest - sums.length + 1) * windowMs;
-    return Math.max(windowMs, nowMs - Math.max(sinceMs, oldestMs));
-  }
-
-  private void advance(long nowMs) {
-    long current = Math.floorDiv(nowMs, windowMs);
-    if (newest == Long.MIN_VALUE || current - newest >= sums.length) {
-      Arrays.fill(sums, 0);
-      total = 0;
-      newest = current;
-    }
-    while (newest < current) {
-      newest++;
-      total -= sums[slot(newest)];
-      sums[slot(newest)] = 0;
-    }
-  }
-
-  private int slot(long window) {
-    return (int) Math.floorMod(window, (long) sums.length);
+    return Math.max(counter.windowMs(), Math.min(nowMs - sinceMs, counter.spanMs(nowMs)));
   }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import milena.threads.Threads;
 
 /**
  * The body of one PUT. The JDK's writes have no time limit, so this cuts the connection when the
@@ -57,9 +58,7 @@ final class S3Upload implements AutoCloseable {
     if (seen != null && seen != cut && System.nanoTime() - seen.sinceNanos() > limitNanos) {
       cut = seen;
       // Closing may wait for a read, and the timer's thread is the whole JVM's.
-      Thread closer = new Thread(seen.connection()::disconnect, "milena-s3-cut");
-      closer.setDaemon(true);
-      closer.start();
+      Threads.start("milena-s3-cut", seen.connection()::disconnect);
     }
     CompletableFuture.delayedExecutor(limitNanos / 4, TimeUnit.NANOSECONDS, Runnable::run)
         .execute(this::watch);

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import milena.streams.core.ConsumerProperties;
-import milena.streams.core.AutoOffsetReset;
+import milena.streams.core.OffsetReset;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -443,8 +443,8 @@ public final class ConsumerSettings<K, V> {
   }
 
   /** Where to start in partitions without a committed offset. */
-  public AutoOffsetReset offsetReset() {
-    return AutoOffsetReset.of(property("auto.offset.reset").trim());
+  public OffsetReset offsetReset() {
+    return OffsetReset.of(property("auto.offset.reset").trim());
   }
 
   /** Whether records of open and aborted transactions are skipped. */

@@ -3,7 +3,9 @@ package milena.streams;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import milena.common.Backoff;
 import org.apache.kafka.common.config.ConfigException;
 
 /** How a {@code Processor} retries a failed record, and where the record goes then. Immutable. */
@@ -88,7 +90,9 @@ public final class DeadLetterSettings {
     if (failedAttempts > maxRetries || !isRetriable.test(failure)) {
       return Optional.empty();
     }
-    Duration doubled = minBackoff.multipliedBy(1L << Math.min(failedAttempts - 1, 30));
-    return Optional.of(doubled.compareTo(maxBackoff) < 0 ? doubled : maxBackoff);
+    Backoff nanos =
+        new Backoff(
+            TimeUnit.NANOSECONDS.convert(minBackoff), TimeUnit.NANOSECONDS.convert(maxBackoff));
+    return Optional.of(Duration.ofNanos(nanos.afterFailures(failedAttempts)));
   }
 }

@@ -26,9 +26,10 @@ import milena.broker.membership.NodeGreeting;
 import milena.common.config.QuorumConfig.Address;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ClientGuardian;
-import milena.streams.link.MemberTls;
 import milena.streams.link.CurrentLink;
+import milena.streams.link.MemberTls;
 import milena.streams.link.WrongPort;
+import milena.threads.Threads;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,13 +126,7 @@ public final class MilenaClient implements AutoCloseable {
       link = new CompletableFuture<>();
     }
     LOG.warn("This client was removed from its cluster; joining again");
-    startDaemon("milena-client-join", this::beginUnlessClosed);
-  }
-
-  private static void startDaemon(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
+    Threads.start("milena-client-join", this::beginUnlessClosed);
   }
 
   private synchronized void beginUnlessClosed() {
@@ -270,7 +265,7 @@ public final class MilenaClient implements AutoCloseable {
                   .findFirst()
                   .map(IllegalStateException::new)
                   .ifPresent(joined::completeExceptionally);
-      startDaemon("milena-client-ports", probe);
+      Threads.start("milena-client-ports", probe);
     }
 
     private static String machineName() {

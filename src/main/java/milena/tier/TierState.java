@@ -46,9 +46,9 @@ public final class TierState {
 
   private final int leaderEpoch;
   private final long settleMs;
-  private final Backoff listing = new Backoff();
-  private final Backoff copying = new Backoff();
-  private final Backoff deleting = new Backoff();
+  private final RetryTimer listing = new RetryTimer();
+  private final RetryTimer copying = new RetryTimer();
+  private final RetryTimer deleting = new RetryTimer();
 
   /** The last local segment that was found damaged, or null; and when it is tried again. */
   private LocalLog.Segment damaged;

@@ -13,7 +13,7 @@ import milena.tier.SegmentChain.Link;
  * </ul>
  */
 final class Verification {
-  private final Backoff backoff = new Backoff();
+  private final RetryTimer backoff = new RetryTimer();
   private long readOnceEnd = -1;
   private long verifiedEnd = -1;
 

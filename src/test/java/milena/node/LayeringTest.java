@@ -29,7 +29,7 @@ public class LayeringTest extends JUnitSuite {
   /** From the lowest layer up; packages of one layer don't import each other. */
   private static final List<List<String>> FLOORS =
       List.of(
-          List.of("common"),
+          List.of("common", "threads"),
           List.of("record", "metrics"),
           List.of("log"),
           List.of(
@@ -179,6 +179,7 @@ public class LayeringTest extends JUnitSuite {
                 "are threads, executors or sources of chance",
                 c ->
                     c.isAssignableTo(Thread.class)
+                        || c.getPackageName().equals("milena.threads")
                         || c.isAssignableTo(java.util.concurrent.Executor.class)
                         || c.isAssignableTo(java.util.Timer.class)
                         || c.isAssignableTo(java.util.Random.class)))

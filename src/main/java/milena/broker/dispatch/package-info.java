@@ -12,7 +12,7 @@
  * <p>The loop's connections wait while an actor runs. After a long task, such as a write to a slow
  * disk, the loop therefore leaves actors to the dispatcher's threads for a while.
  *
- * <p>Rare work that may block gets {@link milena.broker.dispatch.IdleThreads}. Timers run on the
- * {@link milena.broker.dispatch.TicklessScheduler}.
+ * <p>Rare work that may block gets {@link milena.threads.Threads}. Timers run on the {@link
+ * milena.broker.dispatch.TicklessScheduler}.
  */
 package milena.broker.dispatch;

@@ -1,9 +1,11 @@
 package milena.broker.fetcher;
 
 import akka.actor.typed.ActorRef;
+import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.PartitionReplica;
+import milena.common.Backoff;
 import milena.common.TopicIdPartition;
 
 /**
@@ -71,10 +73,9 @@ final class FetcherPartition {
   }
 
   /** Pauses the partition after a failure; the pause doubles with each failure in a row. */
-  void pause(long nowNanos, long shortestNanos, long longestNanos) {
+  void pause(long nowNanos, Backoff backoffMs) {
     processing = false;
-    pauseUntil(nowNanos + Math.min(longestNanos, shortestNanos << Math.min(failures, 20)));
-    failures++;
+    pauseUntil(nowNanos + TimeUnit.MILLISECONDS.toNanos(backoffMs.afterFailures(++failures)));
   }
 
   /** Leaves the partition out of requests until this time. */

@@ -8,6 +8,7 @@ import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.throttle.ReplicationThrottle;
+import milena.common.Backoff;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -27,7 +28,7 @@ final class FetcherPartitions {
   private final Map<TopicIdPartition, FetcherPartition> changed = new LinkedHashMap<>();
 
   private final FetcherSession session = new FetcherSession();
-  private final long backoffMs;
+  private final Backoff backoffMs;
   private int processing;
   private int paused;
 
@@ -38,7 +39,7 @@ final class FetcherPartitions {
    * @param backoffMs the longest pause of a partition whose fetches fail
    */
   FetcherPartitions(long backoffMs) {
-    this.backoffMs = Math.max(backoffMs, SHORTEST_PAUSE_MS);
+    this.backoffMs = new Backoff(SHORTEST_PAUSE_MS, Math.max(backoffMs, SHORTEST_PAUSE_MS));
   }
 
   boolean isEmpty() {
@@ -174,10 +175,7 @@ final class FetcherPartitions {
 
   /** Pauses a partition after a failure; the pause doubles with each failure in a row. */
   void pause(FetcherPartition partition, long nowNanos) {
-    partition.pause(
-        nowNanos,
-        TimeUnit.MILLISECONDS.toNanos(SHORTEST_PAUSE_MS),
-        TimeUnit.MILLISECONDS.toNanos(backoffMs));
+    partition.pause(nowNanos, backoffMs);
     exclude(partition);
   }
 

@@ -17,6 +17,7 @@ import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.ResponseMemory;
+import milena.common.Backoff;
 import milena.common.OffsetAndEpoch;
 import milena.common.OffsetRange;
 import milena.common.TopicIdPartition;
@@ -334,8 +335,8 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
 
   private void failed(String why) {
     long pauseMs =
-        Math.min(setup.settings().backoffMs(), SHORTEST_PAUSE_MS << Math.min(failures, 20));
-    if (failures++ == 0) {
+        new Backoff(SHORTEST_PAUSE_MS, setup.settings().backoffMs()).afterFailures(++failures);
+    if (failures == 1) {
       getContext().getLog().info("Can't fetch from broker {}; retrying: {}", leader, why);
     }
     disconnect();

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.config.QuorumConfig.Address;
+import milena.threads.Threads;
 
 /**
  * Requests a controller's name over a connection of its own, without SASL.
@@ -42,9 +43,7 @@ public record NodeGreeting(Wrapper wrapper) implements ControllerNames.Lookup {
           }
         };
     // Greetings are rare: one for each new connection to a controller.
-    Thread thread = new Thread(greet, "milena-greeting");
-    thread.setDaemon(true);
-    thread.start();
+    Threads.start("milena-greeting", greet);
     return name;
   }
 

@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import milena.broker.tier.work.TierWork;
 import milena.common.FileErrors;
+import milena.common.RateLimiter;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.log.compaction.Compaction;
 import milena.log.compaction.CompactionLimits;
@@ -48,7 +51,7 @@ public record ReplicaHost(
     UpkeepSettings upkeep,
     Consumer<ReplicaDirectory> directoryFailed,
     CompactionTurns compactions,
-    CompactionPace pace,
+    RateLimiter pace,
     RetentionTally retention,
     ReplicationServices replication,
     KeySource keys,
@@ -88,7 +91,10 @@ public record ReplicaHost(
         upkeep,
         directoryFailed,
         new CompactionTurns(() -> compactionsAtOnce(upkeep.current())),
-        new CompactionPace(upkeep),
+        new RateLimiter(
+            () -> upkeep.current().cleaner().bytesPerSecond(),
+            System::nanoTime,
+            LockSupport::parkNanos),
         new RetentionTally(),
         replication,
         keys,
@@ -180,7 +186,10 @@ public record ReplicaHost(
     double bytes =
         Math.min(KEY_BYTES_MAX, now.cleaner().bufferBytes() * now.cleaner().loadFactor());
     double keys = bytes / Math.max(1, compactionsAtOnce(now)) / CompactionLimits.KEY_BYTES;
-    return new CompactionLimits((int) Math.max(1, keys), pace.until(compaction::isCancelled));
+    // An interrupt means that the node is stopping, so the limit no longer matters.
+    BooleanSupplier cancelled =
+        () -> compaction.isCancelled() || Thread.currentThread().isInterrupted();
+    return new CompactionLimits((int) Math.max(1, keys), moved -> pace.await(moved, cancelled));
   }
 
   long nowMs() {

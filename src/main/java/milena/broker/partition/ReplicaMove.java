@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import milena.broker.partition.PartitionReplica.TakeOver;
-import milena.broker.throttle.RateLimit;
+import milena.broker.throttle.ReplicationQuota;
 import milena.common.config.LogConfig;
 import milena.log.PartitionLog;
 import milena.log.segment.LogClosedException;
@@ -50,7 +50,7 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
       ReplicaDirectory target,
       LogConfig config,
       ReplicaHost host,
-      RateLimit pace,
+      ReplicationQuota pace,
       AtomicBoolean cancelled,
       Consumer<Boolean> ended) {}
 

@@ -3,6 +3,7 @@ package milena.broker.raft;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import milena.threads.Threads;
 
 /**
  * Saves a second when a node stops. Ratis's log worker notices the stop only when its wait for work
@@ -21,9 +22,7 @@ record LogWorkerWaker(ThreadGroup group, CountDownLatch machineClosed) {
 
   /** Waits for the close on its own thread. */
   void watchClose() {
-    Thread waker = new Thread(this::wakeOnceClosed, group.getName() + "-waker");
-    waker.setDaemon(true);
-    waker.start();
+    Threads.start(group.getName() + "-waker", this::wakeOnceClosed);
   }
 
   private void wakeOnceClosed() {

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import milena.common.Backoff;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 
 /**
@@ -22,7 +23,7 @@ final class VoteRequests {
   private static final int LONGEST_INTERVAL = 4;
 
   private final Sender sender;
-  private final long intervalNanos;
+  private final Backoff backoffNanos;
   private final Map<String, Question> open = new ConcurrentHashMap<>();
 
   /** Sends a request to another voter and returns its reply. */
@@ -36,7 +37,7 @@ final class VoteRequests {
    */
   VoteRequests(Sender sender, Duration interval) {
     this.sender = sender;
-    this.intervalNanos = interval.toNanos();
+    this.backoffNanos = new Backoff(interval.toNanos(), LONGEST_INTERVAL * interval.toNanos());
   }
 
   /** Blocks until the voter replies; Ratis interrupts it when the round is over. */
@@ -77,7 +78,7 @@ final class VoteRequests {
 
     /** Old answers don't count in a new election. */
     boolean isSame(RequestVoteRequestProto now) {
-      return asked.equals(now) && restNanos() > -LONGEST_INTERVAL * intervalNanos;
+      return asked.equals(now) && restNanos() > -backoffNanos.max();
     }
 
     byte[] await(Supplier<CompletionStage<byte[]>> send)
@@ -85,8 +86,7 @@ final class VoteRequests {
       while (true) {
         if (restNanos() <= 0) {
           sentNanos = System.nanoTime();
-          waitNanos =
-              Math.min(Math.max(2 * waitNanos, intervalNanos), LONGEST_INTERVAL * intervalNanos);
+          waitNanos = backoffNanos.next(waitNanos);
           send.get().thenAccept(reply::complete);
         }
         try {

@@ -12,11 +12,11 @@ import org.apache.kafka.common.Uuid;
  * throttled replicas count; only replicas that are not in sync are held back. Thread-safe.
  */
 public final class ReplicationThrottle {
-  private final RateLimit limit;
+  private final ReplicationQuota limit;
   private volatile Map<Uuid, ThrottledReplicas> replicas = Map.of();
 
   ReplicationThrottle(Windows windows, LongSupplier clockMs) {
-    this.limit = new RateLimit(windows, clockMs);
+    this.limit = new ReplicationQuota(windows, clockMs);
   }
 
   void change(long bytesPerSecond, Map<Uuid, ThrottledReplicas> throttled) {

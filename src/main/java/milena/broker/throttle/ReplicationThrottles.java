@@ -15,7 +15,7 @@ public final class ReplicationThrottles {
   private final int brokerId;
   private final ReplicationThrottle leaders;
   private final ReplicationThrottle followers;
-  private final RateLimit moves;
+  private final ReplicationQuota moves;
 
   /**
    * Throttles no topics until the first {@link #change}.
@@ -27,7 +27,7 @@ public final class ReplicationThrottles {
     this.brokerId = brokerId;
     this.leaders = new ReplicationThrottle(started.ofReplication(), clockMs);
     this.followers = new ReplicationThrottle(started.ofReplication(), clockMs);
-    this.moves = new RateLimit(started.ofMoves(), clockMs);
+    this.moves = new ReplicationQuota(started.ofMoves(), clockMs);
     moves.bound(started.moveBytesPerSecond());
   }
 
@@ -42,7 +42,7 @@ public final class ReplicationThrottles {
   }
 
   /** Limits the moves between this node's log directories, all together. */
-  public RateLimit moves() {
+  public ReplicationQuota moves() {
     return moves;
   }
 

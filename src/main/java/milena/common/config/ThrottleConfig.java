@@ -1,5 +1,7 @@
 package milena.common.config;
 
+import milena.common.RateCounter;
+
 /**
  * Replication throttles (KIP-73, KIP-113); {@code Long.MAX_VALUE} for no limit. Also the windows of
  * all quotas.
@@ -18,7 +20,11 @@ public record ThrottleConfig(
     Windows ofMutations) {
 
   /** The sliding window over which a rate is measured. */
-  public record Windows(int count, int seconds) {}
+  public record Windows(int count, int seconds) {
+    public RateCounter newCounter() {
+      return new RateCounter(count, seconds * 1000L);
+    }
+  }
 
   public static ThrottleConfig of(ConfigLayers layers) {
     return new ThrottleConfig(

@@ -1,6 +1,7 @@
 package milena.group.streams;
 
 import java.util.Objects;
+import milena.common.Backoff;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupRequest.Join;
@@ -32,8 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class TopologyDescription {
   private static final int NONE = -1;
   private static final int UNSURE = -2;
-  private static final long FIRST_PAUSE_MS = 30_000;
-  private static final long PAUSE_MAX_MS = 3_600_000;
+  private static final Backoff BACKOFF_MS = new Backoff(30_000, 3_600_000);
 
   /** Classic members repeat their joins at once, and each would cause a call of the plug-in. */
   private static final long JOIN_PAUSE_MS = 5_000;
@@ -44,7 +44,7 @@ final class TopologyDescription {
   /** Stands in for the stored inputs if there is no plug-in. */
   private StreamsInputs inMemory = StreamsInputs.NONE;
 
-  private long pauseMs = FIRST_PAUSE_MS;
+  private long pauseMs = BACKOFF_MS.initial();
   private long nextQuestionMs = Long.MIN_VALUE;
   private long nextJoinMs = Long.MIN_VALUE;
 
@@ -82,12 +82,12 @@ final class TopologyDescription {
       return false;
     }
     nextQuestionMs = turn.nowMs() + pauseMs * (80 + turn.wallMs() % 41) / 100;
-    pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS);
+    pauseMs = BACKOFF_MS.next(pauseMs);
     return true;
   }
 
   private void endPauses() {
-    pauseMs = FIRST_PAUSE_MS;
+    pauseMs = BACKOFF_MS.initial();
     nextQuestionMs = Long.MIN_VALUE;
   }
 

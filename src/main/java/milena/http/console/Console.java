@@ -3,7 +3,6 @@ package milena.http.console;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,11 +15,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.access.Requester;
-import milena.broker.dispatch.IdleThreads;
 import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpRequest;
+import milena.threads.Threads;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,10 +56,7 @@ public final class Console implements HttpHandler {
   private final Sessions sessions;
   private final LoginQueue logins = new LoginQueue();
   private final Executor threads =
-      IdleThreads.pool(
-          THREADS,
-          WAITING_MAX,
-          new DefaultThreadFactory("milena-console", true, Thread.MIN_PRIORITY));
+      Threads.pool(THREADS, WAITING_MAX, Threads.lowPriority("milena-console"));
 
   /**
    * @param self this broker's id

@@ -1,14 +1,13 @@
 package milena.http.console;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import milena.broker.dispatch.IdleThreads;
 import milena.quota.LoginFailures;
+import milena.threads.Threads;
 
 /**
  * Checks one password at a time, on a thread of its own: hashing is costly, and strangers can ask
@@ -21,10 +20,7 @@ final class LoginQueue {
   private final LoginFailures failures = new LoginFailures();
   private final Semaphore places = new Semaphore(WAITING_MAX);
   private final Executor thread =
-      IdleThreads.pool(
-          1,
-          WAITING_MAX,
-          new DefaultThreadFactory("milena-console-login", true, Thread.MIN_PRIORITY));
+      Threads.pool(1, WAITING_MAX, Threads.lowPriority("milena-console-login"));
 
   /**
    * Returns the check's result, or fails with a {@link HttpFailure} when too many wait.

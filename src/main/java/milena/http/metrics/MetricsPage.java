@@ -1,6 +1,5 @@
 package milena.http.metrics;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -12,11 +11,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
-import milena.broker.dispatch.IdleThreads;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpRequest;
 import milena.metrics.Metrics;
+import milena.threads.Threads;
 
 /**
  * Answers Prometheus. Partitions have no series of their own, unless the query asks for them: with
@@ -36,8 +35,7 @@ public final class MetricsPage implements HttpHandler {
   private final Deque<PageWriter> sending = new ArrayDeque<>();
 
   /** Collects one page at a time, and ends when nobody asks. */
-  private final Executor thread =
-      IdleThreads.pool(1, WAITING_MAX, new DefaultThreadFactory("milena-metrics", true));
+  private final Executor thread = Threads.pool(1, WAITING_MAX, Threads.numbered("milena-metrics"));
 
   public MetricsPage(Metrics metrics) {
     this.metrics = metrics;

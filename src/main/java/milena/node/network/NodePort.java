@@ -2,7 +2,6 @@ package milena.node.network;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +28,7 @@ import milena.kafka.server.NodeConnections;
 import milena.kafka.server.ServerConfig;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Remoting;
+import milena.threads.Threads;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
@@ -52,7 +52,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
 
   /** Each connection has one step at a time. */
   private final ExecutorService dialling =
-      Executors.newCachedThreadPool(new DefaultThreadFactory("milena-dial", true));
+      Executors.newCachedThreadPool(Threads.numbered("milena-dial"));
 
   /**
    * Starts to bind the port on another thread.

@@ -3,6 +3,7 @@ package milena.node.network;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import milena.threads.Threads;
 
 /** Runs a task of a node's start on its own thread. */
 public final class StartupThread {
@@ -10,18 +11,15 @@ public final class StartupThread {
 
   public static <T> CompletableFuture<T> run(String name, Callable<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                result.complete(task.call());
-              } catch (Throwable e) {
-                result.completeExceptionally(e);
-              }
-            },
-            "milena-start-" + name);
-    thread.setDaemon(true);
-    thread.start();
+    Threads.start(
+        "milena-start-" + name,
+        () -> {
+          try {
+            result.complete(task.call());
+          } catch (Throwable e) {
+            result.completeExceptionally(e);
+          }
+        });
     return result;
   }
 

@@ -1,15 +1,14 @@
 package milena.node.tier;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import milena.broker.dispatch.IdleThreads;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.tier.cache.TierCache;
 import milena.common.Problems;
 import milena.common.config.TierConfig;
+import milena.threads.Threads;
 import org.apache.kafka.common.utils.Time;
 
 /**
@@ -31,10 +30,10 @@ public final class NodeCache {
       Problems problems) {
     this.limits = first;
     this.threads =
-        IdleThreads.pool(
+        Threads.pool(
             first.threads(),
             Integer.MAX_VALUE, // the cache bounds its loads
-            new DefaultThreadFactory("milena-" + problems.nodeId() + "-tier-read", true));
+            Threads.numbered("milena-" + problems.nodeId() + "-tier-read"));
     threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after the stop
     this.cache =
         new TierCache(
@@ -59,7 +58,7 @@ public final class NodeCache {
   /** Applies the settings that may change while the node runs. */
   public synchronized void change(TierConfig.Reading now) {
     limits = now;
-    IdleThreads.resize(threads, now.threads());
+    Threads.resize(threads, now.threads());
   }
 
   /** Drops the loads that wait. Those that run end by themselves: a store takes no interrupt. */

@@ -25,6 +25,7 @@ import milena.store.StoreCounters;
 import milena.store.StoreException;
 import milena.store.StoreHealth;
 import milena.store.WatchedSegments;
+import milena.threads.Threads;
 import milena.tier.TieredPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -161,9 +162,7 @@ public final class NodeStore implements AutoCloseable {
     if (!isConfirmed
         && (probe == null || !probe.isAlive())
         && StoredImage.seal(image).isPresent()) {
-      probe = new Thread(this::confirm, "milena-tier-probe");
-      probe.setDaemon(true);
-      probe.start();
+      probe = Threads.start("milena-tier-probe", this::confirm);
     }
   }
 

@@ -3,6 +3,7 @@ package milena.share.letters;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import milena.common.Backoff;
 import milena.record.RecordBatch;
 import milena.share.delivery.DeadRecords;
 import milena.share.delivery.SharePartition;
@@ -25,8 +26,7 @@ public final class Outbox {
   /** Errors that last so long are reported once. */
   static final long LATE_MS = 10_000;
 
-  private static final long PAUSE_MS_MIN = 50;
-  private static final long PAUSE_MS_MAX = 2_000;
+  private static final Backoff BACKOFF_MS = new Backoff(50, 2_000);
 
   /** Sequence numbers begin anew long before they overflow. */
   private static final int SEQUENCE_MAX = 1 << 30;
@@ -126,7 +126,7 @@ public final class Outbox {
       failingSinceMs = nowMs;
       wasLate = false;
     }
-    pauseMs = Math.max(PAUSE_MS_MIN, Math.min(PAUSE_MS_MAX, 2 * pauseMs));
+    pauseMs = BACKOFF_MS.next(pauseMs);
     if (nowMs - failingSinceMs >= PATIENCE_MS && partition.isCrowdedByLetters()) {
       List<DeadRecords> lost = partition.lettersDue();
       lost.forEach(partition::archive);

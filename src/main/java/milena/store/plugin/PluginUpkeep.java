@@ -1,6 +1,5 @@
 package milena.store.plugin;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,6 +16,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicImage;
+import milena.threads.Threads;
 import milena.tier.TieredPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +47,7 @@ final class PluginUpkeep implements AutoCloseable {
   }
 
   private static ScheduledExecutorService thread(String name) {
-    return Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory(name, true));
+    return Executors.newSingleThreadScheduledExecutor(Threads.numbered(name));
   }
 
   void start(Supplier<ClusterImage> images, Function<TieredPartition, Optional<LogView>> logs) {

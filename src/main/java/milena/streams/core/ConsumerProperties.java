@@ -57,7 +57,7 @@ public final class ConsumerProperties {
     } else if (SWITCHES.containsKey(name)) {
       ConfigDef.parseType(name, value, ConfigDef.Type.BOOLEAN);
     } else if (name.equals("auto.offset.reset")) {
-      AutoOffsetReset.of(value.trim());
+      OffsetReset.of(value.trim());
     } else if (name.equals("isolation.level")) {
       ConfigDef.CaseInsensitiveValidString.in("read_committed", "read_uncommitted")
           .ensureValid(name, value.trim());

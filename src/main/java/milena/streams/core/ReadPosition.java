@@ -27,7 +27,7 @@ public final class ReadPosition {
   private static final long UNKNOWN = -1;
 
   private final TopicPartition partition;
-  private final AutoOffsetReset reset;
+  private final OffsetReset reset;
   private long offset;
   private long lookupTimestamp;
 
@@ -55,7 +55,7 @@ public final class ReadPosition {
   /** Reading can't continue. */
   public record Fail(RuntimeException cause) implements Verdict {}
 
-  private ReadPosition(TopicPartition partition, AutoOffsetReset reset, long offset, long timestamp) {
+  private ReadPosition(TopicPartition partition, OffsetReset reset, long offset, long timestamp) {
     this.partition = partition;
     this.reset = reset;
     this.offset = offset;
@@ -63,22 +63,22 @@ public final class ReadPosition {
   }
 
   /** Starts at this offset. */
-  public static ReadPosition at(TopicPartition partition, AutoOffsetReset reset, long offset) {
+  public static ReadPosition at(TopicPartition partition, OffsetReset reset, long offset) {
     return new ReadPosition(partition, reset, offset, 0);
   }
 
   /** Starts where the reset policy says. */
-  public static ReadPosition unknown(TopicPartition partition, AutoOffsetReset reset) {
+  public static ReadPosition unknown(TopicPartition partition, OffsetReset reset) {
     return new ReadPosition(partition, reset, UNKNOWN, timestampOf(reset));
   }
 
   /** Starts at the first record with at least this timestamp. */
-  public static ReadPosition atTime(TopicPartition partition, AutoOffsetReset reset, long timestamp) {
+  public static ReadPosition atTime(TopicPartition partition, OffsetReset reset, long timestamp) {
     return new ReadPosition(partition, reset, UNKNOWN, timestamp);
   }
 
-  private static long timestampOf(AutoOffsetReset reset) {
-    return reset == AutoOffsetReset.EARLIEST
+  private static long timestampOf(OffsetReset reset) {
+    return reset == OffsetReset.EARLIEST
         ? ListOffsetsRequest.EARLIEST_TIMESTAMP
         : ListOffsetsRequest.LATEST_TIMESTAMP;
   }
@@ -97,7 +97,7 @@ public final class ReadPosition {
     if (offset != UNKNOWN) {
       return new Read(offset);
     }
-    if (reset == AutoOffsetReset.NONE && lookupTimestamp < 0) {
+    if (reset == OffsetReset.NONE && lookupTimestamp < 0) {
       throw new NoOffsetForPartitionException(partition);
     }
     return new Lookup(lookupTimestamp);
@@ -123,7 +123,7 @@ public final class ReadPosition {
   /** Handles the response to a {@link Read}. */
   public Verdict read(ReadAnswer answer) {
     if (answer.error() == Errors.OFFSET_OUT_OF_RANGE) {
-      if (reset == AutoOffsetReset.NONE) {
+      if (reset == OffsetReset.NONE) {
         return new Fail(new OffsetOutOfRangeException(Map.of(partition, offset)));
       }
       offset = UNKNOWN;

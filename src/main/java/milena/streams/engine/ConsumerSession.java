@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
  *   LEAVING --last calls of the handler, LeaveGroup, or close-timeout--> CLOSED
  * </pre>
  */
-final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command> implements SerialExecutor {
+final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
+    implements SerialExecutor {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerSession.class);
   private static final String PHASE_LIMIT = "phase limit";
 

@@ -69,7 +69,8 @@ final class GroupMembership {
   /**
    * @param onStable called after each assignment and heartbeat outside a rebalance
    */
-  GroupMembership(ConsumerSession.Parts parts, Source source, SerialExecutor owner, Runnable onStable) {
+  GroupMembership(
+      ConsumerSession.Parts parts, Source source, SerialExecutor owner, Runnable onStable) {
     this.member = parts.member();
     this.queries = parts.queries();
     this.coordinator = queries.coordinator();

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import milena.streams.ConsumerSettings;
 import milena.streams.RestrictedConsumer;
-import milena.streams.core.ReadPosition;
-import milena.streams.core.AutoOffsetReset;
+import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
+import milena.streams.core.ReadPosition;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -28,7 +28,7 @@ final class HandlerConsumer implements RestrictedConsumer {
   private final MetadataQueries queries;
   private final GroupOffsets offsets;
   private final SerialExecutor session;
-  private final AutoOffsetReset reset;
+  private final OffsetReset reset;
   private final Duration limit;
 
   HandlerConsumer(

@@ -20,9 +20,9 @@ import milena.streams.Subscription.AssignmentOffsetsForTimes;
 import milena.streams.Subscription.AssignmentWithOffset;
 import milena.streams.Subscription.Observed;
 import milena.streams.Subscription.Topics;
-import milena.streams.core.ReadPosition;
-import milena.streams.core.AutoOffsetReset;
+import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
+import milena.streams.core.ReadPosition;
 import milena.streams.source.SourceMetrics;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -64,7 +64,7 @@ final class PartitionFeeds {
 
   private final ConsumerSettings<?, ?> settings;
   private final PartitionFeed.ReadSettings readSettings;
-  private final AutoOffsetReset reset;
+  private final OffsetReset reset;
   private final Assigned assigned;
   private final MetadataQueries queries;
   private final SourceMetrics metrics;
@@ -144,8 +144,7 @@ final class PartitionFeeds {
     List<PartitionFeed> opened = open(partitionsOf(subscription));
     if (subscription instanceof AssignmentOffsetsForTimes at) {
       at.timestampsMs()
-          .forEach(
-              (each, time) -> assigned.get(each).seek(ReadPosition.atTime(each, reset, time)));
+          .forEach((each, time) -> assigned.get(each).seek(ReadPosition.atTime(each, reset, time)));
     }
     start(opened, subscription instanceof AssignmentWithOffset with ? with.offsets() : Map.of());
   }

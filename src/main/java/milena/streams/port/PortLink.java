@@ -13,6 +13,7 @@ import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
 import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
+import milena.threads.Threads;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.common.KafkaException;
@@ -59,13 +60,12 @@ final class PortLink implements BrokerLink {
     this.config = config;
     this.clientId = config.getString("client.id").isEmpty() ? name : config.getString("client.id");
     this.thread =
-        new Thread(
+        Threads.daemon(
+            name,
             () -> {
               run();
               onEnd.accept(this);
-            },
-            name);
-    thread.setDaemon(true);
+            });
   }
 
   void start() {

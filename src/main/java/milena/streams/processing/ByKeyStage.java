@@ -151,7 +151,8 @@ public class ByKeyStage<K, V>
     }
 
     private void dropLost() {
-      isCutShort |= window.drop(SourceAssignment::isLost).stream().anyMatch(lost -> !lost.isRevoked());
+      isCutShort |=
+          window.drop(SourceAssignment::isLost).stream().anyMatch(lost -> !lost.isRevoked());
     }
 
     /** Waits, so that finished work is committed and a restart doesn't overlap running steps. */
@@ -177,10 +178,12 @@ public class ByKeyStage<K, V>
 
     /** The processing of one record, which ends with {@link #finish} or {@link #fail}. */
     final class Job {
-      private final KeyedWindow<SourceAssignment, ConsumerRecord<K, V>, CommittableOffset>.Entry entry;
+      private final KeyedWindow<SourceAssignment, ConsumerRecord<K, V>, CommittableOffset>.Entry
+          entry;
       private int attempts;
 
-      private Job(KeyedWindow<SourceAssignment, ConsumerRecord<K, V>, CommittableOffset>.Entry entry) {
+      private Job(
+          KeyedWindow<SourceAssignment, ConsumerRecord<K, V>, CommittableOffset>.Entry entry) {
         this.entry = entry;
       }
 

@@ -15,7 +15,8 @@ record SourceAssignment(OffsetKeeper source, Position position) {
   static SourceAssignment of(CommittableOffset offset) {
     var only = ConsumerMessage.positions(offset).entrySet().iterator().next();
     Position next = only.getValue().get(0);
-    return new SourceAssignment(only.getKey(), new Position(next.partition(), next.reading(), 0, -1, ""));
+    return new SourceAssignment(
+        only.getKey(), new Position(next.partition(), next.reading(), 0, -1, ""));
   }
 
   /** Whether its offsets can't be committed any more, so that its records will be read again. */

@@ -50,7 +50,11 @@ final class ShareMembership {
    * @param onChange runs on the owner when {@link #byLeader} may have changed
    */
   ShareMembership(
-      ShareOptions options, Set<String> topics, BrokerLink link, SerialExecutor owner, Runnable onChange) {
+      ShareOptions options,
+      Set<String> topics,
+      BrokerLink link,
+      SerialExecutor owner,
+      Runnable onChange) {
     this.options = options;
     this.topics = List.copyOf(topics);
     this.coordinator = new CoordinatorLink(link, CoordinatorType.GROUP, options.groupId());

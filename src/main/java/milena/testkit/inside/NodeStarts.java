@@ -14,6 +14,7 @@ import milena.common.Seconds;
 import milena.node.LocalTimeouts;
 import milena.testkit.Nodes.Plan;
 import milena.testkit.process.ChildJvm;
+import milena.threads.Threads;
 
 /**
  * Starts the nodes of one broker or cluster in parallel, since they wait for one another. If one
@@ -94,7 +95,8 @@ final class NodeStarts {
   private static Start begin(int id, IntConsumer start, CompletableFuture<Void> failed) {
     CompletableFuture<Void> up = new CompletableFuture<>();
     Thread thread =
-        new Thread(
+        Threads.start(
+            "milena-cluster-start-" + id,
             () -> {
               try {
                 start.accept(id);
@@ -103,10 +105,7 @@ final class NodeStarts {
                 failed.completeExceptionally(e);
                 up.completeExceptionally(e);
               }
-            },
-            "milena-cluster-start-" + id);
-    thread.setDaemon(true);
-    thread.start();
+            });
     return new Start(id, thread, up);
   }
 

@@ -31,7 +31,7 @@ import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.PartitionReplica.Stopped;
 import milena.broker.partition.PartitionReplica.Tick;
-import milena.broker.throttle.RateLimit;
+import milena.broker.throttle.ReplicationQuota;
 import milena.broker.tier.work.TierWork;
 import milena.common.OffsetRange;
 import milena.common.Problem;
@@ -310,7 +310,7 @@ public class LeaderTierTest extends JUnitSuite {
                   ReplicaDirectory.load(files, new Uuid(1, 2)),
                   tiered(),
                   node.host,
-                  new RateLimit(new Windows(1, 1), () -> 0),
+                  new ReplicationQuota(new Windows(1, 1), () -> 0),
                   new AtomicBoolean(),
                   moved::complete)));
       assertTrue(moved.get(60, TimeUnit.SECONDS));

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Command;
-import milena.broker.throttle.RateLimit;
+import milena.broker.throttle.ReplicationQuota;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
 import milena.common.config.ThrottleConfig.Windows;
@@ -48,7 +48,7 @@ public class ReplicaMoveTest extends JUnitSuite {
                   target,
                   LogConfig.DEFAULT,
                   node.host,
-                  new RateLimit(new Windows(1, 1), () -> 0),
+                  new ReplicationQuota(new Windows(1, 1), () -> 0),
                   new AtomicBoolean(),
                   moved::complete)));
       assertTrue(moved.get(60, TimeUnit.SECONDS));

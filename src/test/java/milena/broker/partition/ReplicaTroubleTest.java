@@ -26,7 +26,7 @@ import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Delete;
 import milena.broker.partition.PartitionReplica.Stopped;
 import milena.broker.partition.PartitionReplica.Tick;
-import milena.broker.throttle.RateLimit;
+import milena.broker.throttle.ReplicationQuota;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig.Windows;
@@ -216,7 +216,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
                   target,
                   COMPACTED_AND_EXPIRING,
                   node.host,
-                  new RateLimit(new Windows(1, 1), () -> 0),
+                  new ReplicationQuota(new Windows(1, 1), () -> 0),
                   new AtomicBoolean(),
                   moved::complete)));
       assertTrue(moved.get(60, TimeUnit.SECONDS));

@@ -57,7 +57,7 @@ public class PositionsTest extends JUnitSuite {
 
   @Test
   public void readsContinueAfterTheLastRecord() {
-    ReadPosition position = ReadPosition.at(PARTITION, AutoOffsetReset.NONE, 12);
+    ReadPosition position = ReadPosition.at(PARTITION, OffsetReset.NONE, 12);
     assertEquals(new Read(12), position.next());
     ReadAnswer answer = records(join(batch(10, 5), batch(15, 2)));
     assertEquals(12, ((Deliver) position.read(answer)).chunk().fromOffset());
@@ -68,7 +68,7 @@ public class PositionsTest extends JUnitSuite {
 
   @Test
   public void positionsOutOfRangeAreReset() {
-    ReadPosition position = ReadPosition.unknown(PARTITION, AutoOffsetReset.EARLIEST);
+    ReadPosition position = ReadPosition.unknown(PARTITION, OffsetReset.EARLIEST);
     assertEquals(new Lookup(-2), position.next());
     assertEquals(
         new Retry(Errors.NOT_LEADER_OR_FOLLOWER),
@@ -81,28 +81,28 @@ public class PositionsTest extends JUnitSuite {
 
   @Test
   public void aTimestampAfterAllRecordsMeansTheEnd() {
-    ReadPosition position = ReadPosition.atTime(PARTITION, AutoOffsetReset.NONE, 5_000);
+    ReadPosition position = ReadPosition.atTime(PARTITION, OffsetReset.NONE, 5_000);
     assertEquals(new Lookup(5_000), position.next());
     position.lookedUp(Errors.NONE, -1);
     Assert.assertThrows(NoOffsetForPartitionException.class, position::next);
-    ReadPosition lenient = ReadPosition.atTime(PARTITION, AutoOffsetReset.EARLIEST, 5_000);
+    ReadPosition lenient = ReadPosition.atTime(PARTITION, OffsetReset.EARLIEST, 5_000);
     lenient.lookedUp(Errors.NONE, -1);
     assertEquals(new Lookup(-1), lenient.next());
   }
 
   @Test
   public void withoutAPolicyItFails() {
-    ReadPosition position = ReadPosition.at(PARTITION, AutoOffsetReset.NONE, 12);
+    ReadPosition position = ReadPosition.at(PARTITION, OffsetReset.NONE, 12);
     Fail fail = (Fail) position.read(ReadAnswer.empty(Errors.OFFSET_OUT_OF_RANGE, 3));
     assertEquals(OffsetOutOfRangeException.class, fail.cause().getClass());
     assertTrue(
-        ReadPosition.at(PARTITION, AutoOffsetReset.NONE, 12).read(records(ByteBuffer.allocate(80)))
+        ReadPosition.at(PARTITION, OffsetReset.NONE, 12).read(records(ByteBuffer.allocate(80)))
             instanceof Fail);
   }
 
   @Test
   public void aCursorFetchesOneChunkAheadAndStopsAtItsEndOffset() {
-    FeedCursor cursor = new FeedCursor(ReadPosition.at(PARTITION, AutoOffsetReset.NONE, 10), 17);
+    FeedCursor cursor = new FeedCursor(ReadPosition.at(PARTITION, OffsetReset.NONE, 10), 17);
     assertEquals(new Read(10), cursor.ask());
     assertNull("one request at a time", cursor.ask());
     cursor.answered(cursor.fetching().read(records(batch(10, 5))));

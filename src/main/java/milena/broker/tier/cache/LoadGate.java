@@ -2,6 +2,7 @@ package milena.broker.tier.cache;
 
 import java.util.HashMap;
 import java.util.Map;
+import milena.common.Backoff;
 import milena.common.config.TierConfig;
 import milena.replication.MovingRate;
 import milena.tier.TieredPartition;
@@ -17,9 +18,7 @@ import milena.tier.TieredPartition;
  */
 final class LoadGate {
   /** The pause after a segment's first failure. It doubles with each further one. */
-  static final long PAUSE_MS = 100;
-
-  static final int DOUBLINGS_MAX = 5;
+  private static final Backoff BACKOFF_MS = new Backoff(100, 3_200);
 
   /** After so many failures in a row, of any segments, loads begin one after each pause. */
   static final int FAILURES_OF_OUTAGE = 10;
@@ -43,11 +42,11 @@ final class LoadGate {
    */
   boolean admit(
       CachedSegment segment, int bytes, boolean isAhead, TierConfig.Reading limits, long nowMs) {
-    long pauseMs = PAUSE_MS << Math.min(DOUBLINGS_MAX, segment.failures - 1);
+    long pauseMs = BACKOFF_MS.afterFailures(segment.failures);
     boolean yields = isAhead || loadsOf.containsKey(segment.key.partition());
     if (loads - limits.threads() >= limits.maxPending() / (yields ? 2 : 1)
         || segment.failures > 0 && nowMs - segment.failedMs < pauseMs
-        || failures >= FAILURES_OF_OUTAGE && nowMs - begunMs < PAUSE_MS) {
+        || failures >= FAILURES_OF_OUTAGE && nowMs - begunMs < BACKOFF_MS.initial()) {
       return false;
     }
     long throttleMs = bytes == 0 ? 0 : rate.msUntil(limits.bytesPerSecond(), nowMs);

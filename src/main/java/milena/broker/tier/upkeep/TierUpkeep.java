@@ -31,6 +31,7 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.MemberNode;
 import milena.metadata.decision.DeletedTopic;
 import milena.store.ObjectStore;
+import milena.threads.Threads;
 import milena.tier.TieredPartition;
 
 /**
@@ -100,7 +101,8 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   private final PositionCopies positions;
   private final NodeRecords nodeRecords;
   private final TierConfig.Chores chores;
-  private final ExecutorService thread = Executors.newSingleThreadExecutor(TierUpkeep::newThread);
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(work -> Threads.daemon("milena-tier-upkeep", work));
   private final Set<Task> due = new LinkedHashSet<>();
   private final Set<Task> failed = new LinkedHashSet<>();
   private boolean isBusy;
@@ -134,12 +136,6 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     setup.log().observe(nodeRecords);
     self.tell(Event.NODE_CHANGED);
     timers.startTimerWithFixedDelay(Event.INTERVAL_OVER, Duration.ofMillis(chores.intervalMs()));
-  }
-
-  private static Thread newThread(Runnable work) {
-    Thread thread = new Thread(work, "milena-tier-upkeep");
-    thread.setDaemon(true);
-    return thread;
   }
 
   @Override

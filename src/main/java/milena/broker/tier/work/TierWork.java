@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import milena.broker.dispatch.IdleThreads;
 import milena.common.OffsetRange;
 import milena.common.Problems;
+import milena.common.RateLimiter;
 import milena.common.config.TierConfig;
 import milena.log.ClosedSegment;
 import milena.log.segment.LeaderEpochs;
@@ -23,6 +23,7 @@ import milena.metrics.Recent;
 import milena.metrics.Samples;
 import milena.store.Pace;
 import milena.store.SegmentStore;
+import milena.threads.Threads;
 import milena.tier.Listing;
 import milena.tier.LocalLog;
 import milena.tier.Resumption;
@@ -52,7 +53,9 @@ public final class TierWork implements Metrics.Source {
   private final int nodeId;
   private final ThreadPoolExecutor copiers;
   private final ThreadPoolExecutor others;
-  private final CopyQuota quota = new CopyQuota(System::nanoTime, LockSupport::parkNanos);
+  private volatile long copyBytesPerSecond = Long.MAX_VALUE;
+  private final RateLimiter quota =
+      new RateLimiter(() -> copyBytesPerSecond, System::nanoTime, LockSupport::parkNanos);
   private final Distribution throttledMs = new Distribution();
   private final Recent recentlyThrottled = new Recent(1, throttledMs);
   private final TierTroubles.Boards boards;
@@ -82,24 +85,21 @@ public final class TierWork implements Metrics.Source {
   private ThreadPoolExecutor threads(String job) {
     AtomicInteger count = new AtomicInteger();
     ThreadPoolExecutor threads =
-        IdleThreads.pool(
+        Threads.pool(
             1,
             Integer.MAX_VALUE,
-            work -> {
-              String name = "milena-" + nodeId + "-tier-" + job + "-" + count.incrementAndGet();
-              Thread thread = new Thread(work, name);
-              thread.setDaemon(true);
-              return thread;
-            });
+            work ->
+                Threads.daemon(
+                    "milena-" + nodeId + "-tier-" + job + "-" + count.incrementAndGet(), work));
     threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after the stop
     return threads;
   }
 
   /** Applies the settings that may change while the node runs. */
   public synchronized void change(TierConfig.Copying copying) {
-    IdleThreads.resize(copiers, copying.threads());
-    IdleThreads.resize(others, copying.expiryThreads());
-    quota.limitTo(copying.bytesPerSecond());
+    Threads.resize(copiers, copying.threads());
+    Threads.resize(others, copying.expiryThreads());
+    copyBytesPerSecond = copying.bytesPerSecond();
   }
 
   /** Whether this node has yet to see that it has the same store as the others. */

@@ -66,7 +66,8 @@ public final class AclsCommand extends ClusterCommandGroup {
   }
 
   private static ResultTable table(Collection<AclBinding> rules) {
-    ResultTable rows = new ResultTable("resource", "name", "rule", "principal", "operation", "host");
+    ResultTable rows =
+        new ResultTable("resource", "name", "rule", "principal", "operation", "host");
     rules.stream()
         .sorted(BY_RESOURCE)
         .forEach(

@@ -62,7 +62,8 @@ public final class TopicsCommand extends ClusterCommandGroup {
       Admin admin = admin();
       Collection<String> names =
           await(admin.listTopics(new ListTopicsOptions().listInternal(all)).names());
-      ResultTable rows = new ResultTable("topic", "partitions", "replication_factor", "out_of_sync");
+      ResultTable rows =
+          new ResultTable("topic", "partitions", "replication_factor", "out_of_sync");
       for (TopicDescription topic : Topics.describe(admin, names)) {
         rows.add(
             topic.name(),

@@ -76,7 +76,8 @@ public final class TransactionsCommand extends ClusterCommandGroup {
                   .filter(listing -> UNDER_WAY.contains(listing.state()))
                   .map(TransactionListing::transactionalId)
                   .toList());
-      ResultTable rows = new ResultTable("transactional_id", "state", "open_seconds", "producer_id");
+      ResultTable rows =
+          new ResultTable("transactional_id", "state", "open_seconds", "producer_id");
       for (TransactionListing listing : listed) {
         String id = listing.transactionalId();
         rows.add(id, listing.state().toString(), openSeconds(open.get(id)), listing.producerId());
@@ -149,7 +150,8 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       Admin admin = admin();
       Collection<String> names = topics.isEmpty() ? Topics.all(admin) : topics;
       long now = System.currentTimeMillis();
-      ResultTable rows = new ResultTable("topic", "partition", "start_offset", "last_written", "producer_id");
+      ResultTable rows =
+          new ResultTable("topic", "partition", "start_offset", "last_written", "producer_id");
       Set<TopicPartition> led = Topics.leaders(admin, names).keySet();
       HangingTransactions.find(admin, led, now - largestTimeoutMs(admin)).stream()
           .sorted(Comparator.comparing(HangingTransactions.Open::partition, PartitionOrder.BY_NAME))

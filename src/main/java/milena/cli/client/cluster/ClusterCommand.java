@@ -36,7 +36,8 @@ public final class ClusterCommand extends ClusterCommandGroup {
       DescribeClusterResult cluster = BrokerChecks.describe(admin);
       Collection<TopicPartitionInfo> all =
           Topics.partitions(Topics.describe(admin, Topics.all(admin))).values();
-      ResultTable rows = new ResultTable("node", "address", "rack", "controller", "leaders", "replicas", "state");
+      ResultTable rows =
+          new ResultTable("node", "address", "rack", "controller", "leaders", "replicas", "state");
       int controller = controller(admin, cluster);
       for (Node node : BrokerChecks.byId(cluster).values()) {
         int id = node.id();

@@ -154,7 +154,8 @@ final class DescribeGroupCommand extends ClientCommand {
   /** A partition has a row for each of its readers. */
   private static ResultTable table(GroupLag lag) {
     ResultTable rows =
-        new ResultTable("topic", "partition", "committed", "end", "lag", "client", "host", "member");
+        new ResultTable(
+            "topic", "partition", "committed", "end", "lag", "client", "host", "member");
     for (PartitionLag each : lag.partitions()) {
       for (Member reader : each.readers().isEmpty() ? List.of(NOBODY) : each.readers()) {
         rows.add(

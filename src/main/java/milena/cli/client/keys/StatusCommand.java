@@ -35,7 +35,8 @@ final class StatusCommand extends ClientCommand {
       throw new CommandFailure("The cluster knows no key " + wanted.get() + ".");
     }
     boolean isComplete = status.gaps().isEmpty();
-    ResultTable rows = new ResultTable("key", "key_id", "state", "named_by", "records_in", "missing_on");
+    ResultTable rows =
+        new ResultTable("key", "key_id", "state", "named_by", "records_in", "missing_on");
     for (KeyStatus.Key key : keys) {
       rows.add(
           cell(String.join(", ", key.names())),

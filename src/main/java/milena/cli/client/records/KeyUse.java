@@ -51,7 +51,8 @@ final class KeyUse {
     Map<String, String> names = new TreeMap<>();
     keys.present().forEach((name, key) -> names.put(key.id().toString(), name));
     keys.erased().forEach((name, id) -> names.put(id.toString(), name + " (erased)"));
-    ResultTable rows = new ResultTable("topic", "key_id", "key", "records", "bytes", "newest", "location");
+    ResultTable rows =
+        new ResultTable("topic", "key_id", "key", "records", "bytes", "newest", "location");
     sums.forEach(
         (use, sum) ->
             rows.add(

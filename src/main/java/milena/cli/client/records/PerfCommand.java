@@ -18,6 +18,7 @@ import milena.cli.client.CommandFailure;
 import milena.cli.client.Numbers;
 import milena.cli.client.Positions;
 import milena.cli.client.UsageError;
+import milena.threads.Threads;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -223,9 +224,7 @@ public final class PerfCommand extends ClusterCommandGroup {
           KafkaProducer<byte[], byte[]> producer = producer()) {
         // Fetches the positions before the first record is sent, so that none is missed.
         consumer.assignment().forEach(consumer::position);
-        Thread writer = new Thread(() -> write(producer, payload, failure), "milena-perf-writer");
-        writer.setDaemon(true);
-        writer.start();
+        Threads.start("milena-perf-writer", () -> write(producer, payload, failure));
         long nextLine = System.nanoTime() + LINE_EVERY_NS;
         long patienceEnds = System.nanoTime() + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
         for (long seen = 0; seen < records; ) {

@@ -241,7 +241,8 @@ public final class ProduceCommand extends ClientCommand {
   }
 
   private void report() {
-    ResultTable rows = new ResultTable("topic", "partition", "records", "first_offset", "last_offset");
+    ResultTable rows =
+        new ResultTable("topic", "partition", "records", "first_offset", "last_offset");
     written.forEach((p, its) -> rows.add(topic, p, its.getCount(), its.getMin(), its.getMax()));
     if (json) {
       show(rows);

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.Append;
+import milena.common.Backoff;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.RequestContext;
@@ -126,7 +127,7 @@ final class TransactionalAppends {
   /** Sends all batches to their replicas, now or when the coordinator has agreed. */
   void send() {
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.retryMaxMs());
-    if (!verify(FIRST_PAUSE_MS, deadlineNanos)) {
+    if (!verify(0, deadlineNanos)) {
       // Later batches must not overtake these.
       context.body().answerFirst();
     }
@@ -135,11 +136,11 @@ final class TransactionalAppends {
   /**
    * Sends the batches that need no consent, and asks for the others.
    *
-   * @param pauseMs before the coordinator is asked again, if it is still ending the producer's last
-   *     transaction. That mostly takes a few milliseconds
+   * @param lastDelayMs the previous backoff, or 0. The request is retried while the coordinator is
+   *     still ending the producer's last transaction, which mostly takes a few milliseconds
    * @return whether nothing waits for the coordinator
    */
-  private boolean verify(int pauseMs, long deadlineNanos) {
+  private boolean verify(long lastDelayMs, long deadlineNanos) {
     // Guards come first: the coordinator's answer counts only for the time after them.
     Map<TopicPartition, VerificationGuard> guards = new HashMap<>();
     waiting.removeIf(
@@ -162,9 +163,10 @@ final class TransactionalAppends {
               if (adds
                   && errors.containsValue(Errors.CONCURRENT_TRANSACTIONS)
                   && System.nanoTime() < deadlineNanos) {
-                int nextMs = Math.min(pauseMs, settings.retryBackoffMs());
+                long nextMs =
+                    new Backoff(FIRST_PAUSE_MS, settings.retryBackoffMs()).next(lastDelayMs);
                 CompletableFuture.delayedExecutor(nextMs, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(() -> verify(2 * nextMs, deadlineNanos));
+                    .execute(() -> verify(nextMs, deadlineNanos));
               } else {
                 waiting.forEach(each -> answered(each, guards, errors));
               }

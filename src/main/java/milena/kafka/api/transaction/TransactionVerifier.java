@@ -3,9 +3,10 @@ package milena.kafka.api.transaction;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import milena.common.Backoff;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.config.BrokerConfig;
-import milena.kafka.api.Backoff;
+import milena.kafka.api.RetryPolicy;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -43,9 +44,10 @@ public interface TransactionVerifier {
    * repeats its request.
    */
   default TransactionVerifier patient(BrokerConfig.Transactions settings) {
-    Backoff backoff = new Backoff(1, settings.retryBackoffMs(), settings.retryMaxMs());
+    RetryPolicy retries =
+        new RetryPolicy(new Backoff(1, settings.retryBackoffMs()), settings.retryMaxMs());
     return (id, producer, partitions, mode) ->
-        backoff.ask(
+        retries.ask(
             () -> verify(id, producer, partitions, mode),
             errors -> errors.containsValue(Errors.CONCURRENT_TRANSACTIONS));
   }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import milena.common.Backoff;
 import milena.common.Problem;
 import milena.common.Problems;
 
@@ -36,7 +37,7 @@ public final class FailingClients {
   /** The log repeats a count after this time, then after twice as long, up to an hour. */
   static final long REPEAT_S = 15;
 
-  private static final long REPEAT_S_MAX = 3_600;
+  private static final Backoff REPEATS_S = new Backoff(REPEAT_S, 3_600);
   private static final AtomicLong IDS = new AtomicLong();
   private static final int CHARS_MAX = 200;
   private static final Kind VARIOUS = new Kind(null, "it fails under many names or in many ways");
@@ -148,7 +149,7 @@ public final class FailingClients {
         problems.update(key, problem);
       } else {
         problems.report(key, problem);
-        count.repeatS = isShown ? Math.min(2 * count.repeatS, REPEAT_S_MAX) : REPEAT_S;
+        count.repeatS = isShown ? REPEATS_S.next(count.repeatS) : REPEAT_S;
         count.loggedS = nowS;
       }
       shown += isShown ? 0 : 1;

@@ -1,7 +1,6 @@
 package milena.kafka.server.limits;
 
 import io.netty.channel.Channel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -9,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import milena.broker.dispatch.IdleThreads;
+import milena.threads.Threads;
 
 /**
  * The connections whose clients are not known yet, on all listeners. Their requests have a small
@@ -46,8 +45,7 @@ public final class Logins {
   }
 
   private static Executor threads(int max, String name) {
-    ThreadPoolExecutor threads =
-        IdleThreads.pool(max, WAITING_MAX, new DefaultThreadFactory(name, true));
+    ThreadPoolExecutor threads = Threads.pool(max, WAITING_MAX, Threads.numbered(name));
     threads.setRejectedExecutionHandler(
         (task, full) -> {
           throw new RejectedExecutionException("too many clients are logging in");

@@ -9,9 +9,10 @@ import java.util.concurrent.CompletionStage;
 import milena.broker.coordinator.Coordinators;
 import milena.broker.share.state.ShareStateCoordinators;
 import milena.broker.share.state.ShareStates;
+import milena.common.Backoff;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.Backoff;
 import milena.kafka.api.RequestSender;
+import milena.kafka.api.RetryPolicy;
 import milena.kafka.api.group.CoordinatorTopic;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
@@ -31,7 +32,8 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class ShareStateClient implements ShareStates {
   /** Gives up before consumers do. */
-  private static final Backoff BACKOFF = new Backoff(20, 500, Duration.ofSeconds(15).toMillis());
+  private static final RetryPolicy RETRIES =
+      new RetryPolicy(new Backoff(20, 500), Duration.ofSeconds(15).toMillis());
 
   private static final Set<Errors> UNREACHABLE =
       EnumSet.of(
@@ -65,7 +67,7 @@ public final class ShareStateClient implements ShareStates {
 
   @Override
   public CompletionStage<ShareStateResponse> ask(SharePartitionKey key, ShareStateRequest request) {
-    return BACKOFF
+    return RETRIES
         .ask(() -> askOnce(key, request), answer -> isPassing(key, answer.error()))
         .thenApply(
             last ->

@@ -5,13 +5,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import milena.common.Backoff;
 
 /**
- * Repeats a question after pauses that double.
+ * Retries an asynchronous request with exponential backoff.
  *
  * @param giveUpMs after this time, the last answer counts
  */
-public record Backoff(int firstPauseMs, int longestPauseMs, long giveUpMs) {
+public record RetryPolicy(Backoff backoffMs, long giveUpMs) {
 
   /**
    * Asks until the answer is final or time is up. Completes on any thread.
@@ -20,13 +21,13 @@ public record Backoff(int firstPauseMs, int longestPauseMs, long giveUpMs) {
    */
   public <T> CompletionStage<T> ask(Supplier<CompletionStage<T>> question, Predicate<T> isPassing) {
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(giveUpMs);
-    return ask(question, isPassing, firstPauseMs, deadlineNanos);
+    return ask(question, isPassing, 0, deadlineNanos);
   }
 
   private <T> CompletionStage<T> ask(
       Supplier<CompletionStage<T>> question,
       Predicate<T> isPassing,
-      int pauseMs,
+      long lastDelayMs,
       long deadlineNanos) {
     return question
         .get()
@@ -35,9 +36,9 @@ public record Backoff(int firstPauseMs, int longestPauseMs, long giveUpMs) {
               if (!isPassing.test(answer) || System.nanoTime() >= deadlineNanos) {
                 return CompletableFuture.completedFuture(answer);
               }
-              int nextMs = Math.min(pauseMs, longestPauseMs);
+              long nextMs = backoffMs.next(lastDelayMs);
               return CompletableFuture.supplyAsync(
-                      () -> ask(question, isPassing, 2 * nextMs, deadlineNanos),
+                      () -> ask(question, isPassing, nextMs, deadlineNanos),
                       CompletableFuture.delayedExecutor(
                           nextMs, TimeUnit.MILLISECONDS, Runnable::run))
                   .thenCompose(next -> next);

@@ -4,12 +4,12 @@ import java.util.Locale;
 import org.apache.kafka.common.config.ConfigException;
 
 /** The values of {@code auto.offset.reset}. */
-public enum AutoOffsetReset {
+public enum OffsetReset {
   EARLIEST,
   LATEST,
   NONE;
 
-  public static AutoOffsetReset of(String value) {
+  public static OffsetReset of(String value) {
     return switch (value.toLowerCase(Locale.ROOT)) {
       case "earliest" -> EARLIEST;
       case "latest" -> LATEST;

@@ -1,13 +1,13 @@
-package milena.quota;
+package milena.common;
 
 import java.util.concurrent.atomic.AtomicLongArray;
-import milena.common.config.ThrottleConfig.Windows;
 
 /**
- * Adds up what a client uses, over a number of time windows including the current one. Thread-safe
- * without a lock. Times are milliseconds of a monotonic clock.
+ * Sums amounts over a number of time windows, including the current one. Client quotas and
+ * replication throttles are based on it. It is thread-safe and lock-free. Times are milliseconds of
+ * a monotonic clock.
  */
-final class RateCounter {
+public final class RateCounter {
   private static final double SECOND_MS = 1000;
 
   /** A slot holds its window's number and sum in one value, so that both change at once. */
@@ -19,16 +19,16 @@ final class RateCounter {
   private final long windowMs;
   private final AtomicLongArray slots;
 
-  RateCounter(Windows windows) {
-    this.windowMs = windows.seconds() * 1000L;
-    this.slots = new AtomicLongArray(windows.count());
+  public RateCounter(int windows, long windowMs) {
+    this.windowMs = windowMs;
+    this.slots = new AtomicLongArray(windows);
   }
 
-  long windowMs() {
+  public long windowMs() {
     return windowMs;
   }
 
-  void add(long amount, long nowMs) {
+  public void add(long amount, long nowMs) {
     long window = Math.floorDiv(nowMs, windowMs);
     int slot = Math.floorMod(window, slots.length());
     long old;
@@ -50,22 +50,22 @@ final class RateCounter {
    * @param perSecond the limit
    * @param more an amount that is about to be added
    */
-  long waitMs(double perSecond, double more, long nowMs) {
+  public long waitMs(double perSecond, double more, long nowMs) {
     return Math.max(
         0, (long) Math.ceil((total(nowMs) + more) * SECOND_MS / perSecond) - spanMs(nowMs));
   }
 
   /** How much may be added until the limit is reached. */
-  long left(double perSecond, long nowMs) {
+  public long left(double perSecond, long nowMs) {
     return Math.max(0, (long) (perSecond * spanMs(nowMs) / SECOND_MS) - total(nowMs));
   }
 
   /** The present rate. */
-  double perSecond(long nowMs) {
+  public double perSecond(long nowMs) {
     return total(nowMs) * SECOND_MS / spanMs(nowMs);
   }
 
-  private long total(long nowMs) {
+  public long total(long nowMs) {
     long window = Math.floorDiv(nowMs, windowMs);
     long total = 0;
     for (int age = 0; age < slots.length(); age++) {
@@ -75,7 +75,8 @@ final class RateCounter {
     return total;
   }
 
-  private long spanMs(long nowMs) {
+  /** Returns the time since the oldest window started, but at least one window. */
+  public long spanMs(long nowMs) {
     return Math.max(windowMs, (slots.length() - 1) * windowMs + Math.floorMod(nowMs, windowMs));
   }
 }

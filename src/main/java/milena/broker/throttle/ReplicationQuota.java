@@ -5,7 +5,7 @@ import milena.common.config.ThrottleConfig.Windows;
 import milena.replication.MovingRate;
 
 /** A limit in bytes per second that may change. Thread-safe. */
-public final class RateLimit {
+public final class ReplicationQuota {
   /** The longest wait before asking again, since the limit may change at any time. */
   private static final long LONGEST_WAIT_MS = 1_000;
 
@@ -18,7 +18,7 @@ public final class RateLimit {
    *
    * @param clockMs milliseconds of a monotonic clock
    */
-  public RateLimit(Windows windows, LongSupplier clockMs) {
+  public ReplicationQuota(Windows windows, LongSupplier clockMs) {
     this.rate = new MovingRate(windows.count(), windows.seconds() * 1000L);
     this.clockMs = clockMs;
   }

@@ -1,15 +1,16 @@
 package milena.tier;
 
-/** The pause after failures of one kind of task: half a second, then twice as long each time. */
-final class Backoff {
-  private static final long FIRST_MS = 500;
-  private static final long LONGEST_MS = 30_000;
+import milena.common.Backoff;
+
+/** Tracks when one kind of task may be retried after it has failed. */
+final class RetryTimer {
+  private static final Backoff BACKOFF_MS = new Backoff(500, 30_000);
 
   private long pauseMs;
   private long untilMs = Long.MIN_VALUE;
 
   void failed(long nowMs) {
-    pauseMs = Math.min(Math.max(FIRST_MS, 2 * pauseMs), LONGEST_MS);
+    pauseMs = BACKOFF_MS.next(pauseMs);
     untilMs = nowMs + pauseMs;
   }
 
@@ -23,7 +24,7 @@ final class Backoff {
 
   /** Also if the clock was set back, which would otherwise revive an old pause. */
   boolean isOver(long nowMs) {
-    return nowMs >= untilMs || untilMs - nowMs > LONGEST_MS;
+    return nowMs >= untilMs || untilMs - nowMs > BACKOFF_MS.max();
   }
 
   /** When the pause ends; MAX_VALUE if there is none. */
