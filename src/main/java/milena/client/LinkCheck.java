@@ -133,7 +133,7 @@ public final class LinkCheck {
           "Broker %d can't %s broker %d at %s:%d, and replicates nothing from it: %s. "
               .formatted(
                   problems.nodeId(),
-                  isLogin ? "log in to" : "connect to",
+                  isLogin ? "authenticate to" : "connect to",
                   id,
                   at.host(),
                   at.port(),

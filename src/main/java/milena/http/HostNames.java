@@ -29,7 +29,8 @@ public final class HostNames {
   public static HttpAnswer refusal() {
     return HttpAnswer.text(
         421,
-        "This node doesn't answer to that name. Use its IP address, or list the name in "
+        "This node doesn't accept that host name. Use its IP address, or list the"
+            + " name in "
             + SETTING
             + ".");
   }

@@ -171,7 +171,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     try {
       pieces.close();
     } catch (Exception e) {
-      LOG.warn("Could not drop an answer whose client has left", e);
+      LOG.warn("Could not release a response after its client disconnected", e);
     }
   }
 

@@ -287,7 +287,7 @@ public final class ClusterOffsets {
   }
 
   private static <K, V> Map<K, V> missing(int broker, Throwable failure) {
-    LOG.debug("Broker {} doesn't tell offsets, so some are missing", broker, failure);
+    LOG.debug("Broker {} returned no offsets, so some are missing", broker, failure);
     return Map.of();
   }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import milena.group.message.GroupResponse.Described;
+import milena.common.TaggedField;
 import milena.kafka.api.RequestSender;
 import milena.lag.GroupDescription.Member;
 import org.apache.kafka.common.GroupType;
@@ -80,8 +80,7 @@ record DescribeRequests(RequestSender brokers, int coordinator) {
         member.clientId(),
         member.clientHost(),
         partitions(member.memberAssignment()),
-        member.unknownTaggedFields().stream()
-            .anyMatch(field -> field.tag() == Described.AWAITED_TAG));
+        TaggedField.AWAITED_MEMBER.isIn(member));
   }
 
   /** Kafka's consumers agree on this format; members of other kinds have no partitions here. */

@@ -25,20 +25,20 @@ public final class LagMetrics implements Metrics.Source {
   private static final Family OFFSET =
       group("current_offset", "The offset that a consumer group has committed.");
   private static final Family LAG =
-      group("lag", "How many records a consumer group has yet to read.");
+      group("lag", "Lag of a consumer group in a partition, in records.");
   private static final Family SECONDS =
       group(
-          "lag_seconds",
-          "The age of the next record that a consumer group will read; 0 if it has read all.");
+          "lag_seconds", "Age of the next record that a consumer group will read; 0 without lag.");
 
   private static final Family OFFSET_SUM =
-      group("current_offset_sum", "The sum of a group's offsets in a topic.");
+      group("current_offset_sum", "Sum of a group's committed offsets in a topic.");
   private static final Family LAG_SUM =
-      group("lag_sum", "How many records of a topic a group has yet to read.");
-  private static final Family MEMBERS = group("members", "The members of a group.");
+      group("lag_sum", "Total lag of a group in a topic, in records.");
+  private static final Family MEMBERS = group("members", "Number of members of a group.");
 
   private static final Family BROKER =
-      Family.own(Kind.GAUGE, "kafka_broker_info", "This broker.", "id");
+      Family.own(
+          Kind.GAUGE, "kafka_broker_info", "Always 1; the labels identify this broker.", "id");
 
   private static final long INTERVAL_SECONDS = 15;
 

@@ -85,12 +85,12 @@ public record Standing(long behindMs, ReaderPace pace) {
   public String text() {
     String behind = "behind by " + Amounts.time(behindMs);
     if (isLive()) {
-      return behind + " with its commits, though it reads at once what comes in";
+      return behind + " with its commits, though it reads new records immediately";
     } else if (!isHeldBack() && pace.inHandPercent() >= IN_HAND_PERCENT) {
-      return behind + "; its client has got these records and is busy with them";
+      return behind + "; its client has fetched these records and is processing them";
     } else if (!isHeldBack() && pace.roundMs() == 0) {
       return behind
-          + "; it has asked for no more in the last "
+          + "; it has fetched nothing in the last "
           + Amounts.time(Math.min(RECENT_MS, pace.measuredMs()));
     }
     return "%s; reads %s/s while %s/s come in; %s"
@@ -103,11 +103,11 @@ public record Standing(long behindMs, ReaderPace pace) {
 
   private String cause() {
     if (pace.pausedPercent() >= PAUSED_PERCENT && pace.pausedPercent() >= waitedPercent()) {
-      return "its quota holds it back " + pace.pausedPercent() + " % of the time";
+      return "its quota throttles it " + pace.pausedPercent() + " % of the time";
     } else if (pace.storePercent() >= Math.max(DISK_PERCENT, pace.diskPercent())) {
-      return "the tiered store holds it back " + pace.storePercent() + " % of the time";
+      return "it waits for remote storage " + pace.storePercent() + " % of the time";
     } else if (pace.diskPercent() >= DISK_PERCENT) {
-      return "the disk of broker %d holds it back %d %% of the time"
+      return "it waits for the disk of broker %d for %d %% of the time"
           .formatted(pace.leader(), pace.diskPercent());
     }
     return pace.readPerSecond() > pace.writtenPerSecond()

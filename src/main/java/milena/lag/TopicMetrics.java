@@ -22,22 +22,21 @@ public record TopicMetrics(ImageSource images, PartitionRegistry registry)
     implements Metrics.Source {
   private static final Family BROKERS =
       Family.own(
-          Kind.GAUGE, "kafka_brokers", "The brokers of the cluster that serve; the same on each.");
+          Kind.GAUGE, "kafka_brokers", "Active brokers of the cluster, as each broker sees them.");
   private static final Family PARTITIONS =
       Family.own(
           Kind.GAUGE, "kafka_topic_partitions", "The number of a topic's partitions.", "topic");
-  private static final Family END =
-      partition("current_offset", "The end of a partition's committed records.");
-  private static final Family START = partition("oldest_offset", "A partition's first offset.");
+  private static final Family END = partition("current_offset", "High watermark of a partition.");
+  private static final Family START =
+      partition("oldest_offset", "Log start offset of a partition.");
   private static final Family LEADER = partition("leader", "The broker that leads a partition.");
   private static final Family PREFERRED =
-      partition("leader_is_preferred", "1 if a partition's first replica leads it.");
+      partition("leader_is_preferred", "1 if the preferred replica leads the partition.");
   private static final Family REPLICAS =
       partition("replicas", "The number of a partition's replicas.");
-  private static final Family IN_SYNC =
-      partition("in_sync_replica", "The number of a partition's replicas that are in sync.");
+  private static final Family IN_SYNC = partition("in_sync_replica", "Size of a partition's ISR.");
   private static final Family UNDER_REPLICATED =
-      partition("under_replicated_partition", "1 if replicas of a partition are not in sync.");
+      partition("under_replicated_partition", "1 if the partition is under-replicated.");
 
   private static Family partition(String name, String help) {
     return Family.own(Kind.GAUGE, "kafka_topic_partition_" + name, help, "topic", "partition");

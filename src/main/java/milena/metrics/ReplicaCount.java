@@ -6,18 +6,18 @@ public enum ReplicaCount {
   BYTES_IN("BytesInPerSec", "Bytes appended by producers.", true),
   BYTES_OUT("BytesOutPerSec", "Bytes sent to consumers.", true),
   BYTES_REJECTED("BytesRejectedPerSec", "Bytes of batches above max.message.bytes.", true),
-  PRODUCED("TotalProduceRequestsPerSec", "Appends to single partitions.", true),
+  PRODUCED("TotalProduceRequestsPerSec", "Produce requests, counted per partition.", true),
   PRODUCE_FAILED(
-      "FailedProduceRequestsPerSec", "Appends to single partitions that were refused.", true),
-  FETCHED("TotalFetchRequestsPerSec", "Reads of single partitions.", true),
-  FETCH_FAILED("FailedFetchRequestsPerSec", "Reads of single partitions that failed.", true),
+      "FailedProduceRequestsPerSec", "Failed produce requests, counted per partition.", true),
+  FETCHED("TotalFetchRequestsPerSec", "Fetch requests, counted per partition.", true),
+  FETCH_FAILED("FailedFetchRequestsPerSec", "Failed fetch requests, counted per partition.", true),
   BEHIND_TIER(
       "BuildRemoteLogAuxStateRequestsPerSec",
-      "Times that followers were to skip tiered records.",
+      "Attempts by followers to skip records in remote storage.",
       true),
   BEHIND_TIER_FAILED(
       "BuildRemoteLogAuxStateErrorsPerSec",
-      "Times that followers failed to skip tiered records.",
+      "Failed attempts by followers to skip records in remote storage.",
       true),
   REPLICATION_BYTES_IN("ReplicationBytesInPerSec", "Bytes fetched from leaders.", false),
   REPLICATION_BYTES_OUT("ReplicationBytesOutPerSec", "Bytes sent to followers.", false),
@@ -25,20 +25,22 @@ public enum ReplicaCount {
       "ReassignmentBytesInPerSec", "Bytes fetched by replicas that are being added.", false),
   REASSIGNMENT_BYTES_OUT(
       "ReassignmentBytesOutPerSec", "Bytes sent to replicas that are being added.", false),
-  INVALID_CRC("InvalidMessageCrcRecordsPerSec", "Batches refused for a wrong checksum.", false),
+  INVALID_CRC("InvalidMessageCrcRecordsPerSec", "Batches rejected for an invalid CRC.", false),
   INVALID_VERSION(
-      "InvalidMagicNumberRecordsPerSec", "Batches refused for their old format.", false),
+      "InvalidMagicNumberRecordsPerSec",
+      "Batches rejected for an unsupported record format.",
+      false),
   INVALID_OFFSETS(
       "InvalidOffsetOrSequenceRecordsPerSec",
-      "Batches refused for wrong offsets or sequence numbers.",
+      "Batches rejected for invalid offsets or sequence numbers.",
       false),
   MISSING_KEY(
       "NoKeyCompactedTopicRecordsPerSec",
-      "Batches refused by compacted topics, since a record has no key.",
+      "Batches rejected by compacted topics because a record has no key.",
       false),
   ISR_SHRINKS("IsrShrinksPerSec", "ISR changes in which followers left.", false),
   ISR_EXPANDS("IsrExpandsPerSec", "ISR changes in which followers joined.", false),
-  ISR_FAILED("FailedIsrUpdatesPerSec", "ISR changes that the controller refused.", false);
+  ISR_FAILED("FailedIsrUpdatesPerSec", "ISR changes that the controller rejected.", false);
 
   final Family family;
   final boolean byTopic;

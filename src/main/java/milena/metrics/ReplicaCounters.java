@@ -15,7 +15,7 @@ public final class ReplicaCounters implements Metrics.Source {
 
   private static final Family FLUSH_TIMES =
       Family.summary(
-          "kafka.log", "LogFlushStats", "LogFlushRateAndTimeMs", "Time of flushing a log.");
+          "kafka.log", "LogFlushStats", "LogFlushRateAndTimeMs", "Time to flush (fsync) a log.");
 
   private final Distribution flushes = new Distribution();
   private final Recent recentFlushes = new Recent(1000, flushes);

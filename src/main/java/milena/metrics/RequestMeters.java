@@ -26,30 +26,36 @@ public final class RequestMeters implements Metrics.Source {
           "kafka.server",
           "DelayedOperationPurgatory",
           "PurgatorySize",
-          "Requests that wait for followers or for records; an average.",
+          "Average number of requests waiting for replication or records.",
           "delayedOperation");
   private static final Family QUEUED =
       Family.gauge(
           GROUP,
           "RequestChannel",
           "RequestQueueSize",
-          "Requests that wait for a handler; an average.");
+          "Average number of requests waiting for a handler.");
   private static final Family ANSWERED =
       Family.gauge(
           GROUP,
           "RequestChannel",
           "ResponseQueueSize",
-          "Responses that wait for their turn; an average.");
+          "Average number of responses waiting to be sent.");
 
   private static final List<Figure> FIGURES =
       List.of(
-          time("TotalTimeMs", "Time from a request's last byte to the response's.", m -> m.total),
-          time("RequestQueueTimeMs", "Time until a handler began.", m -> m.queued),
-          time("LocalTimeMs", "Time of this broker's own work.", m -> m.local),
-          time("RemoteTimeMs", "Time of waiting for followers or for data.", m -> m.remote),
-          time("ThrottleTimeMs", "Pause that a quota asks of the client.", m -> m.throttled),
-          time("ResponseQueueTimeMs", "Time until a response's turn came.", m -> m.answered),
-          time("ResponseSendTimeMs", "Time of sending a response.", m -> m.sending),
+          time(
+              "TotalTimeMs",
+              "Request latency, from the last byte received to the last byte sent.",
+              m -> m.total),
+          time("RequestQueueTimeMs", "Time that a request waits for its handler.", m -> m.queued),
+          time("LocalTimeMs", "Time that this broker spends processing a request.", m -> m.local),
+          time(
+              "RemoteTimeMs",
+              "Time that a request waits for replication or records.",
+              m -> m.remote),
+          time("ThrottleTimeMs", "Time for which a quota throttles the client.", m -> m.throttled),
+          time("ResponseQueueTimeMs", "Time that a response waits to be sent.", m -> m.answered),
+          time("ResponseSendTimeMs", "Time to send a response.", m -> m.sending),
           figure("RequestBytes", "Size of requests.", 1, m -> m.bytes));
 
   /** Boards ask for these by name, so they are shown before their first request. */

@@ -75,7 +75,7 @@ public final class ConnectionRates {
     try {
       return InetAddress.getByName(address);
     } catch (UnknownHostException e) {
-      throw new IllegalArgumentException(address + " is no IP address", e);
+      throw new IllegalArgumentException(address + " is not an IP address", e);
     }
   }
 

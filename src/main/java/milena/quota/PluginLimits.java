@@ -100,7 +100,7 @@ final class PluginLimits implements ClientLimits {
             }
           } catch (RuntimeException | LinkageError | StackOverflowError e) {
             // Each node hears of a stored quota at each start, so this must not stop it.
-            LOG.error("The quota plug-in has failed to take the quota of {}.", entity, e);
+            LOG.error("The quota plugin failed to apply the quota of {}.", entity, e);
           }
         });
   }

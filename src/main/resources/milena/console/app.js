@@ -37,12 +37,12 @@ const app = {
         ? { signal: app.signal }
         : { method: 'POST', body: JSON.stringify(body), signal: app.signal },
     ).catch((failure) => {
-      throw failure.name === 'AbortError' ? failure : new Error('This node doesn’t answer.');
+      throw failure.name === 'AbortError' ? failure : new Error('This node doesn’t respond.');
     });
     if (response.status === 401) location.reload();
     // A node that is starting, or a proxy, answers with something else than JSON.
     const answer = await response.json().catch(() => ({}));
-    if (!response.ok) throw new Error(answer.error || `The node answered ${response.status}.`);
+    if (!response.ok) throw new Error(answer.error || `The node returned status ${response.status}.`);
     return answer;
   },
   draw,
@@ -183,7 +183,7 @@ function draw() {
 
 function frame() {
   if (!shown) {
-    return isLost ? [h('main', { class: 'empty' }, 'This node doesn’t answer.')] : [];
+    return isLost ? [h('main', { class: 'empty' }, 'This node doesn’t respond.')] : [];
   }
   const { name, page, params, data, error } = shown;
   const section = { topic: 'topics', group: 'groups', broker: 'brokers' }[name] || name;
@@ -222,16 +222,16 @@ function frame() {
         ? problem(error)
         : data
           ? page.view(data, params, app)
-          : h('div', { class: 'empty' }, isLost ? 'This page needs the node.' : 'Asking the brokers…'),
+          : h('div', { class: 'empty' }, isLost ? 'This page needs the node.' : 'Loading…'),
     ),
   ];
 }
 
 const LOST = {
   isError: true,
-  title: 'no answer',
+  title: 'no response',
   text:
-    'This node doesn’t answer. The page shows what it last said, and goes on when the node is ' +
+    'This node doesn’t respond. The page shows the last data, and resumes when the node is ' +
     'back. Start it, or open the console of another broker.',
 };
 
@@ -259,7 +259,7 @@ const mark = (width) =>
 
 /** One line that says whether all is well. */
 function health(cluster) {
-  if (isLost) return h('span', { class: 'bad' }, 'No answer');
+  if (isLost) return h('span', { class: 'bad' }, 'No response');
   if (!cluster) return null;
   const { noLeader, tooFewInSync, behind, down, problems } = cluster;
   const bad = [
@@ -269,7 +269,7 @@ function health(cluster) {
     !noLeader &&
       !tooFewInSync &&
       behind &&
-      `${count(behind, 'partition misses', 'partitions miss')} a replica`,
+      `${count(behind, 'partition is', 'partitions are')} under-replicated`,
   ].filter(Boolean);
   if (down.length && !bad.length) {
     bad.push(down.length === 1 ? `Broker ${down[0]} is down` : `Brokers ${down.join(', ')} are down`);

@@ -19,7 +19,7 @@ export const brokers = {
           'Id',
           ['Address', 'opt'],
           'State',
-          ['Leads', 'number'],
+          ['Leaders', 'number'],
           ['Replicas', 'number opt'],
           ['Disks', 'disks'],
         ],
@@ -36,7 +36,7 @@ export const brokers = {
             'p',
             {},
             data.controller < 0
-              ? 'The voters are choosing a new active controller. '
+              ? 'The voters are electing a new active controller. '
               : `Node ${data.controller} is the active controller. `,
             data.voters.length === 1
               ? 'It is the only voter: if it fails, nothing can be changed until it is back.'
@@ -49,7 +49,7 @@ export const brokers = {
 
 const voter = ({ id, behind }) =>
   behind === null
-    ? `${id} (doesn’t answer)`
+    ? `${id} (not responding)`
     : behind > 0
       ? `${id} (${count(behind, 'entry', 'entries')} behind)`
       : `${id}`;
@@ -148,14 +148,14 @@ export const access = {
           h(
             'p',
             {},
-            'Everybody may do everything: the brokers have no authorizer. docs/security.md says how to set one.',
+            'All operations are allowed: the brokers have no authorizer. docs/security.md says how to set one.',
           ),
         ),
       h('div', { class: 'tools' }, filter(params, 'Find a user or a resource')),
       part(
-        'Rules',
+        'ACLs',
         data.rules?.filter((rule) => has(rule.principal, rule.name, rule.resource)),
-        ['Who', 'May', 'On', 'From'],
+        ['Principal', 'Operations', 'Resource', 'Host'],
         (rule) => [
           rule.principal.replace(/^User:/, ''),
           h(
@@ -166,10 +166,10 @@ export const access = {
           `${rule.resource} ${rule.name}${rule.isPrefix ? '…' : ''}`,
           rule.host === '*' ? 'anywhere' : rule.host,
         ],
-        'No rules.',
+        'No ACLs.',
       ),
       part(
-        'Users with a password',
+        'SCRAM users',
         data.users?.filter((user) => has(user.name)),
         ['User', 'Mechanisms'],
         (user) => [user.name, user.mechanisms.join(', ')],
@@ -178,7 +178,7 @@ export const access = {
       part(
         'Quotas',
         data.quotas?.filter((quota) => has(quota.whom)),
-        ['Who', 'At most'],
+        ['Entity', 'Limits'],
         (quota) => [
           quota.whom,
           Object.entries(quota.limits)

@@ -7,7 +7,7 @@ const EVENTS = 50;
 
 const groups = new Map(); // name -> {samples, events}
 
-/** Keeps the last minute of a group's positions, and notes who came, went or got what. */
+/** Keeps the last minute of a group's offsets, and notes changes of members and assignments. */
 export function remember(data) {
   const known = groups.get(data.name) || { samples: [], events: [], waits: new Map() };
   groups.set(data.name, known);
@@ -38,7 +38,7 @@ function compare(before, now) {
   const present = new Map(now.members.map((member) => [member.id, member]));
   for (const [id, member] of present) if (!old.has(id)) texts.push(`${who(member)} joined.`);
   for (const [id, member] of old) if (!present.has(id)) texts.push(`${who(member)} left.`);
-  if (!isMoving(before.state) && isMoving(now.state)) texts.push('A rebalance began.');
+  if (!isMoving(before.state) && isMoving(now.state)) texts.push('A rebalance started.');
   if (isMoving(before.state) && !isMoving(now.state)) texts.push('The rebalance is over.');
   const had = owners(before);
   for (const [partition, id] of owners(now)) {
@@ -73,13 +73,13 @@ export function diagnose(data) {
   if (lost.length) {
     const records = lost.reduce((sum, row) => sum + row.start - row.position, 0);
     add(
-      `${count(records, 'record was', 'records were')} deleted before the group came to read. Keep records longer, or read faster.`,
+      `${count(records, 'record was', 'records were')} deleted before the group could read that far. Increase retention, or consume faster.`,
     );
   }
   const silent = data.rows.rows.filter((row) => row.end === null);
   if (silent.length) {
     add(
-      `${silent[0].topic} ${silent[0].partition} has no leader that answers: this is the brokers’ fault, not the group’s.`,
+      `${silent[0].topic} ${silent[0].partition} has no leader that responds: the cause is in the brokers, not the group.`,
       {
         label: 'See why',
         address: ['topic', { name: silent[0].topic, tab: 'partitions' }],
@@ -90,16 +90,16 @@ export function diagnose(data) {
     const { waits } = groups.get(data.name);
     const awaited = data.members.filter((member) => member.awaited);
     add(
-      'The members are sharing the partitions anew. ' +
+      'The group is rebalancing. ' +
         (awaited.length
-          ? `All wait for ${awaited.slice(0, 3).map(who).join(', ')}${awaited.length > 3 ? ` and ${awaited.length - 3} more` : ''}` +
+          ? `It is waiting for ${awaited.slice(0, 3).map(who).join(', ')}${awaited.length > 3 ? ` and ${awaited.length - 3} more` : ''}` +
             `, for ${duration(data.nowMs - Math.min(...waits.values()))} so far.`
           : 'New members may still join.'),
     );
   } else if (!data.members.length) {
     if (data.lag > 0)
       add(
-        `Nobody reads: the group has no members, and ${count(data.lag, 'record waits', 'records wait')}.`,
+        `The group has no members, and ${count(data.lag, 'record waits', 'records wait')}.`,
       );
   } else if (data.lag > 0) {
     slow(data, add);
@@ -124,7 +124,7 @@ function slow(data, add) {
   } else if (stuckMs >= STUCK_MS) {
     add(
       `${who(member)} has committed nothing for ${duration(stuckMs)}, though ${count(lag, 'record waits', 'records wait')} for it. ` +
-        'It is busy with the record at its position, or stuck.',
+        'It is busy with the record at its committed offset, or stuck.',
       {
         label: 'See that record',
         address: [

@@ -10,12 +10,12 @@ const COLUMNS = [
   { label: 'Members', sort: 'members', kind: 'number', desc: true },
   { label: 'State', sort: 'state' },
   { label: 'Topics', kind: 'opt' },
-  { label: 'Lags compared', kind: 'opt', bar: 'lag' },
+  { label: 'Relative lag', kind: 'opt', bar: 'lag' },
 ];
 
 const STATES = {
   Stable: 'reading',
-  Empty: 'nobody reads',
+  Empty: 'empty',
   PreparingRebalance: 'rebalancing',
   CompletingRebalance: 'rebalancing',
   Assigning: 'rebalancing',
@@ -29,7 +29,7 @@ const state = (name) => STATES[name] || name.toLowerCase();
 const TYPES = {
   classic: null, // what most groups are
   consumer: 'new consumer protocol',
-  share: 'shares records among its members',
+  share: 'share group',
   streams: 'Kafka Streams',
 };
 
@@ -50,7 +50,7 @@ export const groups = {
       'groups',
       params.q
         ? 'No group has this in its name.'
-        : 'No consumer group has committed a position yet.',
+        : 'No consumer group has committed an offset yet.',
     ),
   ],
 };
@@ -85,10 +85,10 @@ const PARTS = [
   { label: 'Partition', sort: '' },
   { label: 'Lag', sort: 'lag', kind: 'number', desc: true },
   { label: 'Behind by', kind: 'number' },
-  { label: 'Position', kind: 'number opt' },
-  { label: 'End', kind: 'number opt' },
-  { label: 'Read by', kind: 'opt' },
-  { label: 'Lags compared', kind: 'opt', bar: 'lag' },
+  { label: 'Committed offset', kind: 'number opt' },
+  { label: 'End offset', kind: 'number opt' },
+  { label: 'Consumer', kind: 'opt' },
+  { label: 'Relative lag', kind: 'opt', bar: 'lag' },
 ];
 
 export const group = {
@@ -107,9 +107,9 @@ export const group = {
       line(
         state(data.state),
         TYPES[data.type],
-        `${number(data.lag)} to read`,
+        `lag ${number(data.lag)}`,
         count(data.members.length, 'member'),
-        data.assignor && `shared by ${data.assignor}`,
+        data.assignor && `assignor ${data.assignor}`,
         `coordinated by broker ${data.coordinator}`,
       ),
       h(
@@ -123,10 +123,10 @@ export const group = {
         h(
           'div',
           { class: 'notice warn' },
-          h('p', {}, `${count(data.lostLetters, 'dead letter')} lost. The brokers' logs say why.`),
+          h('p', {}, `${count(data.lostLetters, 'dead-letter record')} lost. The brokers' logs say why.`),
         ),
       app.session.write &&
-        data.type !== 'share' && // it commits no positions
+        data.type !== 'share' && // it commits no offsets
         h('div', { class: 'tools' }, reset(data)),
       table(
         PARTS,
@@ -155,10 +155,10 @@ export const group = {
             'td',
             { class: 'opt' },
             clients.get(row.member) ??
-              h('span', { class: 'quiet' }, data.type === 'share' ? 'all members' : 'nobody'),
+              h('span', { class: 'quiet' }, data.type === 'share' ? 'all members' : 'unassigned'),
           ),
         ],
-        'The group has no positions and reads nothing.',
+        'The group has no committed offsets and no assignment.',
       ),
       data.members.length > 0 &&
         h('section', {}, h('h2', {}, 'Members'), members(data.members), rest(data.members)),
@@ -190,7 +190,7 @@ export const group = {
           { name: params.name },
           { moves: plans.get(params.name) },
         );
-        tell(`${count(done.moves.length, 'position')} changed.`);
+        tell(`${count(done.moves.length, 'offset')} changed.`);
         plans.delete(params.name);
         app.draw();
       } catch (failure) {
@@ -225,7 +225,7 @@ const members = (all) =>
   );
 
 const steps = (all) =>
-  grid(['Subtopology', 'Step', 'Uses', 'Passes on to'], all, (step) => [
+  grid(['Subtopology', 'Step', 'Uses', 'Successors'], all, (step) => [
     h('td', {}, step.subtopology),
     h('td', { class: 'name' }, step.name),
     h(
@@ -261,7 +261,7 @@ function happened(name) {
   return h(
     'section',
     { 'aria-live': 'polite' },
-    h('h2', {}, 'Since you came'),
+    h('h2', {}, 'Recent events'),
     all.length
       ? h(
           'ol',
@@ -271,7 +271,7 @@ function happened(name) {
       : h(
           'p',
           { class: 'quiet' },
-          'No member has come or gone, and no partition has changed hands.',
+          'No member or assignment has changed since you opened this page.',
         ),
   );
 }
@@ -280,7 +280,7 @@ function happened(name) {
 function reset({ name, members }) {
   const moves = plans.get(name);
   return panel(
-    'Reset positions',
+    'Reset offsets',
     members.length > 0 &&
       h('p', { class: 'warn' }, 'Stop the members first: the group must be empty.'),
     h(
@@ -289,20 +289,20 @@ function reset({ name, members }) {
       h(
         'label',
         {},
-        'Go to',
+        'Reset to',
         h(
           'select',
           { name: 'to' },
           [
-            ['earliest', 'the first record'],
-            ['latest', 'the end'],
+            ['earliest', 'earliest'],
+            ['latest', 'latest'],
             ['time', 'a time'],
           ].map(([value, label]) => h('option', { value }, label)),
         ),
       ),
       h('label', {}, 'Time', h('input', { name: 'at', type: 'datetime-local', step: 1 })),
-      h('label', {}, 'Topic', h('input', { name: 'topic', placeholder: 'all of the group’s' })),
-      h('button', {}, 'Show what would change'),
+      h('label', {}, 'Topic', h('input', { name: 'topic', placeholder: 'all topics' })),
+      h('button', {}, 'Preview'),
     ),
     moves && [
       grid(
@@ -322,7 +322,7 @@ function reset({ name, members }) {
         h(
           'button',
           { class: 'main', 'data-do': 'execute' },
-          `Change ${count(moves.length, 'position')}`,
+          `Change ${count(moves.length, 'offset')}`,
         ),
         ' ',
         h('button', { 'data-do': 'cancel' }, 'Cancel'),

@@ -172,7 +172,7 @@ export function settings(data, params, app, own) {
         'label',
         {},
         h('input', { type: 'checkbox', name: 'all', checked: !!params.all, 'data-do': 'filter' }),
-        'With defaults',
+        'Show defaults',
       ),
     ),
     rows.length
@@ -228,7 +228,7 @@ export async function set(event, form, app, params) {
   const change = { [form.dataset.name]: isRemoved ? null : form.elements.value.value };
   try {
     await app.ask(`${form.dataset.own}/settings`, { name: params.name }, change);
-    tell(isRemoved ? 'The default is back.' : 'Saved.');
+    tell(isRemoved ? 'Default restored.' : 'Saved.');
     if (isRemoved) form.reset();
   } catch (failure) {
     tell(failure.message, true);

@@ -222,8 +222,8 @@ function tools(data, params) {
       { name: 'from', 'data-do': 'filter', 'aria-label': 'Order' },
       [
         ['', 'Newest first'],
-        ['time', 'From a time on'],
-        ['offset', 'From an offset on'],
+        ['time', 'From a timestamp'],
+        ['offset', 'From an offset'],
       ].map(([value, label]) =>
         h('option', { value, selected: (params.from || '') === value }, label),
       ),
@@ -262,7 +262,7 @@ function details(record, app) {
       heading('Value', record, 'value'),
       record.value
         ? whole(record.value)
-        : h('p', { class: 'quiet' }, 'None: deletes its key when the topic is compacted.'),
+        : h('p', { class: 'quiet' }, 'Tombstone: deletes its key when the topic is compacted.'),
     ),
     record.headers.length > 0 &&
       h(
@@ -351,7 +351,7 @@ function whole(shown) {
     h('pre', {}, shown.text === null ? dump(shown.hex) : coloured(shown.text)),
     schema !== null &&
       schema < 1000000 &&
-      h('p', { class: 'quiet' }, `Looks like a registry’s format, with schema ${schema}.`),
+      h('p', { class: 'quiet' }, `Looks like a schema registry’s format, with schema ${schema}.`),
     isCut && h('p', { class: 'quiet' }, `Only the beginning of ${bytes(shown.size)}.`),
   ];
 }
@@ -368,7 +368,7 @@ function end(data, params) {
     return h(
       'p',
       { class: 'more', role: 'status' },
-      h('span', {}, isSearch ? `Searching: ${searched || 'begins'}` : 'Reading'),
+      h('span', {}, isSearch ? `Searching: ${searched || 'starting'}` : 'Reading'),
       isSearch && h('button', { 'data-do': 'stop' }, 'Stop'),
     );
   }
@@ -391,7 +391,7 @@ function end(data, params) {
       ? h(
           'button',
           { 'data-do': 'more' },
-          isSearch ? 'Search on' : list.question.from ? 'Later records' : 'Older records',
+          isSearch ? 'Continue search' : list.question.from ? 'Later records' : 'Older records',
         )
       : h(
           'span',

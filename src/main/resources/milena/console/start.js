@@ -35,9 +35,9 @@ export const start = {
       h(
         'div',
         { class: 'tiles' },
-        tile('Traffic', rate(data.recordsPerSecond), 'records a second', (s) => s.recordsPerSecond, rate),
+        tile('Throughput', rate(data.recordsPerSecond), 'records per second', (s) => s.recordsPerSecond, rate),
         tile(
-          'Lag in time',
+          'Time lag',
           last ? behind(last.behindMs) : '–',
           !last ? 'no group is known' : last.behindMs === 0 ? 'no group is behind' : last.name,
           (s) => s.behind[0]?.behindMs ?? null,
@@ -81,7 +81,7 @@ function tile(title, now, remark, value, text, isBad) {
       'p',
       { class: 'axis' },
       h('span', {}, `last ${duration(spanMs())}`),
-      highest(value) > 0 && h('span', {}, `at most ${text(highest(value))}`),
+      highest(value) > 0 && h('span', {}, `peak ${text(highest(value))}`),
     ),
   );
 }

@@ -9,7 +9,7 @@ import { groupTable } from './groups.js';
 const TABS = {
   records: 'Records',
   partitions: 'Partitions',
-  readers: 'Readers',
+  readers: 'Consumers',
   settings: 'Settings',
 };
 
@@ -33,8 +33,8 @@ export const topic = {
       isTopic &&
         line(
           `${about(data.records)} records`,
-          data.tiered && `${about(data.tiered.onlyStored)} only in the tiered store`,
-          data.tiered && `${about(data.tiered.uncopied)} not copied yet`,
+          data.tiered && `${about(data.tiered.onlyStored)} only in remote storage`,
+          data.tiered && `${about(data.tiered.uncopied)} not uploaded yet`,
           data.size !== null && bytes(data.size) + (data.tiered ? ' on disk' : ''),
           count(data.partitions, 'partition'),
           count(data.replicas, 'replica'),
@@ -46,13 +46,13 @@ export const topic = {
         h(
           'div',
           { class: 'notice bad', role: 'status' },
-          h('strong', {}, 'Not everything can be written'),
+          h('strong', {}, 'Some writes will fail'),
           data.unwritable.map((reason) => h('p', {}, reason)),
         ),
       'settings' in data
         ? settings(data, params, app, 'topic')
         : !isTopic
-          ? groupTable(data, params, 'topic', 'No group has a position in this topic.')
+          ? groupTable(data, params, 'topic', 'No group has committed offsets in this topic.')
           : params.tab === 'partitions'
             ? partitions(data, params)
             : records.view(data, params, app),
@@ -65,16 +65,16 @@ export const topic = {
 const COLUMNS = [
   { label: 'Partition' },
   { label: 'Replicas' },
-  { label: 'First offset', kind: 'number opt' },
-  { label: 'Next offset', kind: 'number' },
+  { label: 'Start offset', kind: 'number opt' },
+  { label: 'End offset', kind: 'number' },
   { label: 'Size', kind: 'number opt' },
   { label: 'Epoch', kind: 'number opt' },
-  { label: 'Sizes compared', kind: 'opt', bar: 'size' },
+  { label: 'Relative size', kind: 'opt', bar: 'size' },
 ];
 
 const TIERED_COLUMNS = [
-  { label: 'Only in the store', kind: 'number opt' },
-  { label: 'Not copied', kind: 'number' },
+  { label: 'Remote only', kind: 'number opt' },
+  { label: 'Not uploaded', kind: 'number' },
 ];
 
 function partitions(data, params) {
@@ -91,7 +91,7 @@ function partitions(data, params) {
           checked: !!params.problems,
           'data-do': 'filter',
         }),
-        'Only those with a problem',
+        'Only unhealthy partitions',
       ),
       h(
         'span',
@@ -112,7 +112,7 @@ function partitions(data, params) {
             'a',
             {
               href: link('topic', { name: data.name, partition: row.partition }),
-              title: 'Its records',
+              title: 'Show records',
             },
             number(row.partition),
           ),

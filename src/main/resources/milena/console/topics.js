@@ -5,8 +5,8 @@ import { filter, link, panel, table, tell } from './parts.js';
 
 const HEALTH = {
   NO_LEADER: ['bad', 'without leader'],
-  TOO_FEW_IN_SYNC: ['bad', 'below min. in sync'],
-  BEHIND: ['warn', 'missing a replica'],
+  TOO_FEW_IN_SYNC: ['bad', 'below min ISR'],
+  BEHIND: ['warn', 'under-replicated'],
 };
 
 const COLUMNS = [
@@ -14,9 +14,9 @@ const COLUMNS = [
   { label: 'Partitions', sort: 'partitions', kind: 'number', desc: true },
   { label: 'Replicas', sort: 'replicas', kind: 'number opt', desc: true },
   { label: 'Size', sort: 'size', kind: 'number', desc: true },
-  { label: 'Kept', kind: 'opt' },
+  { label: 'Retention', kind: 'opt' },
   { label: 'State', sort: 'health' },
-  { label: 'Sizes compared', kind: 'opt', bar: 'size' },
+  { label: 'Relative size', kind: 'opt', bar: 'size' },
 ];
 
 export const topics = {
@@ -46,7 +46,7 @@ export const topics = {
             checked: !!params.internal,
             'data-do': 'filter',
           }),
-          'With internal ones',
+          'Show internal topics',
         ),
         app.session.write && create(),
       ),
@@ -102,8 +102,8 @@ export const kept = ({ cleanup, retentionMs }) =>
   cleanup === null
     ? '–'
     : cleanup === 'compact'
-      ? 'newest of each key'
-      : retention(retentionMs) + (cleanup === 'delete' ? '' : ', newest of each key');
+      ? 'compacted'
+      : retention(retentionMs) + (cleanup === 'delete' ? '' : ', compacted');
 
 function state({ health, affected, partitions }) {
   const [kind, text] = HEALTH[health] || ['quiet', 'in sync'];
@@ -144,7 +144,7 @@ export function create() {
         'Replicas',
         h('input', { name: 'replicas', type: 'number', min: 1, placeholder: 'default' }),
       ),
-      h('label', {}, 'Settings of', h('input', { name: 'like', placeholder: 'another topic' })),
+      h('label', {}, 'Copy settings from', h('input', { name: 'like', placeholder: 'another topic' })),
       h('button', { class: 'main' }, 'Create'),
     ),
   );

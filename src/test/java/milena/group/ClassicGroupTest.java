@@ -8,6 +8,7 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import milena.common.TaggedField;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupRequest.Heartbeat;
@@ -551,10 +552,7 @@ public class ClassicGroupTest extends JUnitSuite {
     assertEquals(
         List.of(slow.memberId()),
         described.members().stream()
-            .filter(
-                member ->
-                    member.unknownTaggedFields().stream()
-                        .anyMatch(field -> field.tag() == Described.AWAITED_TAG))
+            .filter(member -> TaggedField.AWAITED_MEMBER.isIn(member))
             .map(member -> member.memberId())
             .toList());
   }

@@ -25,28 +25,28 @@ public class StandingTest extends JUnitSuite {
   @Test
   public void namesTheOneAtFault() {
     says(
-        "behind by 4 min; reads 2.0 MB/s while 5.1 MB/s come in; its quota holds it back 60 % of"
+        "behind by 4 min; reads 2.0 MB/s while 5.1 MB/s come in; its quota throttles it 60 % of"
             + " the time",
         pace(240_000, 2_000_000, 5_100_000, 400, 60, 0, 0));
     says(
-        "behind by 2 h; reads 800 B/s while 0 B/s come in; the disk of broker 3 holds it back 90 %"
+        "behind by 2 h; reads 800 B/s while 0 B/s come in; it waits for the disk of broker 3 for 90 %"
             + " of the time",
         pace(7_300_000, 800, 0, 400, 0, 90, 0));
     says(
-        "behind by 2 h; reads 0 B/s while 0 B/s come in; the tiered store holds it back 100 % of"
+        "behind by 2 h; reads 0 B/s while 0 B/s come in; it waits for remote storage 100 % of"
             + " the time",
         new ReaderPace(3, NOW - 7_300_000, 60_000, 0, 0, 0, 0, 0, 0, 100));
     says(
         "behind by 30 s; reads 2.0 kB/s while 5.0 kB/s come in; its client takes 900 ms a round",
         pace(30_000, 2_000, 5_000, 900, 0, 10, 5));
     says(
-        "behind by 30 s; its client has got these records and is busy with them",
+        "behind by 30 s; its client has fetched these records and is processing them",
         pace(30_000, 9_000, 5_000, 900, 0, 0, 80));
     says(
-        "behind by 30 s with its commits, though it reads at once what comes in",
+        "behind by 30 s with its commits, though it reads new records immediately",
         pace(30_000, 5_000, 5_000, 500, 0, 0, 100));
     says(
-        "behind by 30 s; it has asked for no more in the last 30 s",
+        "behind by 30 s; it has fetched nothing in the last 30 s",
         pace(30_000, 0, 5_000, 0, 0, 0, 0));
     says(
         "behind by 30 s; reads 9.0 kB/s while 5.0 kB/s come in; it catches up",
@@ -56,7 +56,7 @@ public class StandingTest extends JUnitSuite {
   @Test
   public void addsUpThePartitionsOfAConsumer() {
     says(
-        "behind by 20 s; reads 3.0 kB/s while 9.0 kB/s come in; its quota holds it back 7 % of the"
+        "behind by 20 s; reads 3.0 kB/s while 9.0 kB/s come in; its quota throttles it 7 % of the"
             + " time",
         pace(10_000, 1_000, 4_000, 90, 7, 0, 0), pace(20_000, 2_000, 5_000, 90, 3, 0, 0));
   }

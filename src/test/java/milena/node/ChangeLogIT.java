@@ -168,8 +168,8 @@ public class ChangeLogIT extends JUnitSuite {
         .all()
         .get();
     assertLogged(
-        "added the rule: allow User:bob\\nforged from any host to read the topic prefix pay",
-        "deleted the rule: allow User:bob\\nforged from any host to read the topic prefix pay",
+        "added the ACL: allow User:bob\\nforged from any host to read the topic prefix pay",
+        "deleted the ACL: allow User:bob\\nforged from any host to read the topic prefix pay",
         "set the password of the user bob",
         "deleted the password of the user bob",
         "changed the quotas of the user bob: producer_byte_rate=10000000");

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.IntFunction;
-import milena.kafka.api.ServedVersions;
+import milena.kafka.api.ApiSpec;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -48,7 +48,7 @@ public final class FilledRequests {
      */
     public Filled filled(int entries, String outer, IntFunction<String> names) {
       try {
-        for (short version = ServedVersions.newest(api);
+        for (short version = ApiSpec.of(api).maxVersion();
             version >= api.oldestVersion();
             version--) {
           ApiMessage request = api.messageType.newRequest();

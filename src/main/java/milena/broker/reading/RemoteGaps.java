@@ -1,17 +1,16 @@
 package milena.broker.reading;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import milena.common.OffsetRange;
+import milena.common.TaggedField;
 import milena.tier.SegmentChain;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * The offsets below a leader's local start that have no records. They travel in tagged fields,
@@ -24,7 +23,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 public record RemoteGaps(long withoutRecords, List<OffsetRange> gaps) {
   public static final RemoteGaps NONE = new RemoteGaps(0, List.of());
 
-  private static final int TAG = 10_000;
   private static final int GAPS_MAX = 10;
 
   public static void describe(
@@ -40,12 +38,13 @@ public record RemoteGaps(long withoutRecords, List<OffsetRange> gaps) {
           chain.gaps().stream()
               .limit(GAPS_MAX)
               .flatMapToLong(gap -> LongStream.of(gap.from(), gap.to()));
-      put(into, LongStream.concat(LongStream.of(count), bounds).toArray());
+      TaggedField.REMOTE_GAPS.putLongs(
+          into, LongStream.concat(LongStream.of(count), bounds).toArray());
     }
   }
 
   public static RemoteGaps in(ListOffsetsPartitionResponse response) {
-    long[] numbers = get(response);
+    long[] numbers = TaggedField.REMOTE_GAPS.getLongs(response);
     List<OffsetRange> gaps = new ArrayList<>();
     for (int i = 1; i + 1 < numbers.length; i += 2) {
       gaps.add(new OffsetRange(numbers[i], numbers[i + 1]));
@@ -57,36 +56,18 @@ public record RemoteGaps(long withoutRecords, List<OffsetRange> gaps) {
   public static DeleteRecordsPartition skip(int partition, OffsetRange gap) {
     DeleteRecordsPartition request =
         new DeleteRecordsPartition().setPartitionIndex(partition).setOffset(0);
-    put(request, gap.from(), gap.to());
-    return request;
+    return TaggedField.SKIP_GAP.putLongs(request, gap.from(), gap.to());
   }
 
   public static void confirmSkip(OffsetRange gap, DeleteRecordsPartitionResult into) {
-    put(into, gap.from(), gap.to());
+    TaggedField.SKIP_GAP.putLongs(into, gap.from(), gap.to());
   }
 
   /** The gap that a partition of a DeleteRecords request or response is about. */
   public static Optional<OffsetRange> skipped(Message partition) {
-    long[] numbers = get(partition);
+    long[] numbers = TaggedField.SKIP_GAP.getLongs(partition);
     return numbers.length == 2
         ? Optional.of(new OffsetRange(numbers[0], numbers[1]))
         : Optional.empty();
-  }
-
-  private static void put(Message message, long... numbers) {
-    ByteBuffer bytes = ByteBuffer.allocate(numbers.length * Long.BYTES);
-    bytes.asLongBuffer().put(numbers);
-    message.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
-  }
-
-  private static long[] get(Message message) {
-    for (RawTaggedField field : message.unknownTaggedFields()) {
-      if (field.tag() == TAG) {
-        long[] numbers = new long[field.size() / Long.BYTES];
-        ByteBuffer.wrap(field.data()).asLongBuffer().get(numbers);
-        return numbers;
-      }
-    }
-    return new long[0];
   }
 }

@@ -1,9 +1,9 @@
 package milena.group.classic;
 
+import milena.common.TaggedField;
 import milena.group.message.GroupResponse.Described;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** Describes a group as DescribeGroups shows it. */
 record Description<A>(Membership<A> members, Generation<A> generation, ClassicState state) {
@@ -28,9 +28,7 @@ record Description<A>(Membership<A> members, Generation<A> generation, ClassicSt
     if (state == ClassicState.STABLE) {
       described.setMemberMetadata(member.metadata(generation.protocolName()));
     } else if (isAwaited(member)) {
-      described
-          .unknownTaggedFields()
-          .add(new RawTaggedField(Described.AWAITED_TAG, Member.NOTHING));
+      TaggedField.AWAITED_MEMBER.put(described);
     }
     return described;
   }

@@ -118,12 +118,6 @@ public interface GroupResponse {
       String protocolName,
       List<DescribedGroupMember> members)
       implements GroupResponse {
-    /**
-     * An empty tagged field of a member for whom a rebalance waits. Kafka doesn't tell, and its
-     * clients ignore tags that they don't know.
-     */
-    public static final int AWAITED_TAG = 10_000;
-
     public Described {
       members = List.copyOf(members);
     }

@@ -115,7 +115,7 @@ public final class Console implements HttpHandler {
       if (isPost) {
         requireOwnPage(request);
       } else if (!request.method().equals("GET")) {
-        throw new HttpFailure(405, "The console answers only GET and POST.");
+        throw new HttpFailure(405, "The console accepts only GET and POST.");
       }
       return switch (question) {
         case "session" -> json(session(request));
@@ -139,9 +139,9 @@ public final class Console implements HttpHandler {
     if (cause instanceof HttpFailure known) {
       return refused(known);
     } else if (cause instanceof RejectedExecutionException) {
-      return refused(new HttpFailure(503, "The console has too much to do. Try again soon."));
+      return refused(new HttpFailure(503, "The console is overloaded. Retry shortly."));
     }
-    LOG.warn("The console can't answer {}", path, cause);
+    LOG.warn("The console failed to serve {}", path, cause);
     return refused(new HttpFailure(500, "The console has failed. The node's log says why."));
   }
 

@@ -78,7 +78,7 @@ final class ConsoleApi {
   Object write(ClusterAccess cluster, String question, Query query, byte[] body) {
     if (!mayWrite) {
       throw new HttpFailure(
-          403, "This console only reads. Set milena.http.write=true to change something here.");
+          403, "This console is read-only. Set milena.http.write=true to allow changes.");
     }
     String name = query.text("name", "");
     JsonNode asked = json(body);

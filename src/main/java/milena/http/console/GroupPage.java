@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import milena.broker.coordinator.Coordinators;
 import milena.common.PartitionOrder;
-import milena.kafka.api.ServedVersions;
+import milena.kafka.api.ApiSpec;
 import milena.lag.GroupDescription;
 import milena.lag.GroupLag;
 import milena.lag.GroupListing;
@@ -21,7 +21,6 @@ import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * One group: its members, and its position in each partition.
@@ -106,7 +105,7 @@ record GroupPage(
     Optional<GroupDescription> found = Asking.one(survey.find(coordinator, name));
     if (found.isEmpty()) {
       throw new HttpFailure(
-          503, "Broker " + coordinator + ", which coordinates the group, doesn't answer.");
+          503, "Broker " + coordinator + ", which coordinates the group, doesn't respond.");
     }
     GroupDescription group = found.get();
     if (!group.isUnknown()) {
@@ -149,7 +148,7 @@ record GroupPage(
   private static List<Step> topology(ClusterAccess cluster, int coordinator, GroupListing group) {
     boolean isKnown =
         group.type() == GroupType.STREAMS
-            && ServedVersions.newest(ApiKeys.STREAMS_GROUP_DESCRIBE) >= 1
+            && ApiSpec.STREAMS_GROUP_DESCRIBE.maxVersion() >= 1
             && ReadableMetadata.check(
                     cluster.image(), List.of(coordinator), FormatVersion.WITH_KAFKA_4_4)
                 .ok();

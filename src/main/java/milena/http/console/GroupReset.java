@@ -59,13 +59,13 @@ record GroupReset(boolean executed, List<Move> moves) {
           case "earliest" -> starts;
           case "latest" -> ends;
           case "time" -> Asking.one(offsets.since(time(body), ends));
-          default -> throw HttpFailure.invalid("Say where to go: earliest, latest or time.");
+          default -> throw HttpFailure.invalid("Choose the target: earliest, latest or time.");
         };
     Map<TopicPartition, OffsetReset.Range> ranges = new HashMap<>();
     for (TopicPartition each : partitions) {
       if (!starts.containsKey(each) || !ends.containsKey(each)) {
         throw new HttpFailure(
-            503, "The leader of " + each + " doesn't answer. Nothing was changed.");
+            503, "The leader of " + each + " doesn't respond. Nothing was changed.");
       }
       ranges.put(each, new OffsetReset.Range(starts.get(each), ends.get(each)));
     }
@@ -123,8 +123,7 @@ record GroupReset(boolean executed, List<Move> moves) {
   private static void check(short error) {
     if (error == Errors.UNKNOWN_MEMBER_ID.code()) {
       throw new HttpFailure(
-          409,
-          "The group has members. Stop them first: they would go on from their own positions.");
+          409, "The group has members. Stop them first: they would overwrite the new offsets.");
     }
     HttpFailure.check(error, null);
   }

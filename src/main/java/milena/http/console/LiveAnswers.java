@@ -115,7 +115,7 @@ final class LiveAnswers {
       event.put("status", failure.status());
       event.put("error", failure.getMessage());
     } catch (RuntimeException e) {
-      LOG.warn("The console can't answer", e);
+      LOG.warn("The console failed to update a live page", e);
       event.put("status", 500);
       event.put("error", "The console has failed. The node's log says why.");
     }

@@ -30,7 +30,7 @@ final class LoginQueue {
   <T> CompletableFuture<T> submit(InetAddress from, Supplier<T> check) {
     if (!places.tryAcquire()) {
       return CompletableFuture.failedFuture(
-          new HttpFailure(503, "Too many are logging in. Try again soon."));
+          new HttpFailure(503, "Too many logins are in progress. Retry shortly."));
     }
     long delayMs = failures.delayMs(from, nowMs());
     return CompletableFuture.supplyAsync(

@@ -139,7 +139,8 @@ final class PartitionScan {
     } else if (chunk.error() == Errors.REQUEST_TIMED_OUT) {
       throw HttpFailure.of(
           chunk.error(),
-          "The tiered store hasn't delivered offset %d of partition %d yet. Try again, and see the cluster's problems."
+          ("Remote storage hasn't delivered offset %d of partition %d yet. Retry, and"
+                  + " check the cluster's health.")
               .formatted(from, id.partition()));
     } else if (chunk.error() != Errors.NONE) {
       throw HttpFailure.of(

@@ -52,7 +52,7 @@ final class RecordSearch {
     TopicImage topic = TopicList.find(cluster, name);
     if (!cluster.may(AclOperation.READ, ResourceType.TOPIC, name)) {
       throw new HttpFailure(
-          403, "No rule lets you read the records of " + name + ". Ask for the operation READ.");
+          403, "No ACL lets you read the records of " + name + ". Ask for the operation READ.");
     }
     turns.acquireUninterruptibly();
     try {
@@ -242,7 +242,7 @@ final class RecordSearch {
                   (one, other) -> other,
                   LinkedHashMap::new));
     } catch (RuntimeException e) {
-      throw HttpFailure.invalid("next must be what the last answer said.");
+      throw HttpFailure.invalid("next must be the value from the previous response.");
     }
   }
 }

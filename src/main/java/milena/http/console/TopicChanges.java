@@ -44,7 +44,7 @@ final class TopicChanges {
       if (!TopicList.seesSettings(cluster, like)) {
         throw new HttpFailure(
             403,
-            "No rule lets you see the settings of "
+            "No ACL lets you see the settings of "
                 + like
                 + ". Ask for the operation DESCRIBE_CONFIGS.");
       }

@@ -152,7 +152,7 @@ record TopicPage(
       return List.of();
     }
     if (!cluster.may(AclOperation.WRITE, ResourceType.TOPIC, topic.name())) {
-      reasons.add("No rule lets you write to this topic. Ask for the operation WRITE.");
+      reasons.add("No ACL lets you write to this topic. Ask for the operation WRITE.");
     }
     Map<PartitionHealth, List<Integer>> ill = new HashMap<>();
     for (int i = 0; i < topic.partitions().size(); i++) {
@@ -182,7 +182,8 @@ record TopicPage(
             .forEach(missing::add);
       }
       reasons.add(
-          "%s too few replicas in sync: min.insync.replicas is %s, so acks=all is refused. %s missing."
+          ("%s too few replicas in sync: min.insync.replicas is %s, so acks=all is"
+                  + " rejected. %s missing.")
               .formatted(
                   partitions(few, "has", "have"),
                   TopicList.seesSettings(cluster, topic.name())

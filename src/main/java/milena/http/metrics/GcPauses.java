@@ -16,11 +16,10 @@ import milena.metrics.Samples;
 
 /** Shows the pauses of the garbage collectors by Micrometer's names. */
 final class GcPauses implements Metrics.Source {
-  private static final Family COUNT =
-      family(Kind.COUNTER, "count", "Pauses for garbage collection.");
-  private static final Family SUM = family(Kind.COUNTER, "sum", "Time of these pauses.");
+  private static final Family COUNT = family(Kind.COUNTER, "count", "Number of GC pauses.");
+  private static final Family SUM = family(Kind.COUNTER, "sum", "Total time of GC pauses.");
   private static final Family MAX =
-      family(Kind.GAUGE, "max", "The longest of these pauses in the last minutes.");
+      family(Kind.GAUGE, "max", "Longest GC pause of the last few minutes.");
 
   /** Listens from the first page on, once for all nodes of the JVM. */
   static final GcPauses OF_THIS_JVM = new GcPauses();

@@ -50,7 +50,8 @@ public final class MetricsPage implements HttpHandler {
     try {
       return CompletableFuture.supplyAsync(() -> page(partitionsOf), thread);
     } catch (RejectedExecutionException e) {
-      return refuse(503, WAITING_MAX + " others are waiting for the metrics. Try again soon.");
+      return refuse(
+          503, WAITING_MAX + " other requests are waiting for the metrics. Retry shortly.");
     }
   }
 

@@ -26,45 +26,48 @@ final class ProcessGauges implements Metrics.Source {
   private static final Family MEMORY_USED =
       gauge("jvm_memory_used_bytes", "Memory in use.", "area", "id");
   private static final Family MEMORY_COMMITTED =
-      gauge("jvm_memory_committed_bytes", "Memory taken from the system.", "area", "id");
+      gauge("jvm_memory_committed_bytes", "Memory that the JVM has committed.", "area", "id");
   private static final Family MEMORY_MAX =
-      gauge("jvm_memory_max_bytes", "The most memory; -1 for no limit.", "area", "id");
+      gauge(
+          "jvm_memory_max_bytes",
+          "Maximum size of the memory pool; -1 for no limit.",
+          "area",
+          "id");
   private static final Family BUFFERS =
-      gauge("jvm_buffer_count_buffers", "Buffers outside of the heap.", "id");
+      gauge("jvm_buffer_count_buffers", "Number of off-heap buffers.", "id");
   private static final Family BUFFERS_USED =
-      gauge("jvm_buffer_memory_used_bytes", "Memory of buffers outside of the heap.", "id");
+      gauge("jvm_buffer_memory_used_bytes", "Memory used by off-heap buffers.", "id");
   private static final Family COLLECTIONS =
       counter("jvm_gc_collection_seconds_count", "Garbage collections.", "gc");
   private static final Family COLLECTION_TIME =
-      counter("jvm_gc_collection_seconds_sum", "Time of garbage collections.", "gc");
+      counter("jvm_gc_collection_seconds_sum", "Total time of garbage collections.", "gc");
   private static final Family THREADS = gauge("jvm_threads_live_threads", "Threads.");
   private static final Family THREADS_CURRENT = gauge("jvm_threads_current", "Threads.");
   private static final Family THREADS_PEAK =
-      gauge("jvm_threads_peak_threads", "The most threads so far.");
+      gauge("jvm_threads_peak_threads", "Peak number of live threads.");
   private static final Family THREADS_DEADLOCKED =
-      gauge("jvm_threads_deadlocked", "Threads that wait for each other for ever.");
+      gauge("jvm_threads_deadlocked", "Deadlocked threads.");
   private static final Family CLASSES = gauge("jvm_classes_loaded_classes", "Loaded classes.");
-  private static final Family CPUS = gauge("system_cpu_count", "Processors for this process.");
+  private static final Family CPUS = gauge("system_cpu_count", "CPUs available to this process.");
   private static final Family SYSTEM_CPU =
-      gauge("system_cpu_usage", "Share of the machine's processors in use, 0 to 1.");
+      gauge("system_cpu_usage", "CPU usage of the machine, 0 to 1.");
   private static final Family PROCESS_CPU =
-      gauge("process_cpu_usage", "Share of the machine's processors that this process uses.");
+      gauge("process_cpu_usage", "CPU usage of this process, 0 to 1.");
   private static final Family CPU_TIME =
-      counter("process_cpu_seconds_total", "Processor time of this process.");
-  private static final Family FILES =
-      gauge("process_files_open_files", "Open files and connections.");
-  private static final Family FILES_OPEN = gauge("process_open_fds", "Open files and connections.");
+      counter("process_cpu_seconds_total", "CPU time of this process.");
+  private static final Family FILES = gauge("process_files_open_files", "Open file descriptors.");
+  private static final Family FILES_OPEN = gauge("process_open_fds", "Open file descriptors.");
   private static final Family FILES_MAX =
-      gauge("process_files_max_files", "The most open files and connections.");
+      gauge("process_files_max_files", "Maximum number of open file descriptors.");
   private static final Family FDS_MAX =
-      gauge("process_max_fds", "The most open files and connections.");
+      gauge("process_max_fds", "Maximum number of open file descriptors.");
   private static final Family RESIDENT =
-      gauge("process_resident_memory_bytes", "Memory of this process that is in RAM.");
+      gauge("process_resident_memory_bytes", "Resident memory (RSS) of this process.");
   private static final Family LOAD =
-      gauge("system_load_average_1m", "Threads of the machine that run or wait to.");
+      gauge("system_load_average_1m", "Load average of the machine over one minute.");
   private static final Family THREADS_DAEMON =
-      gauge("jvm_threads_daemon_threads", "Threads that don't keep the JVM alive.");
-  private static final Family UPTIME = gauge("process_uptime_seconds", "Age of this process.");
+      gauge("jvm_threads_daemon_threads", "Live daemon threads.");
+  private static final Family UPTIME = gauge("process_uptime_seconds", "Uptime of this process.");
   private static final Family STARTED =
       gauge("process_start_time_seconds", "When this process started, in Unix time.");
 

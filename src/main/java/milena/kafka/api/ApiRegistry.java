@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The handlers that a listener serves, by key. Each serves the {@link ServedVersions} of its API.
+ * The handlers that a listener serves, by key. Each serves the {@link ApiSpec} of its API.
  * Immutable.
  */
 public final class ApiRegistry {
@@ -69,6 +69,11 @@ public final class ApiRegistry {
   @SuppressWarnings("unchecked") // The key names the type of the request.
   public ApiHandler<ApiMessage> find(ApiKeys api) {
     return (ApiHandler<ApiMessage>) handlers.get(api);
+  }
+
+  /** Returns the versions and limits of this API, or null when it is not served or is null. */
+  public ApiSpec spec(ApiKeys api) {
+    return handlers.containsKey(api) ? ApiSpec.of(api) : null;
   }
 
   /** The ApiVersions handler, or null when there is none. */

@@ -104,7 +104,7 @@ public record ApiVersionsHandler(
     ApiVersionCollection apis = new ApiVersionCollection();
     for (ApiKeys api : Stream.concat(others.stream(), Stream.of(ApiKeys.API_VERSIONS)).toList()) {
       ApiVersion range = api.toApiVersionForApiResponse(false, ListenerType.BROKER).orElseThrow();
-      Keyed.add(apis, range.setMaxVersion(ServedVersions.newest(api)));
+      Keyed.add(apis, range.setMaxVersion(ApiSpec.of(api).maxVersion()));
     }
     return apis;
   }

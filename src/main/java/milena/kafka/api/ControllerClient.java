@@ -34,7 +34,7 @@ public record ControllerClient(ActorRef<Controller.Command> gateway, Scheduler s
               }
               Throwable cause = Errors.maybeUnwrapException(failure);
               throw cause instanceof java.util.concurrent.TimeoutException
-                  ? new TimeoutException("The controller did not answer in time.")
+                  ? new TimeoutException("The controller did not respond in time.")
                   : new CompletionException(cause);
             });
   }

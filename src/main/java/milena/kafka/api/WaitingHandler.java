@@ -48,7 +48,7 @@ record WaitingHandler(CompletionStage<ApiRegistry> open) implements ApiHandler<A
           if (failure != null) {
             answer.completeExceptionally(failure);
           } else if (!answer.complete(message) && message instanceof AutoCloseable closeable) {
-            Utils.closeQuietly(closeable, "a response after its client has gone");
+            Utils.closeQuietly(closeable, "a response to a disconnected client");
           }
         });
   }

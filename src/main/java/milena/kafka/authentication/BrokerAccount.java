@@ -58,7 +58,7 @@ record BrokerAccount(
         login.close();
       }
       throw new SettingsException(
-          "Listener %s is for brokers, but this one can't log in with %s: %s"
+          "Listener %s is for brokers, but this broker can't authenticate with %s: %s"
               .formatted(settings.listener(), mechanism, SecurityValues.reason(e)));
     }
   }

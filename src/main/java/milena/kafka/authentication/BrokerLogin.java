@@ -33,7 +33,7 @@ public final class BrokerLogin {
   public byte[] answer(byte[] challenge) throws SaslException {
     byte[] message = client.isComplete() ? null : evaluate(challenge);
     if (message == null && !client.isComplete()) {
-      throw new SaslException("The other broker ended the login too early");
+      throw new SaslException("The other broker ended authentication too early");
     }
     return message;
   }

@@ -40,7 +40,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
               subjectRules(settings)));
     } catch (RuntimeException | LinkageError e) {
       throw new SettingsException(
-          "Listener %s can't name its clients: %s"
+          "Listener %s can't build its clients' principals: %s"
               .formatted(settings.listener(), SecurityValues.reason(e)));
     }
   }
@@ -74,7 +74,8 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
   }
 
   private KafkaPrincipal name(AuthenticationContext client) {
-    return Objects.requireNonNull(builder.build(client), "principal.builder.class gave it no name");
+    return Objects.requireNonNull(
+        builder.build(client), "principal.builder.class returned no principal");
   }
 
   /**

@@ -47,7 +47,8 @@ final class NativeTls {
     try {
       return Optional.of(context(values, engines, isServer));
     } catch (GeneralSecurityException | SSLException | RuntimeException e) {
-      LOG.info("Using Java's TLS, since the native library can't: {}", SecurityValues.reason(e));
+      LOG.info(
+          "Using Java's TLS, since the native library can't be used: {}", SecurityValues.reason(e));
       return Optional.empty();
     }
   }

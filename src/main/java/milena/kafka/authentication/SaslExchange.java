@@ -35,7 +35,7 @@ public final class SaslExchange {
     } catch (SaslAuthenticationException e) {
       return new SaslOutcome.Refused(e.getMessage());
     } catch (SaslException | RuntimeException e) {
-      LOG.debug("A login with {} failed", server.getMechanismName(), e);
+      LOG.debug("Authentication with {} failed", server.getMechanismName(), e);
       return new SaslOutcome.Refused(null);
     }
   }

@@ -167,6 +167,6 @@ public final class SaslLogin {
         new SaslAuthenticateResponseData()
             .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
             .setErrorMessage(message),
-        "its login failed");
+        "its authentication failed");
   }
 }

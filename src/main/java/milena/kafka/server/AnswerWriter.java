@@ -91,7 +91,7 @@ final class AnswerWriter {
         unflushed = true;
         written.add(timing);
         if (client.renewal() != null && client.renewal().hasFailed()) {
-          throw new ConnectionClosing("its login failed");
+          throw new ConnectionClosing("its authentication failed");
         }
       }
     } catch (ConnectionClosing e) {

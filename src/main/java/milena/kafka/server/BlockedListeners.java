@@ -14,7 +14,7 @@ final class BlockedListeners {
           "kafka.network",
           "Acceptor",
           "AcceptorBlockedPercent",
-          "Share of time in which limits let new connections wait, 0 to 1.",
+          "Fraction of time that connection limits block new connections, 0 to 1.",
           "listener");
 
   private final Map<String, Listener> byName = new TreeMap<>();

@@ -248,7 +248,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     if (renewal != null && next.handler != null && !renewal.admits(next.api)) {
       requests.abandonAll();
       client.countLogin(LoginCounters.End.EXPIRED);
-      close("its login has expired");
+      close("its SASL session has expired");
       return false;
     }
     if (next.start()) {

@@ -34,7 +34,7 @@ record ConnectionGauges(ServerContext server, Iterable<EventExecutor> eventLoops
           GROUP,
           TYPE,
           "connections",
-          "Open connections by the client's library.",
+          "Open connections by client software.",
           "clientSoftwareName",
           "clientSoftwareVersion",
           "listener");

@@ -13,11 +13,13 @@ import milena.metrics.Samples;
 final class LoginCounters implements Metrics.Source {
   /** An end of a login. */
   enum End {
-    LOGGED_IN("successful-authentication-total", "Clients that have logged in."),
-    REFUSED("failed-authentication-total", "Logins that were refused."),
-    RENEWED("successful-reauthentication-total", "Logins that were renewed."),
-    NOT_RENEWED("failed-reauthentication-total", "Renewals of logins that were refused."),
-    EXPIRED("expired-connections-killed-count", "Connections closed since their login expired.");
+    LOGGED_IN("successful-authentication-total", "Successful authentications."),
+    REFUSED("failed-authentication-total", "Failed authentications."),
+    RENEWED("successful-reauthentication-total", "Successful re-authentications."),
+    NOT_RENEWED("failed-reauthentication-total", "Failed re-authentications."),
+    EXPIRED(
+        "expired-connections-killed-count",
+        "Connections closed because their SASL session expired.");
 
     private final Family family;
 
@@ -31,7 +33,7 @@ final class LoginCounters implements Metrics.Source {
           "kafka.network",
           "SocketServer",
           "ExpiredConnectionsKilledCount",
-          "Connections closed since their login expired, on all listeners.");
+          "Connections closed because their SASL session expired, on all listeners.");
 
   private final Map<String, Map<End, LongAdder>> byListener = new ConcurrentHashMap<>();
 

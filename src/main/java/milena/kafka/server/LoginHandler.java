@@ -86,7 +86,7 @@ final class LoginHandler extends ByteToMessageDecoder {
     deadline =
         ctx.executor()
             .schedule(
-                () -> fail("it didn't log in within %d s".formatted(LOGIN_MS / 1000)),
+                () -> fail("it didn't authenticate within %d s".formatted(LOGIN_MS / 1000)),
                 LOGIN_MS,
                 TimeUnit.MILLISECONDS);
     if (sasl == null && listener.tls() == null) {
@@ -156,7 +156,7 @@ final class LoginHandler extends ByteToMessageDecoder {
       if (length < 0 || length > listener.requestMaxBytes()) {
         fail(
             FrameReader.otherProtocol(length, listener.protocol())
-                .orElseGet(() -> "it sent %d bytes before its login".formatted(length)));
+                .orElseGet(() -> "it sent %d bytes before authenticating".formatted(length)));
       } else if (in.readableBytes() >= Integer.BYTES + length) {
         sasl.request(in.skipBytes(Integer.BYTES).readSlice(length));
       }
@@ -165,7 +165,7 @@ final class LoginHandler extends ByteToMessageDecoder {
       return; // the client has logged in, and its next requests follow
     }
     if (!isOver && !hold(in.readableBytes())) {
-      fail("too many clients are logging in");
+      fail("too many clients are authenticating");
     }
     if (isOver) {
       in.skipBytes(in.readableBytes());

@@ -2,6 +2,7 @@ package milena.kafka.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.server.limits.Logins;
 import milena.kafka.server.limits.LongNames;
 import milena.kafka.server.wire.RequestReader;
@@ -33,12 +34,13 @@ record LoginRequest(
     if (!api.isVersionSupported(version)) {
       return new LoginRequest(api, version, correlationId, null, null);
     }
+    ApiSpec spec = ApiSpec.of(api);
     RequestReader reader = new RequestReader(frame.nioBuffer(), Logins.BYTES_MAX);
-    RequestHeaderData header = reader.header(api, version);
+    RequestHeaderData header = reader.header(spec, version);
     ApiMessage message = api.messageType.newRequest();
     message.read(reader, version);
     if (reader.hasLongText()) {
-      LongNames.check(api, message);
+      LongNames.check(spec, message);
     }
     return new LoginRequest(api, version, correlationId, header.clientId(), message);
   }

@@ -124,7 +124,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
         .addListener(
             closed -> {
               if (!channel.attr(IS_JUDGED).get()) {
-                nodes.refused(peer, "its login failed");
+                nodes.refused(peer, "its authentication failed");
               }
             });
   }

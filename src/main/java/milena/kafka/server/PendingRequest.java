@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.Connection;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.ServedVersions;
-import milena.kafka.server.limits.LargeAnswers;
 import milena.kafka.server.limits.LongNames;
 import milena.kafka.server.limits.RequestHeap;
 import milena.kafka.server.limits.Throttling;
@@ -49,6 +49,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   /** The handler of its API; null when it has none. */
   final ApiHandler<ApiMessage> handler;
 
+  /** The versions and limits of its API; null when it has no handler. */
+  private final ApiSpec spec;
+
   private int messageIndex;
   private long wantedHeapBytes;
   private long takenHeapBytes;
@@ -75,7 +78,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     this.receivedNanos = receivedNanos;
     this.timing = new RequestTiming(receivedNanos);
     this.api = RequestReader.api(buffer, index, bytes);
-    this.handler = api == null ? null : server.registry().find(api);
+    ApiRegistry registry = server.registry();
+    this.spec = registry.spec(api);
+    this.handler = spec == null ? null : registry.find(api);
     server.budget().take(bytes);
   }
 
@@ -110,7 +115,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   }
 
   boolean unsupportedVersion() {
-    return handler != null && !ServedVersions.includes(api, version());
+    return handler != null && !spec.serves(version());
   }
 
   /**
@@ -125,7 +130,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       fail(
           new ConnectionClosing(
               "%s is not served, only %d to %d, which clients speak from Kafka 2.1 on"
-                  .formatted(describe(), api.oldestVersion(), ServedVersions.newest(api))));
+                  .formatted(describe(), api.oldestVersion(), spec.maxVersion())));
     } else if (wantedHeapBytes == 0 || takeHeap()) {
       return parse();
     } else if (server.nowMs() - waitsSinceMs < HEAP_WAIT_MS) {
@@ -133,7 +138,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     } else {
       fail(
           new ConnectionClosing(
-              describe() + " found no room in the heap, which others have taken"));
+              describe() + " timed out waiting for heap that other requests hold"));
     }
     return true;
   }
@@ -166,10 +171,10 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     ApiMessage message = api.messageType.newRequest();
     RequestHeaderData header;
     try {
-      header = reader.header(api, version());
+      header = reader.header(spec, version());
       messageIndex = index + reader.buffer().position();
       message.read(reader, version());
-      reader.count(LargeAnswers.heapBytes(message));
+      reader.count(spec.responseLimit().heapBytes(message));
     } catch (RequestReader.TooLarge e) {
       fail(new ConnectionClosing(describe() + " is too large: " + e.getMessage()));
       return true;
@@ -194,9 +199,9 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     try {
       quota = Throttling.quota(server.quotas(), client, header.clientId(), message, version());
       if (hasLongText) {
-        LongNames.check(api, message);
+        LongNames.check(spec, message);
       }
-      LargeAnswers.dropRepetitions(api, message);
+      spec.responseLimit().dropRepetitions(message);
       answer = handler.handle(context(client, header), message).toCompletableFuture();
       answer.whenComplete(this);
     } catch (Throwable e) { // an Error too, such as that of a plug-in: it fails only this request

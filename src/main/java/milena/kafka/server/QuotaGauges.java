@@ -12,11 +12,11 @@ import milena.quota.QuotaType;
 /** Shows what clients with quotas use, and how long they must pause. */
 record QuotaGauges(ServerContext server) implements Metrics.Source {
   private static final Family BYTES =
-      family("byte_rate", "Bytes a second of clients that have a quota for them.");
+      family("byte_rate", "Throughput of clients with a byte-rate quota, in bytes per second.");
   private static final Family TIME =
-      family("request_time", "Percentage of a thread that clients with a quota for it use.");
+      family("request_time", "Percentage of one thread used by clients with a request quota.");
   private static final Family PAUSE =
-      family("throttle_time", "Average pause in ms after requests above a quota.");
+      family("throttle_time", "Average throttle time of requests that exceed a quota, in ms.");
 
   /** The names of Kafka's quotas. */
   private static final Map<QuotaType, String> RESOURCES =

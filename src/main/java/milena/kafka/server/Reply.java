@@ -51,7 +51,7 @@ record Reply(short version, ApiMessage message) {
     }
     ApiMessage response = errorResponse(request, reported);
     if (response == null) {
-      throw new ConnectionClosing("a request that expects no answer failed: " + reported);
+      throw new ConnectionClosing("a request that expects no response failed: " + reported);
     }
     return new Reply(request.version(), response);
   }
@@ -59,9 +59,10 @@ record Reply(short version, ApiMessage message) {
   /** A client that can't parse an answer would only ask again, and never learn why. */
   private static Reply tooLong(PendingRequest request, String connectionId, RateLimitedLog log) {
     String reason =
-        "The answer has a list of more than %d entries, which clients can't read. Ask for less."
+        ("The response has a list of more than %d entries, which clients can't"
+                + " read. Request less.")
             .formatted(MessageLimits.LIST_ENTRIES_MAX);
-    log.warn("Refused {} of {}. {}", request.describe(), connectionId, reason);
+    log.warn("Rejected {} of {}. {}", request.describe(), connectionId, reason);
     return new Reply(
         request.version(), errorResponse(request, new PolicyViolationException(reason)));
   }

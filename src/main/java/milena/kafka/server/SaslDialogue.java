@@ -58,7 +58,7 @@ final class SaslDialogue {
     }
     ApiKeys api = RequestReader.api(frame, frame.readerIndex(), frame.readableBytes());
     if (api == null || !attempt.login().expects(api)) {
-      connection.fail("it sent another request instead of its login");
+      connection.fail("it sent an unexpected request before authenticating");
       return;
     }
     LoginRequest request;

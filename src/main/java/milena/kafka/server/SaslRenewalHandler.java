@@ -32,6 +32,6 @@ public final class SaslRenewalHandler implements ApiHandler<ApiMessage> {
         : CompletableFuture.completedFuture(
             new SaslAuthenticateResponseData()
                 .setErrorCode(illegal)
-                .setErrorMessage("This connection is not logging in"));
+                .setErrorMessage("This connection is not authenticating"));
   }
 }

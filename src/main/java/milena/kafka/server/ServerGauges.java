@@ -13,12 +13,13 @@ import milena.metrics.Samples;
 /** Shows a server's memory, how busy its event loops are, and when its certificates expire. */
 final class ServerGauges implements Metrics.Source {
   private static final Family MEMORY_USED =
-      socketServer("MemoryPoolUsed", "Bytes of requests that are not answered yet.");
+      socketServer("MemoryPoolUsed", "Bytes held by requests in progress.");
   private static final Family MEMORY_AVAILABLE =
-      socketServer("MemoryPoolAvailable", "Bytes that are left for requests.");
+      socketServer("MemoryPoolAvailable", "Bytes still available for requests.");
   private static final Family IDLE =
       socketServer(
-          "NetworkProcessorAvgIdlePercent", "Share of time without work, 0 to 1; of event loops.");
+          "NetworkProcessorAvgIdlePercent",
+          "Fraction of time that the event loops are idle, 0 to 1.");
 
   private static final Family CERTIFICATE_EXPIRY =
       Family.own(
@@ -33,7 +34,7 @@ final class ServerGauges implements Metrics.Source {
           "kafka.server",
           "KafkaRequestHandlerPool",
           "RequestHandlerAvgIdlePercent",
-          "Share of time without work, 0 to 1; event loops handle the requests.");
+          "Fraction of time that the event loops, which handle requests, are idle, 0 to 1.");
 
   private final ServerContext server;
   private final Iterable<EventExecutor> eventLoops;

@@ -3,6 +3,7 @@ package milena.node.serving;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,9 +14,9 @@ import milena.broker.share.state.ShareStateUpkeep;
 import milena.client.BrokerConnections;
 import milena.client.BrokerRequests;
 import milena.common.config.BrokerConfig;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.InternalTopics;
 import milena.kafka.api.RequestSender;
-import milena.kafka.api.ServedVersions;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.cluster.DescribeClusterHandler;
 import milena.kafka.api.admin.config.Certificates;
@@ -36,7 +37,6 @@ import milena.kafka.api.share.letters.LetterTopics;
 import milena.kafka.api.share.state.ShareStateClient;
 import milena.kafka.api.share.state.ShareStateWiring;
 import milena.kafka.api.streams.StreamsWiring;
-import milena.kafka.api.telemetry.TelemetryWiring;
 import milena.kafka.api.transaction.CoordinatorVerifier;
 import milena.kafka.api.transaction.MarkerSender;
 import milena.kafka.api.transaction.ProducerIdStock;
@@ -98,18 +98,16 @@ public final class BrokerWiring {
   }
 
   /**
-   * What clients will find, known before any handler is loaded: every API of {@link
-   * ServedVersions}. ApiVersions comes on top.
+   * Returns the APIs that the broker advertises, without loading any handler.
    *
    * @param takesMetrics whether anything takes clients' metrics
    */
   public static Set<ApiKeys> announced(boolean takesMetrics) {
-    Set<ApiKeys> keys = ServedVersions.apis();
-    keys.remove(ApiKeys.API_VERSIONS);
+    Set<ApiSpec.Scope> scopes = EnumSet.allOf(ApiSpec.Scope.class);
     if (!takesMetrics) {
-      keys.removeAll(TelemetryWiring.OPTIONAL);
+      scopes.remove(ApiSpec.Scope.TELEMETRY);
     }
-    return keys;
+    return ApiSpec.keys(scopes);
   }
 
   /**

@@ -1,6 +1,5 @@
 package milena.node.serving;
 
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.QuorumConfig.Address;
 import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.admin.cluster.ClusterWiring;
@@ -63,11 +63,7 @@ final class ControllerWiring {
 
   /** What Kafka's admin client sends to controllers. */
   private static Set<ApiKeys> announced() {
-    Set<ApiKeys> keys = EnumSet.copyOf(LoginWiring.OF_CONTROLLERS);
-    keys.addAll(ClusterWiring.OF_CONTROLLERS);
-    keys.addAll(ConfigWiring.OF_CONTROLLERS);
-    keys.addAll(UserWiring.OF_CONTROLLERS);
-    return keys;
+    return ApiSpec.keys(Set.of(ApiSpec.Scope.CONTROLLER_TOO));
   }
 
   /**

@@ -6,10 +6,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import milena.access.Requester;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.Connection;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.ServedVersions;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -51,7 +51,7 @@ record InProcessConnection(
     try {
       ApiKeys api = ApiKeys.forId(request.apiKey());
       ApiHandler<ApiMessage> handler = handlers.apply(api);
-      if (handler == null || !ServedVersions.includes(api, version)) {
+      if (handler == null || !ApiSpec.of(api).serves(version)) {
         throw new UnsupportedVersionException(
             "API " + api.id + " is not served in version " + version);
       }

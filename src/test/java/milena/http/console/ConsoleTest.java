@@ -112,7 +112,7 @@ public class ConsoleTest extends JUnitSuite {
     cluster.forbidden.add("WRITE broken");
     JsonNode topic = JSON.readTree(get("/api/topic?name=broken").body());
     assertEquals(
-        "No rule lets you write to this topic. Ask for the operation WRITE.",
+        "No ACL lets you write to this topic. Ask for the operation WRITE.",
         topic.path("unwritable").get(0).asText());
     assertEquals(
         "Partition 1 has no leader. Start broker 2.", topic.path("unwritable").get(1).asText());

@@ -153,7 +153,7 @@ public class QuotasIT extends JUnitSuite {
       while (!described.isDone()) {
         consumer.poll(Duration.ofMillis(100));
       }
-      described.get().printed("behind by ", "; its quota holds it back ");
+      described.get().printed("behind by ", "; its quota throttles it ");
     }
   }
 

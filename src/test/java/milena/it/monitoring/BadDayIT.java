@@ -132,7 +132,7 @@ public class BadDayIT extends JUnitSuite {
             .start()) {
       String first = cluster.node(1).bootstrapServers();
       actAs("broker", first, trusted);
-      assertEquals(1, healthWith("Broker 2 can't log in to broker 1").exitCode());
+      assertEquals(1, healthWith("Broker 2 can't authenticate to broker 1").exitCode());
       String health = healthWith("Broker 1 can't connect to broker 2").output();
       assertTrue(health, health.contains("certificate"));
       assertFalse(health, health.contains("mistyped"));
@@ -147,7 +147,7 @@ public class BadDayIT extends JUnitSuite {
       actAs("ann", first, trusted);
       health = milena("cluster", "health").output();
       assertTrue(health, health.contains("You may not describe the cluster"));
-      assertFalse(health, health.contains("can't log in") || health.contains("All is well"));
+      assertFalse(health, health.contains("can't authenticate") || health.contains("All is well"));
     }
   }
 

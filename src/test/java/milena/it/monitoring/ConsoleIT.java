@@ -140,14 +140,14 @@ public class ConsoleIT extends JUnitSuite {
       positions.put(new TopicPartition("orders", 1), new OffsetAndMetadata(0));
       admin.alterConsumerGroupOffsets("billing", positions).all().get();
       browser.open(address("#group?name=billing"));
-      browser.awaitText("Nobody reads: the group has no members, and 1 record waits.");
+      browser.awaitText("The group has no members, and 1 record waits.");
       browser.click(".panel summary");
       browser.value("document.querySelector('select[name=to]').value = 'latest'");
       browser.click("form[data-do=plan] button");
       browser.awaitText("+1");
       assertEquals(0, committed(admin));
       browser.open(address("#start"));
-      browser.await("/Lag in time\\s+\\d+ m?s billing/.test(document.body.innerText)");
+      browser.await("/Time lag\\s+\\d+ m?s billing/.test(document.body.innerText)");
       browser.open(address("#group?name=billing"));
       browser.click("[data-do=execute]");
       browser.awaitText("The group has read everything.");
@@ -158,7 +158,7 @@ public class ConsoleIT extends JUnitSuite {
       browser.open(address("#groups"));
       browser.awaitText("<img id=image src=x>");
       browser.click("a[href*=long]");
-      browser.awaitText("Nobody reads: the group has no members, and 1 record waits.");
+      browser.awaitText("The group has no members, and 1 record waits.");
       assertTrue(browser.value("document.getElementById('image')").isNull());
 
       AclBinding rule =
@@ -236,7 +236,7 @@ public class ConsoleIT extends JUnitSuite {
     browser.awaitText("The topic orders doesn't exist, or you may not see it.");
 
     node.stop();
-    browser.awaitText("This node doesn’t answer.");
+    browser.awaitText("This node doesn’t respond.");
     browser.click("nav a[href='#groups']");
     browser.await("document.querySelector('nav [aria-current]')?.innerText === 'Groups'");
     assertEquals(List.of(), browser.complaints());

@@ -20,8 +20,8 @@ import milena.common.config.GroupDefaults;
 import milena.common.config.Setting;
 import milena.common.config.TopicSettings;
 import milena.it.fixture.TestBroker;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.ServedFeatures;
-import milena.kafka.api.ServedVersions;
 import milena.metadata.ClusterImage;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,15 +56,13 @@ public class NewerKafkaIT extends JUnitSuite {
 
   private void apis() {
     for (ApiKeys api : ApiKeys.brokerApis()) {
-      int first = Math.max(api.oldestVersion(), ServedVersions.newest(api) + 1);
+      ApiSpec spec = ApiSpec.of(api);
+      int newest = spec == null ? -1 : spec.maxVersion();
+      int first = Math.max(api.oldestVersion(), newest + 1);
       for (int version = first; version <= api.latestVersion(false); version++) {
         work.add(
             "%s %s (%d) v%d: see common/message/%2$sRequest.json in the jar"
-                .formatted(
-                    ServedVersions.newest(api) < 0 ? "new API" : "new version of",
-                    api.name,
-                    api.id,
-                    version));
+                .formatted(newest < 0 ? "new API" : "new version of", api.name, api.id, version));
       }
     }
   }

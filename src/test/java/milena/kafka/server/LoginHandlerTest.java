@@ -133,7 +133,7 @@ public class LoginHandlerTest extends JUnitSuite {
         connect(
             server(
                 login -> {
-                  throw new RejectedExecutionException("too many clients are logging in");
+                  throw new RejectedExecutionException("too many clients are authenticating");
                 }));
     login(client, "apple");
     client.runPendingTasks();

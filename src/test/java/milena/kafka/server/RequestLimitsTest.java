@@ -30,9 +30,10 @@ import java.util.stream.IntStream;
 import milena.common.ClientText;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.ResponseLimit;
 import milena.kafka.server.ClientConnectionTest.Slice;
-import milena.kafka.server.limits.LargeAnswers;
 import milena.kafka.server.limits.Logins;
 import milena.kafka.server.limits.LongLists;
 import milena.kafka.server.wire.FilePieces;
@@ -249,7 +250,7 @@ public class RequestLimitsTest extends JUnitSuite {
           place.api() == ApiKeys.DELETE_TOPICS || place.api() == ApiKeys.DELETE_GROUPS;
       if (place.isKeyed() || hasKeyedAnswer) {
         RequestReader reader = new RequestReader(ByteBuffer.allocate(100_000), Long.MAX_VALUE);
-        reader.header(place.api(), place.api().latestVersion());
+        reader.header(ApiSpec.of(place.api()), place.api().latestVersion());
         reader.buffer().putInt(reader.buffer().position(), RequestReader.KEYED_ENTRIES_MAX + 1);
         reader.readInt();
         Assert.assertThrows(place.toString(), RequestReader.TooLarge.class, reader::remaining);
@@ -283,7 +284,7 @@ public class RequestLimitsTest extends JUnitSuite {
     groups.add("other");
     send(new DescribeGroupsRequestData().setGroups(groups));
     List<String> asked = ((DescribeGroupsRequestData) served.get(0)).groups();
-    assertEquals(LargeAnswers.REPETITIONS_MAX + 2, asked.size());
+    assertEquals(ResponseLimit.REPETITIONS_MAX + 2, asked.size());
     assertTrue(asked.contains("other"));
   }
 

@@ -36,7 +36,7 @@ public final class AccessChanges {
       if (Changes.mayHaveHappened(error)) {
         to.add(
             error,
-            "added the rule: %s",
+            "added the ACL: %s",
             rule(CreateAclsRequest.aclBinding(request.creations().get(i))));
       }
     }
@@ -49,7 +49,7 @@ public final class AccessChanges {
         to.add(filter.errorCode(), "deleted rules");
       }
       for (var each : filter.matchingAcls()) {
-        to.add(each.errorCode(), "deleted the rule: %s", rule(DeleteAclsResponse.aclBinding(each)));
+        to.add(each.errorCode(), "deleted the ACL: %s", rule(DeleteAclsResponse.aclBinding(each)));
       }
     }
   }

@@ -40,7 +40,7 @@ public record ChangeLog<Q extends ApiMessage, R>(
                 log(context, request, failure == null ? response : late(context, request, failure));
               } catch (RuntimeException e) {
                 LOG.error(
-                    "Can't tell what {} has changed with {}.", who(context), context.api().name, e);
+                    "Can't log what {} has changed with {}.", who(context), context.api().name, e);
               }
               if (failure == null) {
                 logged.complete(response);

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import milena.broker.throttle.ReplicationThrottle;
 import milena.common.config.BrokerConfig;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.changes.TopicChanges;
 import milena.kafka.api.permission.DataPermissions;
 import milena.kafka.api.transaction.TransactionVerifier;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.replica.ReplicaSelector;
 
 /** The APIs for the records of this broker's partitions. */
@@ -41,25 +41,25 @@ public final class DataWiring {
             selector);
     return List.of(
         Api.of(
-            ApiKeys.PRODUCE,
+            ApiSpec.PRODUCE,
             new ProduceHandler(partitions, parts.nodeId(), verifier, config.transactions()),
             () -> DataPermissions.produce(parts.images())),
-        Api.askingItself(ApiKeys.FETCH, fetch, authorizer -> new FetchCheck(authorizer, fetch)),
+        Api.askingItself(ApiSpec.FETCH, fetch, authorizer -> new FetchCheck(authorizer, fetch)),
         Api.of(
-            ApiKeys.LIST_OFFSETS,
+            ApiSpec.LIST_OFFSETS,
             new ListOffsetsHandler(partitions, parts.blocking()),
             DataPermissions::listOffsets),
         Api.of(
-            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+            ApiSpec.OFFSET_FOR_LEADER_EPOCH,
             new OffsetForLeaderEpochHandler(partitions),
             DataPermissions::offsetForLeaderEpoch),
         Api.of(
-                ApiKeys.DELETE_RECORDS,
+                ApiSpec.DELETE_RECORDS,
                 new DeleteRecordsHandler(partitions, parts.scheduler()),
                 DataPermissions::deleteRecords)
             .logged(TopicChanges::truncated),
         Api.of(
-            ApiKeys.DESCRIBE_PRODUCERS,
+            ApiSpec.DESCRIBE_PRODUCERS,
             new DescribeProducersHandler(partitions),
             DataPermissions::describeProducers));
   }

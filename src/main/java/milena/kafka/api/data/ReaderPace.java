@@ -1,10 +1,9 @@
 package milena.kafka.api.data;
 
-import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
-import java.util.stream.LongStream;
+import milena.common.TaggedField;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * How a consumer reads a partition, as its leader sees it: the answer to a {@link ReaderQuestion}.
@@ -45,33 +44,30 @@ public record ReaderPace(
 
   /** The answer to a question; empty if the leader doesn't know questions of this kind. */
   public static Optional<ReaderPace> in(ListOffsetsPartitionResponse answer) {
-    return ReaderQuestion.tag(answer.unknownTaggedFields())
-        .filter(bytes -> bytes.remaining() >= FIELDS_MIN * Long.BYTES)
-        .map(
-            bytes -> {
-              long[] each = new long[FIELDS];
-              bytes.asLongBuffer().get(each, 0, Math.min(FIELDS, bytes.remaining() / Long.BYTES));
-              return new ReaderPace(
-                  each[0], each[1], each[2], each[3], each[4], each[5], each[6], each[7], each[8],
-                  each[9]);
-            });
+    long[] sent = TaggedField.CONSUMER_STATS.getLongs(answer);
+    if (sent.length < FIELDS_MIN) {
+      return Optional.empty();
+    }
+    long[] each = Arrays.copyOf(sent, FIELDS);
+    return Optional.of(
+        new ReaderPace(
+            each[0], each[1], each[2], each[3], each[4], each[5], each[6], each[7], each[8],
+            each[9]));
   }
 
   /** Answers the question for this partition. */
   public void addTo(ListOffsetsPartitionResponse answer) {
-    ByteBuffer bytes = ByteBuffer.allocate(FIELDS * Long.BYTES);
-    LongStream.of(
-            leader,
-            recordMs,
-            measuredMs,
-            readPerSecond,
-            writtenPerSecond,
-            roundMs,
-            pausedPercent,
-            diskPercent,
-            inHandPercent,
-            storePercent)
-        .forEach(bytes::putLong);
-    answer.unknownTaggedFields().add(new RawTaggedField(ReaderQuestion.TAG, bytes.array()));
+    TaggedField.CONSUMER_STATS.putLongs(
+        answer,
+        leader,
+        recordMs,
+        measuredMs,
+        readPerSecond,
+        writtenPerSecond,
+        roundMs,
+        pausedPercent,
+        diskPercent,
+        inHandPercent,
+        storePercent);
   }
 }

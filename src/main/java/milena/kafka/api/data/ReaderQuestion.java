@@ -3,13 +3,12 @@ package milena.kafka.api.data;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Optional;
 import milena.broker.partition.PartitionView;
 import milena.broker.reading.WholeLog;
+import milena.common.TaggedField;
 import milena.log.LogView.TimestampAndOffset;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Asks a partition's leader how a consumer reads it, and when its next record was written. Travels
@@ -20,7 +19,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * @param host the consumer's address, which may begin with a slash
  */
 public record ReaderQuestion(long position, String clientId, String host) {
-  static final int TAG = 10_000;
   private static final String SEPARATOR = "\n";
 
   /** Asks this together with an offset of the partition. */
@@ -31,13 +29,13 @@ public record ReaderQuestion(long position, String clientId, String host) {
             : (host.replaceFirst("^/", "") + SEPARATOR + clientId).getBytes(StandardCharsets.UTF_8);
     byte[] bytes =
         ByteBuffer.allocate(Long.BYTES + names.length).putLong(position).put(names).array();
-    wanted.unknownTaggedFields().add(new RawTaggedField(TAG, bytes));
-    return wanted;
+    return TaggedField.CONSUMER_STATS.put(wanted, bytes);
   }
 
   /** The question in a request; empty if there is none. */
   public static Optional<ReaderQuestion> in(ListOffsetsPartition wanted) {
-    return tag(wanted.unknownTaggedFields())
+    return Optional.ofNullable(TaggedField.CONSUMER_STATS.get(wanted))
+        .map(ByteBuffer::wrap)
         .filter(bytes -> bytes.remaining() >= Long.BYTES)
         .map(
             bytes -> {
@@ -45,13 +43,6 @@ public record ReaderQuestion(long position, String clientId, String host) {
               String[] names = StandardCharsets.UTF_8.decode(bytes).toString().split(SEPARATOR, 2);
               return new ReaderQuestion(position, names.length < 2 ? null : names[1], names[0]);
             });
-  }
-
-  static Optional<ByteBuffer> tag(List<RawTaggedField> fields) {
-    return fields.stream()
-        .filter(field -> field.tag() == TAG)
-        .map(field -> ByteBuffer.wrap(field.data()))
-        .findFirst();
   }
 
   /**

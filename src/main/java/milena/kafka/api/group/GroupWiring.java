@@ -7,6 +7,7 @@ import java.util.function.Function;
 import milena.broker.group.GroupCoordinators;
 import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.changes.GroupChanges;
 import milena.kafka.api.permission.GroupPermissions;
 import milena.kafka.api.permission.OffsetFetchCheck;
@@ -21,7 +22,6 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -45,31 +45,31 @@ public final class GroupWiring {
     PatternMatching patterns =
         new PatternMatching(groups, parts.images(), parts.authorizer(), parts.blocking());
     return List.of(
-        Api.of(ApiKeys.FIND_COORDINATOR, findCoordinator, GroupPermissions::findCoordinator),
+        Api.of(ApiSpec.FIND_COORDINATOR, findCoordinator, GroupPermissions::findCoordinator),
         ofMembers(
-            ApiKeys.JOIN_GROUP,
+            ApiSpec.JOIN_GROUP,
             new JoinGroupHandler(groups, classic, () -> UUID.randomUUID().toString()),
             JoinGroupRequestData::groupId),
-        ofMembers(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups), SyncGroupRequestData::groupId),
-        ofMembers(ApiKeys.HEARTBEAT, new HeartbeatHandler(groups), HeartbeatRequestData::groupId),
+        ofMembers(ApiSpec.SYNC_GROUP, new SyncGroupHandler(groups), SyncGroupRequestData::groupId),
+        ofMembers(ApiSpec.HEARTBEAT, new HeartbeatHandler(groups), HeartbeatRequestData::groupId),
         ofMembers(
-                ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups), LeaveGroupRequestData::groupId)
+                ApiSpec.LEAVE_GROUP, new LeaveGroupHandler(groups), LeaveGroupRequestData::groupId)
             .loggedForTools(GroupChanges::membersRemoved),
         Api.of(
-            ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            ApiSpec.CONSUMER_GROUP_HEARTBEAT,
             new ConsumerGroupHeartbeatHandler(groups, protocols, patterns),
             GroupPermissions::consumerGroupHeartbeat),
         Api.of(
-            ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            ApiSpec.CONSUMER_GROUP_DESCRIBE,
             new ConsumerGroupDescribeHandler(groups, protocols, parts.images()),
             GroupPermissions::describeConsumerGroups),
         Api.of(
-            ApiKeys.DESCRIBE_GROUPS,
+            ApiSpec.DESCRIBE_GROUPS,
             new DescribeGroupsHandler(groups),
             GroupPermissions::describeGroups),
-        Api.of(ApiKeys.LIST_GROUPS, new ListGroupsHandler(groups), GroupPermissions::listGroups),
+        Api.of(ApiSpec.LIST_GROUPS, new ListGroupsHandler(groups), GroupPermissions::listGroups),
         Api.of(
-                ApiKeys.DELETE_GROUPS,
+                ApiSpec.DELETE_GROUPS,
                 new DeleteGroupsHandler(groups, deleteShareStates),
                 GroupPermissions::deleteGroups)
             .logged(GroupChanges::deleted));
@@ -86,29 +86,29 @@ public final class GroupWiring {
     TransactionVerifier patient = verifier.patient(parts.config().transactions());
     return List.of(
         Api.of(
-                ApiKeys.OFFSET_COMMIT,
+                ApiSpec.OFFSET_COMMIT,
                 new OffsetCommitHandler(groups, images),
                 () -> GroupPermissions.offsetCommit(images))
             .loggedForTools(GroupChanges::offsetsSet),
         Api.of(
-            ApiKeys.OFFSET_FETCH,
+            ApiSpec.OFFSET_FETCH,
             new OffsetFetchHandler(groups, images),
             () -> new OffsetFetchCheck(images)),
         Api.of(
-                ApiKeys.OFFSET_DELETE,
+                ApiSpec.OFFSET_DELETE,
                 new OffsetDeleteHandler(groups, images),
                 GroupPermissions::offsetDelete)
             .logged(GroupChanges::offsetsDeleted),
         Api.of(
-            ApiKeys.TXN_OFFSET_COMMIT,
+            ApiSpec.TXN_OFFSET_COMMIT,
             new TxnOffsetCommitHandler(groups, images, parts.replicas(), patient),
             () -> TransactionPermissions.commitOffsets(images)));
   }
 
   /** An API for those who may read the group. */
   private static <Q extends ApiMessage> Api<Q> ofMembers(
-      ApiKeys key, ApiHandler<Q> handler, Function<Q, String> group) {
+      ApiSpec spec, ApiHandler<Q> handler, Function<Q, String> group) {
     return Api.of(
-        key, handler, () -> PermissionCheck.whole(AclOperation.READ, ResourceType.GROUP, group));
+        spec, handler, () -> PermissionCheck.whole(AclOperation.READ, ResourceType.GROUP, group));
   }
 }

@@ -74,14 +74,14 @@ final class HeartbeatRequests {
     require(request.memberEpoch() >= Heartbeat.LEAVES_FOR_A_WHILE, "The member epoch is wrong.");
     require(
         request.memberEpoch() != Heartbeat.LEAVES_FOR_A_WHILE || request.instanceId() != null,
-        "Only a member with an instance id can leave for a while.");
+        "Only a static member can leave temporarily.");
     long given =
         Stream.of(request.activeTasks(), request.standbyTasks(), request.warmupTasks())
             .filter(tasks -> tasks != null)
             .count();
     require(given == 0 || given == 3, "Some of the lists of tasks are missing.");
     if (request.memberEpoch() == Heartbeat.JOINS) {
-      require(request.rebalanceTimeoutMs() >= 0, "A member that joins needs a rebalance time-out.");
+      require(request.rebalanceTimeoutMs() >= 0, "A member that joins needs a rebalance timeout.");
       require(request.topology() != null, "A member that joins needs a topology.");
       require(
           given == 3 && tasks(request).isEmpty(),
@@ -115,7 +115,7 @@ final class HeartbeatRequests {
     SortedMap<Task, Long> offsets = new TreeMap<>();
     for (TaskOffset each : from) {
       Long other = offsets.put(Task.active(each.subtopologyId(), each.partition()), each.offset());
-      require(other == null, "A task is twice in a list of offsets.");
+      require(other == null, "A task occurs twice in a list of offsets.");
     }
     return offsets;
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import milena.broker.group.GroupCoordinators;
 import milena.common.SinceKafka;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.group.GroupProtocols;
@@ -13,13 +14,11 @@ import milena.kafka.api.permission.StreamsPermissions;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Time;
 
 /** The APIs for streams groups (KIP-1071). */
 public final class StreamsWiring {
-  private static final int DESCRIPTION_UPDATE = 93;
 
   private StreamsWiring() {}
 
@@ -33,15 +32,15 @@ public final class StreamsWiring {
     List<Api<?>> apis = new ArrayList<>();
     apis.add(
         Api.of(
-            ApiKeys.STREAMS_GROUP_HEARTBEAT,
+            ApiSpec.STREAMS_GROUP_HEARTBEAT,
             new StreamsGroupHeartbeatHandler(groups, protocols, topics),
             StreamsPermissions::heartbeat));
     apis.add(
         Api.of(
-            ApiKeys.STREAMS_GROUP_DESCRIBE,
+            ApiSpec.STREAMS_GROUP_DESCRIBE,
             new StreamsGroupDescribeHandler(groups, protocols),
             StreamsPermissions::describe));
-    if (ApiKeys.hasId(DESCRIPTION_UPDATE)) {
+    if (ApiSpec.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE.isInLibrary()) {
       apis.add(descriptionUpdate(groups, protocols));
     }
     return apis;
@@ -50,7 +49,7 @@ public final class StreamsWiring {
   @SinceKafka("4.4")
   private static Api<?> descriptionUpdate(GroupCoordinators groups, GroupProtocols protocols) {
     return Api.of(
-        ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+        ApiSpec.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
         new TopologyDescriptionUpdateHandler(groups, protocols),
         () ->
             (access, request, handler) -> {

@@ -37,23 +37,26 @@ public final class ClientMetrics implements ClientTelemetryExporter, Metrics.Sou
   private static final Map<String, Family> KEPT = new TreeMap<>();
 
   static {
-    keep("producer.request.latency.avg", "Average time of a producer's requests, in ms.");
+    keep("producer.request.latency.avg", "Average request latency of a producer, in ms.");
     keep("producer.record.queue.time.avg", "Average time that records wait in a producer, in ms.");
-    keep("producer.produce.throttle.time.avg", "Average pause for a producer's quota, in ms.");
-    keep("producer.record.send.rate", "Records that a producer sends a second.");
-    keep("producer.record.error.rate", "Records that a producer fails to send a second.");
-    keep("consumer.poll.idle.ratio.avg", "Share of time in which a consumer waits for records.");
     keep(
-        "consumer.fetch.manager.fetch.latency.avg", "Average time of a consumer's fetches, in ms.");
-    keep("consumer.fetch.manager.records.consumed.rate", "Records that a consumer reads a second.");
+        "producer.produce.throttle.time.avg",
+        "Average time that quotas throttle a producer, in ms.");
+    keep("producer.record.send.rate", "Records per second that a producer sends.");
+    keep("producer.record.error.rate", "Records per second that a producer fails to send.");
+    keep("consumer.poll.idle.ratio.avg", "Fraction of time that a consumer waits in poll().");
+    keep("consumer.fetch.manager.fetch.latency.avg", "Average fetch latency of a consumer, in ms.");
+    keep(
+        "consumer.fetch.manager.records.consumed.rate",
+        "Records per second that a consumer reads.");
     keep(
         "consumer.fetch.manager.records.lag.max",
-        "How many records a consumer has yet to read in its slowest partition.");
-    keep("consumer.coordinator.commit.latency.avg", "Average time of a consumer's commits, in ms.");
+        "Largest lag among a consumer's partitions, in records.");
+    keep("consumer.coordinator.commit.latency.avg", "Average commit latency of a consumer, in ms.");
     keep(
         "consumer.coordinator.rebalance.latency.avg",
-        "Average time of a consumer's rebalances, in ms.");
-    keep("consumer.coordinator.assigned.partitions", "Partitions that a consumer reads.");
+        "Average rebalance latency of a consumer, in ms.");
+    keep("consumer.coordinator.assigned.partitions", "Partitions assigned to a consumer.");
   }
 
   private static void keep(String name, String help) {

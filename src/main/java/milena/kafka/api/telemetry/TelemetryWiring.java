@@ -1,18 +1,14 @@
 package milena.kafka.api.telemetry;
 
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongSupplier;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 
 /** The APIs for clients' metrics. Each client asks only about its own. */
 public final class TelemetryWiring {
-  /** A node serves these only if something takes the metrics. */
-  public static final Set<ApiKeys> OPTIONAL =
-      Set.of(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, ApiKeys.PUSH_TELEMETRY);
 
   private TelemetryWiring() {}
 
@@ -26,10 +22,10 @@ public final class TelemetryWiring {
     PushingClients clients = new PushingClients(parts.images(), maxBytes);
     return List.of(
         Api.forAll(
-            ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS,
+            ApiSpec.GET_TELEMETRY_SUBSCRIPTIONS,
             new GetTelemetrySubscriptionsHandler(clients, maxBytes, nowMs)),
         Api.forAll(
-            ApiKeys.PUSH_TELEMETRY,
+            ApiSpec.PUSH_TELEMETRY,
             new PushTelemetryHandler(clients, receivers, maxBytes, nowMs, parts.blocking())));
   }
 }

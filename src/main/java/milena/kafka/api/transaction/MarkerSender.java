@@ -218,9 +218,10 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
     }
     if (transaction.isSlow(System.nanoTime())) {
       LOG.warn(
-          "The transaction of {} has ended, but {} can't be told yet. Until then, consumers with"
-              + " isolation.level=read_committed wait there, and the producer can't begin another"
-              + " transaction. Bring the partitions' leaders back.",
+          "The transaction of {} has ended, but its markers can't be written to {}"
+              + " yet. Until then, consumers with isolation.level=read_committed wait"
+              + " there, and the producer can't start another transaction. Bring the"
+              + " partitions' leaders back.",
           transaction.id(),
           partitions);
     }

@@ -80,8 +80,8 @@ public final class TransactionSweeper extends AbstractBehavior<TransactionSweepe
         getContext()
             .getLog()
             .info(
-                "Aborting the transaction of {}, which has been open for longer than its time-out"
-                    + " of {} ms",
+                "Aborting the transaction of {}, which has been open for longer than its"
+                    + " timeout of {} ms",
                 each.id(),
                 each.metadata().timeoutMs());
         coordinators.ask(each.id(), new AbortTimedOut());

@@ -2,6 +2,7 @@ package milena.kafka.api.transaction;
 
 import java.util.List;
 import milena.common.config.BrokerConfig;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.changes.GroupChanges;
 import milena.kafka.api.permission.PermissionCheck;
 import milena.kafka.api.permission.TransactionPermissions;
@@ -9,7 +10,6 @@ import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.EndTxnRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** The APIs for producers' ids and for transactions. */
@@ -25,34 +25,34 @@ public final class TransactionWiring {
     BrokerConfig config = parts.config();
     return List.of(
         Api.of(
-                ApiKeys.INIT_PRODUCER_ID,
+                ApiSpec.INIT_PRODUCER_ID,
                 new InitProducerIdHandler(access, config.transactions().maxTimeoutMs()),
                 TransactionPermissions::initProducerId)
             .loggedForTools(GroupChanges::producersFenced),
         Api.of(
-            ApiKeys.ADD_PARTITIONS_TO_TXN,
+            ApiSpec.ADD_PARTITIONS_TO_TXN,
             new AddPartitionsToTxnHandler(new TransactionPartitions(parts.images(), access)),
             TransactionPermissions::addPartitions),
         Api.of(
-            ApiKeys.ADD_OFFSETS_TO_TXN,
+            ApiSpec.ADD_OFFSETS_TO_TXN,
             new AddOffsetsToTxnHandler(parts.images(), access, config.offsetsTopic().partitions()),
             TransactionPermissions::addOffsets),
         Api.of(
-            ApiKeys.END_TXN,
+            ApiSpec.END_TXN,
             new EndTxnHandler(access),
             () ->
                 PermissionCheck.whole(
                     AclOperation.WRITE,
                     ResourceType.TRANSACTIONAL_ID,
                     EndTxnRequestData::transactionalId)),
-        Api.of(ApiKeys.WRITE_TXN_MARKERS, markers, TransactionPermissions::writeMarkers)
+        Api.of(ApiSpec.WRITE_TXN_MARKERS, markers, TransactionPermissions::writeMarkers)
             .loggedForTools(GroupChanges::transactionsEnded),
         Api.of(
-            ApiKeys.DESCRIBE_TRANSACTIONS,
+            ApiSpec.DESCRIBE_TRANSACTIONS,
             new DescribeTransactionsHandler(access),
             TransactionPermissions::describe),
         Api.of(
-            ApiKeys.LIST_TRANSACTIONS,
+            ApiSpec.LIST_TRANSACTIONS,
             new ListTransactionsHandler(access.coordinators(), System::currentTimeMillis),
             TransactionPermissions::list));
   }

@@ -96,7 +96,7 @@ record AlterClientQuotasHandler(ControllerClient controller)
     QuotaType type =
         QuotaType.find(key, ofAddresses)
             .orElseThrow(
-                () -> new InvalidRequestException("There is no such limit here: " + key + "."));
+                () -> new InvalidRequestException("This entity has no such quota: " + key + "."));
     Optional<String> problem = type.problem(value);
     if (problem.isPresent()) {
       throw new InvalidRequestException(problem.get());
@@ -110,13 +110,13 @@ record AlterClientQuotasHandler(ControllerClient controller)
       String type = part.entityType();
       String name = part.entityName();
       if (!ClientQuotaEntity.isValidEntityType(type)) {
-        throw new InvalidRequestException("Only user, client-id and ip have limits, not " + type);
+        throw new InvalidRequestException("Only user, client-id and ip have quotas, not " + type);
       } else if (entity.containsKey(type)) {
         throw new InvalidRequestException(type + " is given twice.");
       } else if ("".equals(name)) {
         throw new InvalidRequestException("The name of the " + type + " is empty.");
       } else if (type.equals(ClientQuotaEntity.IP) && name != null && !isAddress(name)) {
-        throw new InvalidRequestException(name + " is no IP address.");
+        throw new InvalidRequestException(name + " is not an IP address.");
       }
       entity.put(type, name);
     }

@@ -69,7 +69,7 @@ record CreateAclsHandler(Authorizer authorizer) implements ApiHandler<CreateAcls
     String name = rule.pattern().name();
     String principal = rule.entry().principal();
     if (rule.isUnknown()) {
-      throw new InvalidRequestException("The rule has an unknown type or operation: " + rule);
+      throw new InvalidRequestException("The ACL has an unknown type or operation: " + rule);
     } else if (name.isEmpty()) {
       throw new InvalidRequestException("The name of the resource is empty.");
     } else if (rule.pattern().resourceType() == ResourceType.CLUSTER

@@ -1,13 +1,13 @@
 package milena.kafka.api.user;
 
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import milena.access.TokenPasswords;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.changes.AccessChanges;
@@ -17,15 +17,11 @@ import milena.kafka.api.wiring.ApiParts;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.SecurityDisabledException;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /** The APIs for access rules, SCRAM users, quotas and delegation tokens. */
 public final class UserWiring {
-  /** What a controller listener serves, too. */
-  public static final Set<ApiKeys> OF_CONTROLLERS =
-      Set.of(ApiKeys.DESCRIBE_ACLS, ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS);
 
   private UserWiring() {}
 
@@ -43,44 +39,44 @@ public final class UserWiring {
     TokenExpiryHandlers expiry = new TokenExpiryHandlers(tokens, settings);
     return List.of(
         Api.onCluster(
-            ApiKeys.DESCRIBE_ACLS, ofRules(parts, DescribeAclsHandler::new), AclOperation.DESCRIBE),
+            ApiSpec.DESCRIBE_ACLS, ofRules(parts, DescribeAclsHandler::new), AclOperation.DESCRIBE),
         Api.onCluster(
-                ApiKeys.CREATE_ACLS, ofRules(parts, CreateAclsHandler::new), AclOperation.ALTER)
+                ApiSpec.CREATE_ACLS, ofRules(parts, CreateAclsHandler::new), AclOperation.ALTER)
             .logged(AccessChanges::rulesAdded),
         Api.onCluster(
-                ApiKeys.DELETE_ACLS, ofRules(parts, DeleteAclsHandler::new), AclOperation.ALTER)
+                ApiSpec.DELETE_ACLS, ofRules(parts, DeleteAclsHandler::new), AclOperation.ALTER)
             .logged(AccessChanges::rulesDeleted),
         Api.onCluster(
-            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+            ApiSpec.DESCRIBE_USER_SCRAM_CREDENTIALS,
             new DescribeUserScramCredentialsHandler(images),
             AclOperation.DESCRIBE),
         Api.onCluster(
-                ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                ApiSpec.ALTER_USER_SCRAM_CREDENTIALS,
                 new AlterUserScramCredentialsHandler(images, controller),
                 AclOperation.ALTER)
             .logged(AccessChanges::usersChanged),
         Api.onCluster(
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+            ApiSpec.DESCRIBE_CLIENT_QUOTAS,
             new DescribeClientQuotasHandler(images),
             AclOperation.DESCRIBE_CONFIGS),
         Api.onCluster(
-                ApiKeys.ALTER_CLIENT_QUOTAS,
+                ApiSpec.ALTER_CLIENT_QUOTAS,
                 new AlterClientQuotasHandler(controller),
                 AclOperation.ALTER_CONFIGS)
             .logged(AccessChanges::quotasChanged),
         Api.of(
-                ApiKeys.CREATE_DELEGATION_TOKEN,
+                ApiSpec.CREATE_DELEGATION_TOKEN,
                 new CreateDelegationTokenHandler(tokens, settings),
                 TokenPermissions::create)
             .logged(AccessChanges::tokenCreated),
         Api.of(
-            ApiKeys.DESCRIBE_DELEGATION_TOKEN,
+            ApiSpec.DESCRIBE_DELEGATION_TOKEN,
             new DescribeDelegationTokenHandler(tokens),
             TokenPermissions::describe),
         // A token itself says who may renew it or let it expire.
-        Api.forAll(ApiKeys.RENEW_DELEGATION_TOKEN, expiry::renew)
+        Api.forAll(ApiSpec.RENEW_DELEGATION_TOKEN, expiry::renew)
             .logged(AccessChanges::tokenRenewed),
-        Api.forAll(ApiKeys.EXPIRE_DELEGATION_TOKEN, expiry::expire)
+        Api.forAll(ApiSpec.EXPIRE_DELEGATION_TOKEN, expiry::expire)
             .logged(AccessChanges::tokenExpired));
   }
 

@@ -6,6 +6,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.HandlerInFront;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.changes.ChangeLog;
@@ -25,7 +26,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
  * @param <Q> the request of that key
  */
 public final class Api<Q extends ApiMessage> {
-  private final ApiKeys key;
+  private final ApiSpec spec;
   private final ApiHandler<Q> handler;
   private final Guard<Q> guard;
   private final UnaryOperator<ApiHandler<Q>> log;
@@ -36,15 +37,15 @@ public final class Api<Q extends ApiMessage> {
   }
 
   private Api(
-      ApiKeys key, ApiHandler<Q> handler, Guard<Q> guard, UnaryOperator<ApiHandler<Q>> log) {
-    this.key = key;
+      ApiSpec spec, ApiHandler<Q> handler, Guard<Q> guard, UnaryOperator<ApiHandler<Q>> log) {
+    this.spec = spec;
     this.handler = handler;
     this.guard = guard;
     this.log = log;
   }
 
-  private Api(ApiKeys key, ApiHandler<Q> handler, Guard<Q> guard) {
-    this(key, handler, guard, UnaryOperator.identity());
+  private Api(ApiSpec spec, ApiHandler<Q> handler, Guard<Q> guard) {
+    this(spec, handler, guard, UnaryOperator.identity());
   }
 
   /**
@@ -53,14 +54,14 @@ public final class Api<Q extends ApiMessage> {
    * @param check asked only on a node with an authorizer, so that others start without the checks
    */
   public static <Q extends ApiMessage> Api<Q> of(
-      ApiKeys key, ApiHandler<Q> handler, Supplier<PermissionCheck<Q, ?>> check) {
-    return new Api<>(key, handler, (next, by) -> new Checked<>(by, check.get(), next));
+      ApiSpec spec, ApiHandler<Q> handler, Supplier<PermissionCheck<Q, ?>> check) {
+    return new Api<>(spec, handler, (next, by) -> new Checked<>(by, check.get(), next));
   }
 
   /** An API for those who may do this to the cluster. */
   public static <Q extends ApiMessage> Api<Q> onCluster(
-      ApiKeys key, ApiHandler<Q> handler, AclOperation operation) {
-    return of(key, handler, () -> PermissionCheck.cluster(operation));
+      ApiSpec spec, ApiHandler<Q> handler, AclOperation operation) {
+    return of(spec, handler, () -> PermissionCheck.cluster(operation));
   }
 
   /**
@@ -69,27 +70,27 @@ public final class Api<Q extends ApiMessage> {
    * @param checking the handler for clients; the API can't be logged or forwarded
    */
   public static <Q extends ApiMessage> Api<Q> askingItself(
-      ApiKeys key, ApiHandler<Q> handler, Function<Authorizer, ApiHandler<Q>> checking) {
-    return new Api<>(key, handler, (next, by) -> checking.apply(by));
+      ApiSpec spec, ApiHandler<Q> handler, Function<Authorizer, ApiHandler<Q>> checking) {
+    return new Api<>(spec, handler, (next, by) -> checking.apply(by));
   }
 
   /** An API that needs no permission. */
-  public static <Q extends ApiMessage> Api<Q> forAll(ApiKeys key, ApiHandler<Q> handler) {
-    return new Api<>(key, handler, (next, by) -> next);
+  public static <Q extends ApiMessage> Api<Q> forAll(ApiSpec spec, ApiHandler<Q> handler) {
+    return new Api<>(spec, handler, (next, by) -> next);
   }
 
   /** The same API with lines in the {@link ChangeLog}. */
   public <R> Api<Q> logged(Changes.Reader<Q, R> changes) {
-    return new Api<>(key, handler, guard, next -> new ChangeLog<>(next, changes, false));
+    return new Api<>(spec, handler, guard, next -> new ChangeLog<>(next, changes, false));
   }
 
   /** The same for an API that consumers, producers or brokers use, too: only tools are logged. */
   public <R> Api<Q> loggedForTools(Changes.Reader<Q, R> changes) {
-    return new Api<>(key, handler, guard, next -> new ChangeLog<>(next, changes, true));
+    return new Api<>(spec, handler, guard, next -> new ChangeLog<>(next, changes, true));
   }
 
   public ApiKeys key() {
-    return key;
+    return spec.key();
   }
 
   ApiHandler<Q> handler() {
@@ -98,7 +99,7 @@ public final class Api<Q extends ApiMessage> {
 
   /** The same checks and log in front of another handler. */
   Api<Q> servedBy(ApiHandler<ApiMessage> other) {
-    return new Api<>(key, other::handle, guard, log);
+    return new Api<>(spec, other::handle, guard, log);
   }
 
   /** What a client's request passes: the check, the log, the handler. */

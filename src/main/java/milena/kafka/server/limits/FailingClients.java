@@ -81,7 +81,7 @@ public final class FailingClients {
    * Counts a failure.
    *
    * @param user who the client is or claims to be; null if unknown
-   * @param reason such as "its login failed"
+   * @param reason such as "its authentication failed"
    * @return whether it is news, and so worth a line in the log
    */
   public boolean add(String user, InetAddress address, String reason) {

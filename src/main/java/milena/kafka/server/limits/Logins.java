@@ -48,7 +48,7 @@ public final class Logins {
     ThreadPoolExecutor threads = Threads.pool(max, WAITING_MAX, Threads.numbered(name));
     threads.setRejectedExecutionHandler(
         (task, full) -> {
-          throw new RejectedExecutionException("too many clients are logging in");
+          throw new RejectedExecutionException("too many clients are authenticating");
         });
     return threads;
   }

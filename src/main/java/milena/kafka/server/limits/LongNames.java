@@ -3,16 +3,15 @@ package milena.kafka.server.limits;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 import milena.common.ClientText;
+import milena.kafka.api.ApiSpec;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
@@ -37,30 +36,6 @@ public final class LongNames {
           "sourceTopicRegex",
           "transactionalIdPattern");
 
-  private static final Set<ApiKeys> STORING_NO_NAME =
-      EnumSet.of(
-          ApiKeys.FIND_COORDINATOR,
-          ApiKeys.DESCRIBE_GROUPS,
-          ApiKeys.CONSUMER_GROUP_DESCRIBE,
-          ApiKeys.SHARE_GROUP_DESCRIBE,
-          ApiKeys.STREAMS_GROUP_DESCRIBE,
-          ApiKeys.LEAVE_GROUP,
-          ApiKeys.DELETE_GROUPS,
-          ApiKeys.OFFSET_FETCH,
-          ApiKeys.OFFSET_DELETE,
-          ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-          ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-          ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
-          ApiKeys.DELETE_SHARE_GROUP_STATE,
-          ApiKeys.DESCRIBE_TRANSACTIONS,
-          ApiKeys.END_TXN,
-          ApiKeys.DESCRIBE_CONFIGS,
-          ApiKeys.DESCRIBE_ACLS,
-          ApiKeys.DELETE_ACLS,
-          ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-          ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
-          ApiKeys.DESCRIBE_DELEGATION_TOKEN);
-
   private LongNames() {}
 
   /**
@@ -69,10 +44,9 @@ public final class LongNames {
    *
    * @throws ApiException for the first name that is too long
    */
-  public static void check(ApiKeys api, ApiMessage request) {
-    // Clients ignore an answer to Metadata without brokers, so its handler refuses single topics.
-    if (api != ApiKeys.METADATA) {
-      checkFields(request, STORING_NO_NAME.contains(api));
+  public static void check(ApiSpec api, ApiMessage request) {
+    if (api.names() != ApiSpec.Names.BY_HANDLER) {
+      checkFields(request, api.names() == ApiSpec.Names.LOOKED_UP);
     }
   }
 

@@ -3,12 +3,11 @@ package milena.kafka.server.wire;
 import io.netty.buffer.ByteBuf;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import milena.common.ClientText;
 import milena.common.MessageLimits;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.server.limits.RequestBudget;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -46,31 +45,6 @@ public final class RequestReader extends ByteBufferAccessor {
 
   private static final int READS_PER_CHECK = 4096;
 
-  /** The APIs with such lists in their requests, or whose entries become keys in their answers. */
-  private static final Set<ApiKeys> KEYED =
-      EnumSet.of(
-          ApiKeys.PRODUCE,
-          ApiKeys.JOIN_GROUP,
-          ApiKeys.CREATE_TOPICS,
-          ApiKeys.CREATE_PARTITIONS,
-          ApiKeys.DELETE_TOPICS,
-          ApiKeys.DELETE_GROUPS,
-          ApiKeys.DELETE_RECORDS,
-          ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-          ApiKeys.ADD_PARTITIONS_TO_TXN,
-          ApiKeys.ALTER_CONFIGS,
-          ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-          ApiKeys.ALTER_REPLICA_LOG_DIRS,
-          ApiKeys.DESCRIBE_LOG_DIRS,
-          ApiKeys.DESCRIBE_PRODUCERS,
-          ApiKeys.ELECT_LEADERS,
-          ApiKeys.OFFSET_DELETE,
-          ApiKeys.UPDATE_FEATURES,
-          ApiKeys.SHARE_FETCH,
-          ApiKeys.SHARE_ACKNOWLEDGE,
-          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-          ApiKeys.ADD_RAFT_VOTER);
-
   /** The request is well-formed so far, but costs too much. */
   public static final class TooLarge extends RuntimeException {
     TooLarge(String message) {
@@ -79,7 +53,7 @@ public final class RequestReader extends ByteBufferAccessor {
   }
 
   private final long heapBytesMax;
-  private ApiKeys api;
+  private int entriesMax = MessageLimits.LIST_ENTRIES_MAX;
   private long heapBytes;
   private int freeTextBytes = FREE_TEXT_BYTES;
   private int longestChars;
@@ -103,9 +77,11 @@ public final class RequestReader extends ByteBufferAccessor {
   }
 
   /** Reads the header, and stays before the message. */
-  public RequestHeaderData header(ApiKeys api, short version) {
-    this.api = api;
-    RequestHeaderData header = new RequestHeaderData(this, api.requestHeaderVersion(version));
+  public RequestHeaderData header(ApiSpec api, short version) {
+    if (api.lists() == ApiSpec.Lists.KEYED) {
+      entriesMax = KEYED_ENTRIES_MAX;
+    }
+    RequestHeaderData header = new RequestHeaderData(this, api.key().requestHeaderVersion(version));
     if (hasLongText()) {
       throw new TooLarge(
           "its client id has %d characters, but a name may have %d"
@@ -142,9 +118,8 @@ public final class RequestReader extends ByteBufferAccessor {
   public int remaining() {
     int remaining = super.remaining();
     if (lastCount > 0 && lastCount <= remaining) { // a longer list is malformed
-      int most = KEYED.contains(api) ? KEYED_ENTRIES_MAX : MessageLimits.LIST_ENTRIES_MAX;
-      if (lastCount > most) {
-        throw new TooLarge("it has a list of more than " + most + " entries");
+      if (lastCount > entriesMax) {
+        throw new TooLarge("it has a list of more than " + entriesMax + " entries");
       }
       count(lastCount * (ENTRY_BYTES + (long) COPIES_PER_ENTRY * longestChars));
     }

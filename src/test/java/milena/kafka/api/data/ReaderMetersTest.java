@@ -42,7 +42,7 @@ public class ReaderMetersTest extends JUnitSuite {
     ByteBuffer nine = ByteBuffer.allocate(9 * Long.BYTES);
     LongStream.rangeClosed(1, 9).forEach(nine::putLong);
     ListOffsetsPartitionResponse earlier = new ListOffsetsPartitionResponse();
-    earlier.unknownTaggedFields().add(new RawTaggedField(ReaderQuestion.TAG, nine.array()));
+    earlier.unknownTaggedFields().add(new RawTaggedField(10_000, nine.array()));
     assertEquals(new ReaderPace(1, 2, 3, 4, 5, 6, 7, 8, 9, 0), ReaderPace.in(earlier).get());
 
     ListOffsetsPartitionResponse now = new ListOffsetsPartitionResponse();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.ApiSpec;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.Assert;
@@ -16,7 +17,7 @@ public class ApiTableTest extends JUnitSuite {
   private static final Api<ApiMessage> HEARTBEAT = api(ApiKeys.HEARTBEAT);
 
   private static Api<ApiMessage> api(ApiKeys key) {
-    return Api.forAll(key, (context, request) -> new CompletableFuture<>());
+    return Api.forAll(ApiSpec.of(key), (context, request) -> new CompletableFuture<>());
   }
 
   private static String refusal(Set<ApiKeys> announced, List<List<Api<?>>> subjects) {

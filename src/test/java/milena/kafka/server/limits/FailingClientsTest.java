@@ -18,7 +18,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 public class FailingClientsTest extends JUnitSuite {
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();
-  private static final String LOGIN = "its login failed";
+  private static final String LOGIN = "its authentication failed";
 
   private final LogLines log = new LogLines(Problems.class);
   private final Problems problems = new Problems(1);

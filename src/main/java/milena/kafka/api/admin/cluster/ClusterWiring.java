@@ -3,16 +3,14 @@ package milena.kafka.api.admin.cluster;
 import akka.actor.typed.ActorRef;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.common.Problems;
 import milena.common.SinceKafka;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.changes.ClusterChanges;
 import milena.kafka.api.changes.TopicChanges;
@@ -22,27 +20,9 @@ import milena.kafka.api.wiring.ApiParts;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The APIs for the cluster's voters, brokers and features, and for where replicas lie. */
 public final class ClusterWiring {
-  /** The key's number, since the libraries before 4.4 have no constant for it. */
-  private static final int UNREGISTER_CONTROLLER = 94;
-
-  /** What a controller listener serves, too. */
-  public static final Set<ApiKeys> OF_CONTROLLERS =
-      Stream.concat(
-              Stream.of(
-                  ApiKeys.DESCRIBE_CLUSTER,
-                  ApiKeys.DESCRIBE_QUORUM,
-                  ApiKeys.ADD_RAFT_VOTER,
-                  ApiKeys.REMOVE_RAFT_VOTER,
-                  ApiKeys.UNREGISTER_BROKER,
-                  ApiKeys.UPDATE_FEATURES,
-                  ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-                  ApiKeys.LIST_PARTITION_REASSIGNMENTS),
-              Stream.of(UNREGISTER_CONTROLLER).filter(ApiKeys::hasId).map(ApiKeys::forId))
-          .collect(Collectors.toUnmodifiableSet());
 
   private ClusterWiring() {}
 
@@ -60,36 +40,36 @@ public final class ClusterWiring {
         new ArrayList<>(
             List.of(
                 Api.of(
-                    ApiKeys.DESCRIBE_CLUSTER, describeCluster, TopicPermissions::describeCluster),
+                    ApiSpec.DESCRIBE_CLUSTER, describeCluster, TopicPermissions::describeCluster),
                 Api.onCluster(
-                    ApiKeys.DESCRIBE_QUORUM,
+                    ApiSpec.DESCRIBE_QUORUM,
                     new DescribeQuorumHandler(
                         controller, parts.settings().broker(), images, followers, clockMs),
                     AclOperation.DESCRIBE),
-                Api.onCluster(ApiKeys.ADD_RAFT_VOTER, voters::add, AclOperation.ALTER)
+                Api.onCluster(ApiSpec.ADD_RAFT_VOTER, voters::add, AclOperation.ALTER)
                     .logged(ClusterChanges::voterAdded),
-                Api.onCluster(ApiKeys.REMOVE_RAFT_VOTER, voters::remove, AclOperation.ALTER)
+                Api.onCluster(ApiSpec.REMOVE_RAFT_VOTER, voters::remove, AclOperation.ALTER)
                     .logged(ClusterChanges::voterRemoved),
                 Api.onCluster(
-                        ApiKeys.UNREGISTER_BROKER,
+                        ApiSpec.UNREGISTER_BROKER,
                         new UnregisterBrokerHandler(controller),
                         AclOperation.ALTER)
                     .logged(ClusterChanges::unregistered),
                 Api.onCluster(
-                        ApiKeys.UPDATE_FEATURES,
+                        ApiSpec.UPDATE_FEATURES,
                         new UpdateFeaturesHandler(images, parts.waits(), controller),
                         AclOperation.ALTER)
                     .logged(ClusterChanges::featuresChanged),
                 Api.onCluster(
-                        ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                        ApiSpec.ALTER_PARTITION_REASSIGNMENTS,
                         new AlterPartitionReassignmentsHandler(controller),
                         AclOperation.ALTER)
                     .logged(TopicChanges::reassigned),
                 Api.onCluster(
-                    ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                    ApiSpec.LIST_PARTITION_REASSIGNMENTS,
                     new ListPartitionReassignmentsHandler(images),
                     AclOperation.DESCRIBE)));
-    if (ApiKeys.hasId(UNREGISTER_CONTROLLER)) {
+    if (ApiSpec.UNREGISTER_CONTROLLER.isInLibrary()) {
       apis.add(unregisterController(parts));
     }
     return apis;
@@ -98,7 +78,7 @@ public final class ClusterWiring {
   @SinceKafka("4.4")
   private static Api<?> unregisterController(ApiParts parts) {
     return Api.onCluster(
-            ApiKeys.UNREGISTER_CONTROLLER,
+            ApiSpec.UNREGISTER_CONTROLLER,
             new UnregisterControllerHandler(parts.controller(), parts.images()),
             AclOperation.ALTER)
         .logged(ClusterChanges::controllerUnregistered);
@@ -114,7 +94,7 @@ public final class ClusterWiring {
         each -> parts.settings().broker().directories().cordoned().contains(each.path());
     return List.of(
         Api.onCluster(
-            ApiKeys.DESCRIBE_LOG_DIRS,
+            ApiSpec.DESCRIBE_LOG_DIRS,
             new KeysQuestion(
                 new ProblemsQuestion(
                     new DescribeLogDirsHandler(parts.replicas(), directories, isCordoned),
@@ -122,7 +102,7 @@ public final class ClusterWiring {
                 parts.images()),
             AclOperation.DESCRIBE),
         Api.onCluster(
-                ApiKeys.ALTER_REPLICA_LOG_DIRS,
+                ApiSpec.ALTER_REPLICA_LOG_DIRS,
                 new AlterReplicaLogDirsHandler(
                     parts.images(), directories, isCordoned, reconciler, parts.scheduler()),
                 AclOperation.ALTER)

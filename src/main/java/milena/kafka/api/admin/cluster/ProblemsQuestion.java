@@ -2,18 +2,17 @@ package milena.kafka.api.admin.cluster;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.Problem;
 import milena.common.Problems;
+import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Asks a broker for the problems of all nodes. The question is a tag in DescribeLogDirs: brokers
@@ -24,36 +23,27 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  */
 public record ProblemsQuestion(DescribeLogDirsHandler directories, Problems problems)
     implements ApiHandler<DescribeLogDirsRequestData> {
-  static final int TAG = 10_000;
-
   /** The question, for version 2 and later. */
   public static DescribeLogDirsRequestData request() {
-    DescribeLogDirsRequestData request =
-        new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection());
-    request.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
-    return request;
+    return TaggedField.PROBLEMS.put(
+        new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()));
   }
 
   /** The answer; none of Apache Kafka and of earlier releases. */
   public static List<Problem> in(DescribeLogDirsResponseData response) {
-    return tag(response)
-        .map(field -> Problem.decode(new String(field.data(), StandardCharsets.UTF_8)))
-        .orElse(List.of());
-  }
-
-  private static Optional<RawTaggedField> tag(ApiMessage message) {
-    return message.unknownTaggedFields().stream().filter(field -> field.tag() == TAG).findFirst();
+    byte[] lines = TaggedField.PROBLEMS.get(response);
+    return lines == null ? List.of() : Problem.decode(new String(lines, StandardCharsets.UTF_8));
   }
 
   @Override
   public CompletionStage<? extends ApiMessage> handle(
       RequestContext context, DescribeLogDirsRequestData request) {
-    if (tag(request).isEmpty()) {
+    if (!TaggedField.PROBLEMS.isIn(request)) {
       return directories.handle(context, request);
     }
     DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
     byte[] lines = Problem.encode(problems.all()).getBytes(StandardCharsets.UTF_8);
-    response.unknownTaggedFields().add(new RawTaggedField(TAG, lines));
+    TaggedField.PROBLEMS.put(response, lines);
     return CompletableFuture.completedFuture(response);
   }
 }

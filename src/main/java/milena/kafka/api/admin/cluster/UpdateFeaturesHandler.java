@@ -159,7 +159,7 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
     }
     return mayChange(feature.name())
         ? checkStep(image, feature, update)
-        : invalid(update, "The level of this feature goes with the version of Milena.");
+        : invalid(update, "The level of this feature is fixed by the version of Milena.");
   }
 
   private static Outcome checkStep(ClusterImage image, Feature feature, FeatureUpdateKey update) {

@@ -1,20 +1,16 @@
 package milena.kafka.api.admin.config;
 
 import java.util.List;
-import java.util.Set;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.changes.ClusterChanges;
 import milena.kafka.api.permission.ConfigPermissions;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The APIs for settings. */
 public final class ConfigWiring {
-  /** What a controller listener serves, too. */
-  public static final Set<ApiKeys> OF_CONTROLLERS =
-      Set.of(ApiKeys.DESCRIBE_CONFIGS, ApiKeys.ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS);
 
   private ConfigWiring() {}
 
@@ -43,22 +39,22 @@ public final class ConfigWiring {
             parts.blocking());
     return List.of(
         Api.of(
-            ApiKeys.DESCRIBE_CONFIGS,
+            ApiSpec.DESCRIBE_CONFIGS,
             new DescribeConfigsHandler(
                 parts.nodeId(), parts.images(), parts.settings(), logLevels, taskAssignor),
             ConfigPermissions::describe),
         Api.of(
-                ApiKeys.ALTER_CONFIGS,
+                ApiSpec.ALTER_CONFIGS,
                 new AlterConfigsHandler(incremental),
                 ConfigPermissions::alter)
             .logged(ClusterChanges::settingsReplaced),
         Api.of(
-                ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                ApiSpec.INCREMENTAL_ALTER_CONFIGS,
                 incremental,
                 ConfigPermissions::alterIncrementally)
             .logged(ClusterChanges::settingsChanged),
         Api.onCluster(
-            ApiKeys.LIST_CONFIG_RESOURCES,
+            ApiSpec.LIST_CONFIG_RESOURCES,
             new ListConfigResourcesHandler(parts.images()),
             AclOperation.DESCRIBE_CONFIGS));
   }

@@ -2,6 +2,7 @@ package milena.kafka.api.admin.topic;
 
 import java.util.List;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.changes.TopicChanges;
 import milena.kafka.api.permission.TopicPermissions;
@@ -11,7 +12,6 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The APIs for topics and their leaders. */
 public final class TopicWiring {
@@ -26,27 +26,27 @@ public final class TopicWiring {
     MutationAdmission admission = new MutationAdmission(controller);
     return List.of(
         Api.of(
-            ApiKeys.METADATA,
+            ApiSpec.METADATA,
             new MetadataHandler(parts.nodeId(), images, settings, creation, admission),
             () -> TopicPermissions.metadata(images, () -> settings.broker().topics().autoCreate())),
         Api.of(
-            ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+            ApiSpec.DESCRIBE_TOPIC_PARTITIONS,
             new DescribeTopicPartitionsHandler(images, settings),
             () -> TopicPermissions.describeTopicPartitions(images)),
-        Api.of(ApiKeys.CREATE_TOPICS, createTopics(parts), TopicPermissions::createTopics)
+        Api.of(ApiSpec.CREATE_TOPICS, createTopics(parts), TopicPermissions::createTopics)
             .logged(TopicChanges::created),
         Api.of(
-                ApiKeys.DELETE_TOPICS,
+                ApiSpec.DELETE_TOPICS,
                 new DeleteTopicsHandler(images, settings, controller, parts.waits(), admission),
                 () -> TopicPermissions.deleteTopics(images))
             .logged(TopicChanges::deleted),
         Api.of(
-                ApiKeys.CREATE_PARTITIONS,
+                ApiSpec.CREATE_PARTITIONS,
                 new CreatePartitionsHandler(images, controller, readiness, admission),
                 TopicPermissions::createPartitions)
             .logged(TopicChanges::grown),
         Api.onCluster(
-                ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(controller), AclOperation.ALTER)
+                ApiSpec.ELECT_LEADERS, new ElectLeadersHandler(controller), AclOperation.ALTER)
             .logged(TopicChanges::elected));
   }
 

@@ -9,6 +9,7 @@ import milena.broker.share.delivery.ShareLeaders;
 import milena.broker.share.state.ShareStates;
 import milena.common.FirstOffset;
 import milena.common.config.GroupDefaults;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.share.letters.LetterTopics;
@@ -18,7 +19,6 @@ import milena.metadata.ClusterImage;
 import milena.metrics.Metrics;
 import milena.share.delivery.ShareSettings;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.Time;
 
@@ -55,14 +55,14 @@ public final class ShareWiring {
     int maxBytes = parts.config().network().fetchMaxBytes();
     return List.of(
         checked(
-            ApiKeys.SHARE_FETCH,
+            ApiSpec.SHARE_FETCH,
             new ShareFetchHandler(
                 protocols, leaders, partitions, sessions, acknowledgements, maxBytes)),
-        checked(ApiKeys.SHARE_ACKNOWLEDGE, acknowledgements));
+        checked(ApiSpec.SHARE_ACKNOWLEDGE, acknowledgements));
   }
 
-  private static <Q extends ApiMessage> Api<Q> checked(ApiKeys key, ShareApi<Q> handler) {
-    return Api.askingItself(key, handler, authorizer -> new ShareCheck<>(authorizer, handler));
+  private static <Q extends ApiMessage> Api<Q> checked(ApiSpec spec, ShareApi<Q> handler) {
+    return Api.askingItself(spec, handler, authorizer -> new ShareCheck<>(authorizer, handler));
   }
 
   private static ShareSettings settings(ApiParts parts, String group) {

@@ -1,12 +1,11 @@
 package milena.kafka.api.share.group;
 
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
+import milena.common.TaggedField;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -16,8 +15,6 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.Desc
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Asks brokers how many dead letters of a share group they have given up since they started. The
@@ -30,7 +27,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 public record LostLetters(
     ApiHandler<DescribeShareGroupOffsetsRequestData> offsets, ToLongFunction<String> lost)
     implements ApiHandler<DescribeShareGroupOffsetsRequestData> {
-  private static final int TAG = 10_000;
+
   private static final short VERSION = 1;
 
   /** The sum of those brokers that tell. */
@@ -42,28 +39,25 @@ public record LostLetters(
 
   private static CompletionStage<Long> ask(String group, int broker, RequestSender sender) {
     var asked = new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(List.of());
-    asked.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+    TaggedField.LOST_DEAD_LETTERS.put(asked);
     return sender
         .send(broker, new DescribeShareGroupOffsetsRequestData().setGroups(List.of(asked)), VERSION)
-        .thenApply(answer -> tag(((DescribeShareGroupOffsetsResponseData) answer).groups().get(0)))
-        .thenApply(tag -> tag.map(field -> ByteBuffer.wrap(field.data()).getLong()).orElse(0L))
+        .thenApply(answer -> ((DescribeShareGroupOffsetsResponseData) answer).groups().get(0))
+        .thenApply(TaggedField.LOST_DEAD_LETTERS::getLongs)
+        .thenApply(lost -> lost.length == 0 ? 0 : lost[0])
         .exceptionally(failure -> 0L);
-  }
-
-  private static Optional<RawTaggedField> tag(Message message) {
-    return message.unknownTaggedFields().stream().filter(field -> field.tag() == TAG).findFirst();
   }
 
   @Override
   public CompletionStage<? extends ApiMessage> handle(
       RequestContext context, DescribeShareGroupOffsetsRequestData request) {
-    if (request.groups().size() != 1 || tag(request.groups().get(0)).isEmpty()) {
+    if (request.groups().size() != 1
+        || !TaggedField.LOST_DEAD_LETTERS.isIn(request.groups().get(0))) {
       return offsets.handle(context, request);
     }
     String group = request.groups().get(0).groupId();
     var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(group);
-    byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(lost.applyAsLong(group)).array();
-    answer.unknownTaggedFields().add(new RawTaggedField(TAG, number));
+    TaggedField.LOST_DEAD_LETTERS.putLongs(answer, lost.applyAsLong(group));
     return CompletableFuture.completedFuture(
         new DescribeShareGroupOffsetsResponseData().setGroups(List.of(answer)));
   }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import milena.broker.group.GroupCoordinators;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.changes.GroupChanges;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.permission.ShareGroupPermissions;
@@ -14,7 +15,6 @@ import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The APIs for the members of share groups and for their offsets. */
 public final class ShareGroupWiring {
@@ -34,26 +34,26 @@ public final class ShareGroupWiring {
     ImageSource images = parts.images();
     return List.of(
         Api.of(
-            ApiKeys.SHARE_GROUP_HEARTBEAT,
+            ApiSpec.SHARE_GROUP_HEARTBEAT,
             new ShareGroupHeartbeatHandler(groups, protocols, states),
             ShareGroupPermissions::heartbeat),
         Api.of(
-            ApiKeys.SHARE_GROUP_DESCRIBE,
+            ApiSpec.SHARE_GROUP_DESCRIBE,
             new ShareGroupDescribeHandler(groups, protocols, images),
             ShareGroupPermissions::describe),
         Api.of(
-            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+            ApiSpec.DESCRIBE_SHARE_GROUP_OFFSETS,
             new LostLetters(
                 new DescribeShareGroupOffsetsHandler(groups, protocols, states, images, ends),
                 lostLetters),
             ShareGroupPermissions::describeOffsets),
         Api.of(
-                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                ApiSpec.ALTER_SHARE_GROUP_OFFSETS,
                 new AlterShareGroupOffsetsHandler(groups, protocols, states, images),
                 ShareGroupPermissions::alterOffsets)
             .logged(GroupChanges::shareOffsetsSet),
         Api.of(
-                ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+                ApiSpec.DELETE_SHARE_GROUP_OFFSETS,
                 new DeleteShareGroupOffsetsHandler(groups, protocols, states, images),
                 ShareGroupPermissions::deleteOffsets)
             .logged(GroupChanges::shareOffsetsDeleted));

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.RequestSender;
-import milena.kafka.api.ServedVersions;
 import milena.kafka.api.share.state.ShareStateMessages.Question;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest;
@@ -68,7 +68,7 @@ final class RemoteShareStates {
         .send(
             line.broker(),
             ShareStateMessages.request(questions),
-            ServedVersions.newest(questions.get(0).api()))
+            ApiSpec.of(questions.get(0).api()).maxVersion())
         .thenApply(ShareStateMessages::answers)
         .whenComplete(
             (answers, failure) -> {

@@ -1,6 +1,7 @@
 package milena.kafka.api.share.state;
 
 import java.util.List;
+import milena.kafka.api.ApiSpec;
 import milena.kafka.api.wiring.Api;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -13,7 +14,9 @@ public final class ShareStateWiring {
         .<Api<?>>map(
             each ->
                 Api.onCluster(
-                    each, new ShareStateHandler(each, states), AclOperation.CLUSTER_ACTION))
+                    ApiSpec.of(each),
+                    new ShareStateHandler(each, states),
+                    AclOperation.CLUSTER_ACTION))
         .toList();
   }
 }

@@ -1,4 +1,4 @@
-package milena.kafka.server.limits;
+package milena.kafka.api;
 
 import java.util.HashSet;
 import java.util.List;
@@ -15,57 +15,63 @@ import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Bounds the answers of APIs where a short name asks for much, such as all members of a group. An
- * answer then has at most a few times what the node holds anyway.
+ * Limits the response of an API in which a short name requests a lot of data, such as all members
+ * of a group. The response is then at most a few times as large as the state that the node holds
+ * anyway. Each constant names what the response lists.
  */
-public final class LargeAnswers {
+public enum ResponseLimit {
+  /** The general limits on lists and bytes are enough. */
+  GENERAL,
+  CLASSIC_GROUPS,
+  CONSUMER_GROUPS,
+  SHARE_GROUPS,
+  STREAMS_GROUPS,
+  TRANSACTIONS,
+  OFFSETS,
+  SHARE_OFFSETS,
+  CONFIGS,
+  PRODUCERS,
+  NEW_TOPICS;
+
   /** Kafka answers a name each time that it is repeated. Later repetitions get no answer here. */
   public static final int REPETITIONS_MAX = 16;
 
   /** The settings of a topic or a group in an answer; a group needn't exist to have them. */
   private static final int SETTINGS_BYTES = 3 << 10;
 
-  private final Set<String> named = new HashSet<>();
-  private int repetitions;
-
-  private LargeAnswers() {}
-
   /** The heap that the answer takes beyond what each entry of a request is counted with. */
-  public static long heapBytes(ApiMessage request) {
-    if (request instanceof DescribeConfigsRequestData describe) {
-      return (long) SETTINGS_BYTES * describe.resources().size();
-    } else if (request instanceof CreateTopicsRequestData create) {
-      return (long) SETTINGS_BYTES * create.topics().size();
-    }
-    return 0;
+  public long heapBytes(ApiMessage request) {
+    return switch (this) {
+      case CONFIGS ->
+          (long) SETTINGS_BYTES * ((DescribeConfigsRequestData) request).resources().size();
+      case NEW_TOPICS ->
+          (long) SETTINGS_BYTES * ((CreateTopicsRequestData) request).topics().size();
+      default -> 0;
+    };
   }
 
   /** Removes the repetitions beyond the limit from a request. */
-  public static void dropRepetitions(ApiKeys api, ApiMessage request) {
-    switch (api) {
-      case DESCRIBE_GROUPS -> drop(((DescribeGroupsRequestData) request).groups(), id -> id);
-      case CONSUMER_GROUP_DESCRIBE ->
+  public void dropRepetitions(ApiMessage request) {
+    switch (this) {
+      case CLASSIC_GROUPS -> drop(((DescribeGroupsRequestData) request).groups(), id -> id);
+      case CONSUMER_GROUPS ->
           drop(((ConsumerGroupDescribeRequestData) request).groupIds(), id -> id);
-      case SHARE_GROUP_DESCRIBE ->
-          drop(((ShareGroupDescribeRequestData) request).groupIds(), id -> id);
-      case STREAMS_GROUP_DESCRIBE ->
-          drop(((StreamsGroupDescribeRequestData) request).groupIds(), id -> id);
-      case DESCRIBE_TRANSACTIONS ->
+      case SHARE_GROUPS -> drop(((ShareGroupDescribeRequestData) request).groupIds(), id -> id);
+      case STREAMS_GROUPS -> drop(((StreamsGroupDescribeRequestData) request).groupIds(), id -> id);
+      case TRANSACTIONS ->
           drop(((DescribeTransactionsRequestData) request).transactionalIds(), id -> id);
-      case OFFSET_FETCH ->
-          drop(((OffsetFetchRequestData) request).groups(), each -> each.groupId());
-      case DESCRIBE_SHARE_GROUP_OFFSETS ->
+      case OFFSETS -> drop(((OffsetFetchRequestData) request).groups(), each -> each.groupId());
+      case SHARE_OFFSETS ->
           drop(((DescribeShareGroupOffsetsRequestData) request).groups(), each -> each.groupId());
-      case DESCRIBE_CONFIGS ->
+      case CONFIGS ->
           drop(
               ((DescribeConfigsRequestData) request).resources(),
               each -> each.resourceType() + " " + each.resourceName());
-      case DESCRIBE_PRODUCERS -> {
-        LargeAnswers all = new LargeAnswers();
+      case PRODUCERS -> {
+        Repetitions all = new Repetitions();
         for (var topic : LibraryBridge.topics((DescribeProducersRequestData) request)) {
           topic.partitionIndexes().removeIf(index -> all.isExcess(index + " " + topic.name()));
         }
@@ -75,11 +81,16 @@ public final class LargeAnswers {
   }
 
   private static <T> void drop(List<T> entries, Function<T, String> name) {
-    LargeAnswers all = new LargeAnswers();
+    Repetitions all = new Repetitions();
     entries.removeIf(each -> all.isExcess(name.apply(each)));
   }
 
-  private boolean isExcess(String name) {
-    return !named.add(name) && ++repetitions > REPETITIONS_MAX;
+  private static final class Repetitions {
+    private final Set<String> named = new HashSet<>();
+    private int count;
+
+    boolean isExcess(String name) {
+      return !named.add(name) && ++count > REPETITIONS_MAX;
+    }
   }
 }

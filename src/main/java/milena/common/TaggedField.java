@@ -1,0 +1,111 @@
+package milena.common;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * Lists all tagged fields (KIP-482) that Milena adds to Kafka's protocol. Apache Kafka and releases
+ * that don't know a field ignore it.
+ *
+ * <p>Released nodes and tools depend on these numbers and contents. A number is unique only within
+ * one structure of a request or response, so callers must pass the structure that is named here.
+ */
+public enum TaggedField {
+  /** Request partition, empty: a follower without records wants to skip the uploaded ones. */
+  SKIP_UPLOADED(ApiKeys.FETCH, 10_000),
+
+  /** Response partition without an error, one long: the confirmed end of remote storage. */
+  TIERED_END(ApiKeys.FETCH, 10_000),
+
+  /** Response partition with OFFSET_MOVED_TO_TIERED_STORAGE: an encoded {@code TieredHistory}. */
+  TIERED_HISTORY(ApiKeys.FETCH, 10_001),
+
+  /**
+   * Response partition, three longs: the end of remote storage, and the bounds of a gap in it. The
+   * field replaces {@link #TIERED_END}, so that a follower of an earlier release deletes nothing.
+   */
+  TIERED_GAP(ApiKeys.FETCH, 10_002),
+
+  /**
+   * Request partition: a consumer's offset as a long, then its host and client id. Response
+   * partition, nine or more longs: the leader's measurements of that consumer.
+   */
+  CONSUMER_STATS(ApiKeys.LIST_OFFSETS, 10_000),
+
+  /**
+   * Response partition for the latest tiered offset, longs: the number of offsets without records,
+   * then the bounds of the first gaps. Don't request {@link #CONSUMER_STATS} with that offset.
+   */
+  REMOTE_GAPS(ApiKeys.LIST_OFFSETS, 10_000),
+
+  /** Request and response partition, two longs: the bounds of a remote gap to skip. */
+  SKIP_GAP(ApiKeys.DELETE_RECORDS, 10_000),
+
+  /** Response member, empty: the rebalance is waiting for this member. */
+  AWAITED_MEMBER(ApiKeys.DESCRIBE_GROUPS, 10_000),
+
+  /** Request, empty. Response: each {@link Problem} of the cluster's nodes, as UTF-8 text. */
+  PROBLEMS(ApiKeys.DESCRIBE_LOG_DIRS, 10_000),
+
+  /** Request, empty. Response directory, one byte: whether its disk is encrypted. */
+  DISK_ENCRYPTION(ApiKeys.DESCRIBE_LOG_DIRS, 10_001),
+
+  /** Request, empty. Response: the status of the cluster's encryption keys, as JSON. */
+  KEY_STATUS(ApiKeys.DESCRIBE_LOG_DIRS, 10_010),
+
+  /** Request group, empty. Response group, one long: the dead-letter records that were dropped. */
+  LOST_DEAD_LETTERS(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 10_000);
+
+  private static final long[] NO_LONGS = {};
+
+  private final ApiKeys api;
+  private final int tag;
+
+  TaggedField(ApiKeys api, int tag) {
+    this.api = api;
+    this.tag = tag;
+  }
+
+  public ApiKeys api() {
+    return api;
+  }
+
+  /** Adds the field to a structure, and returns the structure. */
+  public <M extends Message> M put(M structure, byte... bytes) {
+    structure.unknownTaggedFields().add(new RawTaggedField(tag, bytes));
+    return structure;
+  }
+
+  public <M extends Message> M putLongs(M structure, long... numbers) {
+    ByteBuffer bytes = ByteBuffer.allocate(numbers.length * Long.BYTES);
+    bytes.asLongBuffer().put(numbers);
+    return put(structure, bytes.array());
+  }
+
+  public boolean isIn(Message structure) {
+    return get(structure) != null;
+  }
+
+  /** Returns the field's bytes, or null if it is absent. */
+  public byte[] get(Message structure) {
+    for (RawTaggedField field : structure.unknownTaggedFields()) {
+      if (field.tag() == tag) {
+        return field.data();
+      }
+    }
+    return null;
+  }
+
+  /** Returns the field's numbers, or none if it is absent or doesn't consist of whole longs. */
+  public long[] getLongs(Message structure) {
+    byte[] bytes = get(structure);
+    if (bytes == null || bytes.length % Long.BYTES != 0) {
+      return NO_LONGS;
+    }
+    long[] numbers = new long[bytes.length / Long.BYTES];
+    ByteBuffer.wrap(bytes).asLongBuffer().get(numbers);
+    return numbers;
+  }
+}

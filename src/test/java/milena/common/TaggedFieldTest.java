@@ -1,0 +1,46 @@
+package milena.common;
+
+import static org.junit.Assert.assertArrayEquals;
+import static org.junit.Assert.assertEquals;
+
+import java.util.Arrays;
+import java.util.List;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+public class TaggedFieldTest extends JUnitSuite {
+  @Test
+  public void theNumbersNeverChange() {
+    assertEquals(
+        List.of(
+            "Fetch SKIP_UPLOADED 10000",
+            "Fetch TIERED_END 10000",
+            "Fetch TIERED_HISTORY 10001",
+            "Fetch TIERED_GAP 10002",
+            "ListOffsets CONSUMER_STATS 10000",
+            "ListOffsets REMOTE_GAPS 10000",
+            "DeleteRecords SKIP_GAP 10000",
+            "DescribeGroups AWAITED_MEMBER 10000",
+            "DescribeLogDirs PROBLEMS 10000",
+            "DescribeLogDirs DISK_ENCRYPTION 10001",
+            "DescribeLogDirs KEY_STATUS 10010",
+            "DescribeShareGroupOffsets LOST_DEAD_LETTERS 10000"),
+        Arrays.stream(TaggedField.values()).map(TaggedFieldTest::row).toList());
+  }
+
+  private static String row(TaggedField field) {
+    int tag = field.put(new PartitionData()).unknownTaggedFields().get(0).tag();
+    return field.api().name + " " + field + " " + tag;
+  }
+
+  @Test
+  public void longsAreBigEndianAndWhole() {
+    TaggedField field = TaggedField.TIERED_END;
+    PartitionData data = field.putLongs(new PartitionData(), 258);
+    assertArrayEquals(new byte[] {0, 0, 0, 0, 0, 0, 1, 2}, field.get(data));
+    assertArrayEquals(new long[] {258}, field.getLongs(data));
+    assertEquals(0, TaggedField.TIERED_GAP.getLongs(data).length);
+    assertEquals(0, field.getLongs(field.put(new PartitionData(), new byte[9])).length);
+  }
+}
