@@ -49,6 +49,11 @@ public interface PartitionHandle {
   /** A read of the log has met damage, so the log is scanned out of turn. */
   default void suspectDamage() {}
 
+  /** Returns true at most once a minute, so that clients' retries don't flood the log. */
+  default boolean shouldLogReadError() {
+    return true;
+  }
+
   /** Whether to scan the log out of turn. A suspicion counts for one call. */
   default boolean takeScanRequest() {
     return false;

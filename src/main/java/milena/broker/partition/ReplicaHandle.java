@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.tier.cache.TierCache;
 import milena.broker.tier.work.StoreCall;
@@ -24,6 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /** A replica's published state: written only by its actor, read by any thread. */
 final class ReplicaHandle implements PartitionHandle {
+  private static final long READ_ERROR_LOG_NANOS = 60_000_000_000L;
+
+  private final AtomicLong nextReadErrorNanos = new AtomicLong(System.nanoTime());
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHandle.class);
 
   private final TopicIdPartition id;
@@ -165,6 +169,13 @@ final class ReplicaHandle implements PartitionHandle {
   @Override
   public boolean isCompacted() {
     return compacted;
+  }
+
+  @Override
+  public boolean shouldLogReadError() {
+    long now = System.nanoTime();
+    long next = nextReadErrorNanos.get();
+    return now - next >= 0 && nextReadErrorNanos.compareAndSet(next, now + READ_ERROR_LOG_NANOS);
   }
 
   @Override

@@ -71,7 +71,10 @@ public final class PatientRead<T> implements PartitionHandle.Watcher {
       if (!view.leading()) {
         throw new LogClosedException("This broker no longer leads " + view.name());
       }
-      result.complete(attempt.read(new WholeLog(replica, view)));
+      T value = attempt.read(new WholeLog(replica, view));
+      if (!result.complete(value) && value instanceof ReadRecords records) {
+        records.close(); // the replica has stopped meanwhile
+      }
     } catch (NotLoadedException e) {
       long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
       if (leftMs <= 0 || result.isDone()) {

@@ -26,13 +26,12 @@ import milena.tier.TieredPartition;
 public record WholeLog(PartitionHandle replica, PartitionView view) {
 
   /** Whether the record at this offset has left the replica's disk for the store. */
-  public static boolean isStored(PartitionView view, long offset) {
+  static boolean isStored(PartitionView view, long offset) {
     return offset < view.log().localStartOffset() && offset >= view.log().logStartOffset();
   }
 
   /** As {@link LogView#read}. A slice has records of one tier. */
-  public LogSlice read(long from, long upTo, int maxBytes, boolean atLeastOneBatch)
-      throws IOException {
+  LogSlice read(long from, long upTo, int maxBytes, boolean atLeastOneBatch) throws IOException {
     if (isStored(view, from)) {
       return readStored(from, Math.min(upTo, view.log().logEndOffset()), maxBytes, atLeastOneBatch);
     }
@@ -75,7 +74,7 @@ public record WholeLog(PartitionHandle replica, PartitionView view) {
    *
    * @param upTo the end of the slice that was read at {@code from}
    */
-  public List<AbortedTransaction> abortedTransactions(long from, long upTo) throws IOException {
+  List<AbortedTransaction> abortedTransactions(long from, long upTo) throws IOException {
     if (!isStored(view, from)) {
       return view.log().abortedTransactions(from, upTo);
     }

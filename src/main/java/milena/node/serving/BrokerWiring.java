@@ -7,9 +7,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import milena.broker.group.GroupCoordinators;
+import milena.broker.reading.ReadAhead;
 import milena.broker.share.state.ShareStateUpkeep;
 import milena.client.BrokerConnections;
 import milena.client.BrokerRequests;
@@ -124,7 +124,7 @@ public final class BrokerWiring {
     GroupCoordinators groups = coordinators.groups();
     GroupProtocols protocols =
         new GroupProtocols(parts.images(), parts.config().groups().protocols());
-    Executor readAhead = core.dispatcher(READ_AHEAD);
+    ReadAhead readAhead = new ReadAhead(core.dispatcher(READ_AHEAD), System::nanoTime);
     TransactionVerifier verifier = verifier();
     CoordinatorTopic stateTopic = coordinatorTopic(InternalTopics.shareState(parts.config()));
     ShareStateClient states =
@@ -150,7 +150,12 @@ public final class BrokerWiring {
     parts.images().subscribe((old, now) -> letterProblems.onImage(now));
     DeadLetterSender letters =
         new DeadLetterSender(
-            letterTopics, forLetters(self), ids::take, readAhead, letterCounts, letterProblems);
+            letterTopics,
+            forLetters(self),
+            ids::take,
+            readAhead.disk(),
+            letterCounts,
+            letterProblems);
     FindCoordinatorHandler findCoordinator =
         new FindCoordinatorHandler(
             parts.images(),

@@ -12,14 +12,10 @@ import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionView;
-import milena.broker.reading.PatientRead;
-import milena.broker.reading.WholeLog;
-import milena.broker.tier.cache.NotLoadedException;
-import milena.log.LogSlice;
-import milena.log.LogView.AbortedTransaction;
-import milena.log.segment.DamagedLogException;
-import milena.log.segment.LogClosedException;
-import milena.log.segment.OffsetOutOfLogException;
+import milena.broker.reading.FetchIsolation;
+import milena.broker.reading.PartitionReader;
+import milena.broker.reading.ReadRecords;
+import milena.broker.reading.ReadResult;
 import milena.record.AppendOrigin;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -135,12 +131,14 @@ public record LocalBroker(
       return done(ReadAnswer.empty(Errors.NOT_LEADER_OR_FOLLOWER, -1));
     }
     PartitionView view = handle.view();
-    Errors error = check(handle, view, request.offset());
+    PartitionReader reader = new PartitionReader(handle, view, isolation(request));
+    Errors error = reader.checkLeader(request.offset());
     if (error != Errors.NONE) {
       return done(ReadAnswer.empty(error, view.highWatermark()));
     }
-    if (request.offset() < visibleEnd(view, request)) {
-      return readAside(handle, request);
+    if (request.offset() < reader.end()) {
+      return CompletableFuture.supplyAsync(() -> readBlocking(handle, request), blocking)
+          .thenCompose(Function.identity());
     }
     if (request.maxWaitMs() <= 0) {
       return done(ReadAnswer.empty(Errors.NONE, view.highWatermark()));
@@ -148,78 +146,31 @@ public record LocalBroker(
     return new ParkedRead(handle, request).start();
   }
 
-  private static Errors check(PartitionHandle handle, PartitionView view, long offset) {
-    if (handle.isOffline()) {
-      return Errors.KAFKA_STORAGE_ERROR;
-    }
-    if (!view.leading() || offset > view.log().logEndOffset() && handle.mayHaveSuccessor()) {
-      return Errors.NOT_LEADER_OR_FOLLOWER;
-    }
-    return offset < view.log().logStartOffset() || offset > view.log().logEndOffset()
-        ? Errors.OFFSET_OUT_OF_RANGE
-        : Errors.NONE;
-  }
-
-  private static long visibleEnd(PartitionView view, ReadRequest request) {
-    return request.committedOnly() ? view.lastStableOffset() : view.highWatermark();
-  }
-
-  private CompletableFuture<ReadAnswer> readAside(PartitionHandle handle, ReadRequest request) {
-    return CompletableFuture.supplyAsync(() -> readPatiently(handle, request), blocking)
-        .thenCompose(Function.identity());
-  }
-
-  private CompletionStage<ReadAnswer> readPatiently(PartitionHandle handle, ReadRequest request) {
-    try {
-      return done(readNow(new WholeLog(handle, handle.view()), request));
-    } catch (NotLoadedException e) {
-      // An answer without records and errors would say that there are none.
-      return PatientRead.start(handle, log -> readNow(log, request), STORE_WAIT_MS, blocking)
-          .exceptionally(
-              late ->
-                  ReadAnswer.empty(
-                      late instanceof NotLoadedException
-                          ? Errors.REQUEST_TIMED_OUT
-                          : Errors.NOT_LEADER_OR_FOLLOWER,
-                      handle.view().highWatermark()));
-    }
-  }
-
-  private ReadAnswer readNow(WholeLog log, ReadRequest request) throws NotLoadedException {
-    PartitionView view = log.view();
-    Errors error = check(log.replica(), view, request.offset());
-    if (error != Errors.NONE) {
-      return ReadAnswer.empty(error, view.highWatermark());
-    }
-    long end = visibleEnd(view, request);
-    if (request.offset() >= end) {
-      return ReadAnswer.empty(Errors.NONE, view.highWatermark());
-    }
-    int maxBytes = Math.max(0, Math.min(request.maxBytes(), maxReadBytes));
-    try (LogSlice slice = log.read(request.offset(), end, maxBytes, true)) {
-      List<AbortedTransaction> aborted =
-          request.committedOnly()
-              ? log.abortedTransactions(request.offset(), slice.nextOffset())
-              : List.of();
-      return new ReadAnswer(Errors.NONE, view.highWatermark(), aborted, slice.readBatches());
-    } catch (NotLoadedException e) {
-      throw e;
-    } catch (OffsetOutOfLogException e) {
-      return ReadAnswer.empty(Errors.OFFSET_OUT_OF_RANGE, view.highWatermark());
-    } catch (IOException e) {
-      return ReadAnswer.empty(errorOf(log.replica(), view, e), view.highWatermark());
-    }
+  private static FetchIsolation isolation(ReadRequest request) {
+    return FetchIsolation.ofConsumer(request.committedOnly());
   }
 
   /**
-   * The same errors as for a Fetch. If the view belongs to another epoch, a read error means
-   * nothing.
+   * Always waits for downloads: a response without records or an error means that there are none.
    */
-  private static Errors errorOf(PartitionHandle handle, PartitionView view, IOException e) {
-    if (handle.view().leaderEpoch() != view.leaderEpoch() || e instanceof LogClosedException) {
-      return Errors.NOT_LEADER_OR_FOLLOWER;
+  private CompletionStage<ReadAnswer> readBlocking(PartitionHandle handle, ReadRequest request) {
+    PartitionReader reader = new PartitionReader(handle, handle.view(), isolation(request));
+    int maxBytes = Math.max(0, Math.min(request.maxBytes(), maxReadBytes));
+    return reader
+        .readWhenLoaded(request.offset(), maxBytes, STORE_WAIT_MS, blocking)
+        .thenApply(result -> toAnswer(reader, result));
+  }
+
+  private static ReadAnswer toAnswer(PartitionReader reader, ReadResult result) {
+    long highWatermark = reader.view().highWatermark();
+    if (result instanceof ReadResult.Failed failed) {
+      return ReadAnswer.empty(failed.error(), highWatermark);
     }
-    return e instanceof DamagedLogException ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR;
+    try (ReadRecords records = result.orThrow()) {
+      return new ReadAnswer(Errors.NONE, highWatermark, records.aborted(), records.takeBytes());
+    } catch (IOException e) {
+      return ReadAnswer.empty(reader.errorOf(e), highWatermark);
+    }
   }
 
   private static <T> CompletionStage<T> done(T answer) {
@@ -243,7 +194,7 @@ public record LocalBroker(
               .thenComposeAsync(
                   over -> {
                     handle.unwatch(this);
-                    return readPatiently(handle, request);
+                    return readBlocking(handle, request);
                   },
                   blocking);
       handle.watch(this);
@@ -253,7 +204,7 @@ public record LocalBroker(
 
     @Override
     public void published(PartitionView view) {
-      if (!view.leading() || request.offset() < visibleEnd(view, request)) {
+      if (!view.leading() || request.offset() < isolation(request).end(view)) {
         due.complete(null);
       }
     }

@@ -8,12 +8,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
-import milena.broker.reading.PatientRead;
+import milena.broker.reading.FetchIsolation;
+import milena.broker.reading.PartitionReader;
+import milena.broker.reading.ReadResult;
 import milena.log.LogSlice;
 import milena.testkit.TopicRecord;
 import milena.testkit.inside.Wait.NotYet;
@@ -96,26 +97,22 @@ record PartitionRecords(PartitionHandle replica, PartitionView leader, long star
   private void forEachBatch(Consumer<RecordBatch> receiver) {
     long end = leader.log().logEndOffset();
     for (long offset = start; offset < end; ) {
-      try (LogSlice slice = read(offset, end)) {
+      try (LogSlice slice = read(offset, end).orThrow().take(READ_BYTES)) {
         if (slice.sizeInBytes() == 0) {
           return;
         }
-        LogSlice plain = slice.decrypted(READ_BYTES);
-        MemoryRecords.readableRecords(plain.readBatches()).batches().forEach(receiver);
-        offset = plain.nextOffset();
-      } catch (IOException | CompletionException e) { // as when compaction has replaced a segment
+        MemoryRecords.readableRecords(slice.readBatches()).batches().forEach(receiver);
+        offset = slice.nextOffset();
+      } catch (IOException e) { // as when compaction has replaced a segment
         throw new NotYet(leader.name() + " can't be read: " + e);
       }
     }
   }
 
-  /** Waits for the store, since beginning anew would need all earlier pieces again. */
-  private LogSlice read(long offset, long end) {
-    return PatientRead.start(
-            replica,
-            log -> log.read(offset, end, READ_BYTES, true),
-            STORE_WAIT_MS,
-            ForkJoinPool.commonPool())
+  /** Waits for downloads, since a retry from the start would need all earlier chunks again. */
+  private ReadResult read(long offset, long end) {
+    return new PartitionReader(replica, replica.view(), FetchIsolation.LOG_END, end)
+        .readWhenLoaded(offset, READ_BYTES, STORE_WAIT_MS, ForkJoinPool.commonPool())
         .join();
   }
 

@@ -3,14 +3,21 @@ package milena.broker.share.delivery;
 import java.util.List;
 import milena.log.LogSlice;
 import milena.share.delivery.Acquired;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Records for a consumer.
  *
  * @param records whole batches that have the acquired records, and maybe others; null for none
+ * @param error the reason why the log could not be read, or NONE
  */
-public record Delivery(LogSlice records, List<Acquired> acquired) implements AutoCloseable {
-  static final Delivery NOTHING = new Delivery(null, List.of());
+public record Delivery(LogSlice records, List<Acquired> acquired, Errors error)
+    implements AutoCloseable {
+  static final Delivery NOTHING = empty(Errors.NONE);
+
+  static Delivery empty(Errors error) {
+    return new Delivery(null, List.of(), error);
+  }
 
   @Override
   public void close() {

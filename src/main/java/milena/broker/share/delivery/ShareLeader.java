@@ -8,17 +8,18 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.IntUnaryOperator;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.FetchIsolation;
+import milena.broker.reading.PartitionReader;
+import milena.broker.reading.ReadAhead;
 import milena.common.ClientText;
 import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.Demand;
@@ -51,12 +52,6 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(ShareLeader.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  /** Maximum of old records in one response. */
-  private static final int OLD_BYTES_MAX = 4 << 20;
-
-  /** After this time, old records that were loaded may have left the page cache again. */
-  private static final long CACHED_MS = 30_000;
-
   /** The answers to a write after the group's offsets were reset or deleted. */
   private static final Set<Errors> STATE_IS_GONE =
       Set.of(Errors.FENCED_STATE_EPOCH, Errors.INVALID_REQUEST);
@@ -86,10 +81,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private record Checked(ShareStateResponse summary) implements Command {}
 
   /** Old records of a fetch are in the page cache. */
-  private record InCache(Fetch fetch, Cached records) implements Command {}
-
-  /** Old records that were loaded into the page cache, up to but without the offset {@code to}. */
-  private record Cached(long from, long to, long untilMs) {}
+  private record Prefetched(Fetch fetch, ReadAhead.Loaded records) implements Command {}
 
   private enum Signal implements Command {
     LOAD,
@@ -113,7 +105,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   private SharePartition state; // null until it has been read
   private Outbox outbox; // likewise
-  private Cached cached = new Cached(0, 0, 0);
+  private ReadAhead.Loaded prefetched = ReadAhead.Loaded.NOTHING;
   private boolean isPausing;
   private boolean wasNotFound;
 
@@ -177,7 +169,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Fetch.class, fetch -> onFetch(fetch, false))
-        .onMessage(InCache.class, this::onInCache)
+        .onMessage(Prefetched.class, this::onPrefetched)
         .onMessage(Acknowledge.class, this::onAcknowledge)
         .onMessage(Release.class, this::onRelease)
         .onMessage(Written.class, this::onWritten)
@@ -215,9 +207,9 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
         .ask(key, new ShareStateRequest.Read(leaderEpoch))
         .thenComposeAsync(
             read ->
-                log.firstOffset(read, settings, setup.disk())
+                log.firstOffset(read, settings, setup.readAhead().disk())
                     .thenApply(first -> new Loaded(read, first)),
-            setup.disk())
+            setup.readAhead().disk())
         .whenComplete(
             (loaded, failure) -> self.tell(failure == null ? loaded : new NotFound(failure)));
     return this;
@@ -294,7 +286,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   // Consumers -------------------------------------------------------------------------------
 
-  private Behavior<Command> onFetch(Fetch fetch, boolean isInCache) {
+  private Behavior<Command> onFetch(Fetch fetch, boolean hasWaited) {
     if (fetch.reply().isDone()) {
       return this;
     }
@@ -305,55 +297,37 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     }
     ShareSettings settings = settings();
     state.follow(settings);
-    boolean isOld = !isInCache && log.isOld(state);
-    if (isOld && !isCached(fetch.demand())) {
-      return readAhead(fetch);
+    // A consumer takes far fewer records than a load has, so one load serves many fetches.
+    long wantedEnd = state.endOffset() + fetch.demand().recordsMax();
+    boolean isCovered =
+        !hasWaited && setup.readAhead().covers(prefetched, state.nextOffset(), wantedEnd);
+    long loadedEnd = hasWaited ? Long.MAX_VALUE : isCovered ? prefetched.end() : -1;
+    FetchIsolation isolation = FetchIsolation.ofConsumer(settings.committedOnly());
+    Delivery delivery = log.acquire(state, isolation, fetch, prefetcher(fetch, loadedEnd));
+    if (isCovered && delivery == Delivery.NOTHING) {
+      prefetched = ReadAhead.Loaded.NOTHING; // compaction may have left no records in its rest
+      return onFetch(fetch, false);
     }
-    long to = isOld ? cached.to() : Long.MAX_VALUE;
-    try {
-      Delivery delivery =
-          log.acquire(state, settings, fetch.demand(), to, fetch.maxBytes(), fetch.decryptedMax());
-      if (isOld && delivery.records() == null) {
-        return readAhead(fetch); // compaction may have left nothing in the rest of what is cached
-      }
-      if (!fetch.reply().complete(delivery)) {
-        delivery.close();
-      }
-    } catch (IOException e) {
-      fetch.reply().completeExceptionally(e);
+    if (delivery != null && !fetch.reply().complete(delivery)) {
+      delivery.close();
     }
     return next();
   }
 
-  /** A consumer takes far fewer records than a load has, so one load serves many fetches. */
-  private boolean isCached(Demand demand) {
-    return state.nextOffset() >= cached.from()
-        && state.endOffset() + demand.recordsMax() <= cached.to()
-        && setup.time().hiResClockMs() < cached.untilMs();
+  /** Allows reads of old records below {@code loadedEnd}, and loads later records first. */
+  private PartitionReader.Prefetcher prefetcher(Fetch fetch, long loadedEnd) {
+    return (view, offset, end) -> {
+      if (offset < loadedEnd) {
+        return new ReadAhead.Range(view, offset, loadedEnd, fetch.maxBytes());
+      }
+      ReadAhead.Range range = new ReadAhead.Range(view, offset, end, fetch.maxBytes());
+      setup.readAhead().load(range, loaded -> self.tell(new Prefetched(fetch, loaded)));
+      return null;
+    };
   }
 
-  /** Loads old records into the page cache first, so that this thread doesn't wait for the disk. */
-  private Behavior<Command> readAhead(Fetch fetch) {
-    long from = state.nextOffset();
-    int maxBytes = Math.min(fetch.maxBytes(), OLD_BYTES_MAX);
-    Fetch smaller = new Fetch(fetch.demand(), maxBytes, fetch.decryptedMax(), fetch.reply());
-    try {
-      setup
-          .disk()
-          .execute(
-              () -> {
-                long to = log.load(from, maxBytes);
-                long untilMs = setup.time().hiResClockMs() + CACHED_MS;
-                self.tell(new InCache(smaller, new Cached(from, to, untilMs)));
-              });
-    } catch (RejectedExecutionException e) {
-      fetch.reply().complete(Delivery.NOTHING); // the node is stopping
-    }
-    return this;
-  }
-
-  private Behavior<Command> onInCache(InCache loaded) {
-    cached = loaded.records();
+  private Behavior<Command> onPrefetched(Prefetched loaded) {
+    prefetched = loaded.records();
     return onFetch(loaded.fetch(), true);
   }
 

@@ -4,10 +4,10 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import milena.broker.partition.PartitionHandle;
+import milena.broker.reading.ReadAhead;
 import milena.broker.share.state.ShareStates;
 import milena.share.delivery.ShareSettings;
 import milena.share.state.SharePartitionKey;
@@ -27,14 +27,14 @@ public final class ShareLeaders {
    * @param states stores what must outlive the leader
    * @param settings the settings in force of a group
    * @param letters takes the dead letters
-   * @param disk runs blocking reads
+   * @param readAhead loads old records, and runs other blocking reads
    * @param time locks use its monotonic clock
    */
   public record Setup(
       ShareStates states,
       Function<String, ShareSettings> settings,
       DeadLetters letters,
-      Executor disk,
+      ReadAhead readAhead,
       Time time) {}
 
   private final ActorSystem<?> system;

@@ -6,22 +6,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.IntUnaryOperator;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.FetchIsolation;
+import milena.broker.reading.PartitionReader;
 import milena.broker.reading.PatientRead;
+import milena.broker.reading.ReadRecords;
+import milena.broker.reading.ReadResult;
 import milena.broker.reading.TimeSearch;
-import milena.broker.reading.WholeLog;
-import milena.broker.tier.cache.NotLoadedException;
 import milena.common.FirstOffset;
 import milena.log.LogSlice;
-import milena.log.LogView.AbortedTransaction;
 import milena.log.LogView.TimestampAndOffset;
 import milena.log.segment.DamagedLogException;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.share.delivery.Acquired;
-import milena.share.delivery.Demand;
 import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
 import milena.share.letters.LetterBatch;
@@ -29,15 +28,16 @@ import milena.share.letters.Parcel;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 
 /** The partition's log, as a share group reads it. */
 public record ShareLog(PartitionHandle replica, Time time) {
-  /** Records for dead letters are read in pieces of this size, or one batch. */
+  /** Records for dead letters are read this many bytes at a time, or one batch. */
   private static final int LETTER_READ_BYTES = 64 << 10;
 
   /** A consumer takes only a part of a read, and the cache drops what has been read to its end. */
-  private static final int STORED_READ_BYTES = 1 << 20;
+  private static final int REMOTE_READ_BYTES = 1 << 20;
 
   /** After this time, the node's log says that a group waits for the store. */
   private static final long SEARCH_MS = 30_000;
@@ -69,74 +69,55 @@ public record ShareLog(PartitionHandle replica, Time time) {
             : view.highWatermark());
   }
 
-  /** Whether the next records may have left the page cache. */
-  boolean isOld(SharePartition state) {
-    PartitionView view = replica.view();
-    long from = state.nextOffset();
-    return from < view.highWatermark()
-        && !WholeLog.isStored(view, from)
-        && !view.log().isRecent(from, time.milliseconds());
-  }
-
-  /** Loads records into the page cache, and returns the offset after them; blocks. */
-  long load(long from, int maxBytes) {
-    PartitionView view = replica.view();
-    try (LogSlice slice = view.log().read(from, view.highWatermark(), maxBytes, true)) {
-      slice.load();
-      return slice.nextOffset();
-    } catch (IOException e) {
-      return from; // the fetch meets the same failure when it reads the records, and reports it
-    }
-  }
-
   /**
    * Acquires the next records that a consumer may read, and reads their batches. It acquires none
-   * while they are on their way from the store.
+   * while they are being downloaded.
    *
-   * @param to the log is read only below this offset
+   * @return null if the prefetcher has started a load, after which the fetch must be repeated
    */
   Delivery acquire(
       SharePartition state,
-      ShareSettings settings,
-      Demand demand,
-      long to,
-      int maxBytes,
-      IntUnaryOperator decryptedMax)
-      throws IOException {
-    PartitionView view = replica.view();
-    state.logStartsAt(view.log().logStartOffset());
+      FetchIsolation isolation,
+      ShareLeader.Fetch fetch,
+      PartitionReader.Prefetcher prefetcher) {
+    PartitionReader reader = new PartitionReader(replica, replica.view(), isolation);
+    state.logStartsAt(reader.view().log().logStartOffset());
     long from = state.nextOffset();
-    long end =
-        Math.min(to, settings.committedOnly() ? view.lastStableOffset() : view.highWatermark());
-    if (from >= end || state.isFull()) {
+    if (from >= reader.end() || state.isFull()) {
       return Delivery.NOTHING;
     }
-    WholeLog log = new WholeLog(replica, view);
-    LogSlice slice = LogSlice.empty(from);
-    boolean isDelivered = false;
+    int maxBytes =
+        reader.isRemote(from) ? Math.min(fetch.maxBytes(), REMOTE_READ_BYTES) : fetch.maxBytes();
+    ReadResult result = reader.read(from, maxBytes, true, prefetcher);
+    if (result instanceof ReadResult.Loading) {
+      return result == ReadResult.Loading.FROM_DISK ? null : Delivery.NOTHING;
+    }
+    try (ReadRecords records = result.orThrow()) {
+      return acquire(state, fetch, from, records);
+    } catch (IOException e) {
+      // This is never OFFSET_OUT_OF_RANGE, since a share consumer has no offset to reset.
+      return Delivery.empty(reader.errorOf(e));
+    }
+  }
+
+  private Delivery acquire(
+      SharePartition state, ShareLeader.Fetch fetch, long from, ReadRecords records)
+      throws IOException {
+    long upTo = Math.max(from, state.endOffset()) + fetch.demand().recordsMax();
+    int encrypted = records.encryptedBytesUpTo(upTo);
+    // Decrypts before acquiring: records that can't be delivered must not use up their deliveries.
+    LogSlice slice = records.take(encrypted == 0 ? 0 : fetch.decryptedMax().applyAsInt(encrypted));
+    List<Acquired> acquired = List.of();
     try {
-      int bytes = WholeLog.isStored(view, from) ? Math.min(maxBytes, STORED_READ_BYTES) : maxBytes;
-      slice = log.read(from, end, bytes, true);
-      List<AbortedTransaction> aborted =
-          settings.committedOnly() ? log.abortedTransactions(from, slice.nextOffset()) : List.of();
-      long upTo = Math.max(from, state.endOffset()) + demand.recordsMax();
-      ReadBatches read = new ReadBatches(slice, upTo, aborted);
-      if (slice.isEncrypted() && read.sizeInBytes() > 0) {
-        // Before acquiring: records that can't be delivered must not use up their deliveries.
-        slice = slice.decrypted(decryptedMax.applyAsInt(read.sizeInBytes()));
-        read = new ReadBatches(slice, upTo, aborted);
+      ReadBatches read = new ReadBatches(slice, upTo, records.aborted());
+      acquired = state.acquire(fetch.demand(), from, read.batches(), time.hiResClockMs());
+      if (acquired.isEmpty()) {
+        return Delivery.NOTHING;
       }
-      List<Acquired> acquired = state.acquire(demand, from, read.batches(), time.hiResClockMs());
-      isDelivered = !acquired.isEmpty();
-      return isDelivered
-          ? new Delivery(
-              read.part(acquired.get(0).first(), acquired.get(acquired.size() - 1).last()),
-              acquired)
-          : Delivery.NOTHING;
-    } catch (NotLoadedException e) {
-      return Delivery.NOTHING;
+      long last = acquired.get(acquired.size() - 1).last();
+      return new Delivery(read.part(acquired.get(0).first(), last), acquired, Errors.NONE);
     } finally {
-      if (!isDelivered) {
+      if (acquired.isEmpty()) {
         slice.close();
       }
     }
@@ -169,32 +150,27 @@ public record ShareLog(PartitionHandle replica, Time time) {
   private void readInto(LetterBatch letters, PartitionView view, boolean copies)
       throws IOException {
     long from = letters.nextOffset();
-    WholeLog log = new WholeLog(replica, view);
-    try (LogSlice slice = log.read(from, view.highWatermark(), LETTER_READ_BYTES, true)) {
-      if (slice.sizeInBytes() == 0) {
+    PartitionReader reader = new PartitionReader(replica, view, FetchIsolation.READ_UNCOMMITTED);
+    try (ReadRecords records = reader.readBlocking(from, LETTER_READ_BYTES).orThrow()) {
+      if (records.sizeInBytes() == 0) {
         letters.skipTo(view.highWatermark());
         return;
       }
-      for (RecordBatches all = new RecordBatches().wrap(slice.readBatches());
+      for (RecordBatches all = new RecordBatches().wrap(records.takeBytes());
           all.next() && !letters.isComplete(); ) {
         RecordBatch batch = all.batch();
         boolean mayBeUncommitted =
             copies && batch.isTransactional() && batch.nextOffset() > letters.nextOffset();
-        boolean isAborted = mayBeUncommitted && isAborted(log, batch);
+        boolean isAborted = mayBeUncommitted && reader.isAborted(batch);
         if (isAborted || mayBeUncommitted && batch.baseOffset() >= view.lastStableOffset()) {
-          letters.takeUncommitted(batch, slice.isEncrypted(), isAborted);
+          letters.takeUncommitted(batch, records.needsDecryption(), isAborted);
         } else {
-          letters.take(batch, slice.isEncrypted());
+          letters.take(batch, records.needsDecryption());
         }
       }
       letters.addBareUntil(from + 1); // if the bytes are no batch
     } catch (DamagedLogException e) {
       letters.addBareUntil(from + 1);
     }
-  }
-
-  private static boolean isAborted(WholeLog log, RecordBatch batch) throws IOException {
-    return log.abortedTransactions(batch.baseOffset(), batch.nextOffset()).stream()
-        .anyMatch(each -> each.producerId() == batch.producerId());
   }
 }

@@ -2,7 +2,7 @@ package milena.kafka.api.data;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import milena.broker.reading.ReadAhead;
 import milena.broker.throttle.ReplicationThrottle;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiSpec;
@@ -20,14 +20,14 @@ public final class DataWiring {
   /**
    * @param verifier asks transactions' coordinators before a first batch is appended
    * @param throttle limits what followers fetch from this broker
-   * @param readAhead reads old records, and may block
+   * @param readAhead loads old records into the page cache
    * @param selector sends consumers to followers
    */
   public static List<Api<?>> apis(
       ApiParts parts,
       TransactionVerifier verifier,
       ReplicationThrottle throttle,
-      Executor readAhead,
+      ReadAhead readAhead,
       Optional<ReplicaSelector> selector) {
     BrokerConfig config = parts.config();
     LocalPartitions partitions = new LocalPartitions(parts.images(), parts.replicas());
@@ -35,7 +35,7 @@ public final class DataWiring {
         new FetchHandler(
             partitions,
             throttle,
-            new ReadAhead(readAhead, System::nanoTime),
+            readAhead,
             config.network().fetchMaxBytes(),
             config.network().fetchSessionSlots(),
             selector);

@@ -1,6 +1,7 @@
 package milena.kafka.api.data;
 
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.FetchIsolation;
 import milena.broker.throttle.ReplicationThrottle;
 import milena.common.OffsetRange;
 import milena.metadata.PartitionImage;
@@ -28,12 +29,13 @@ record FetchClient(
     return followerId >= 0;
   }
 
+  FetchIsolation isolation() {
+    return isFollower() ? FetchIsolation.FOLLOWER : FetchIsolation.ofConsumer(committedOnly);
+  }
+
   /** The end of the records that it may read. */
   long end(PartitionView view) {
-    if (isFollower()) {
-      return view.log().logEndOffset();
-    }
-    return committedOnly ? view.lastStableOffset() : view.highWatermark();
+    return isolation().end(view);
   }
 
   /** The offset below which a follower may delete its copies; -1 for none, and for a consumer. */

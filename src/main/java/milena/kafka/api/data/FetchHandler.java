@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.ReadAhead;
 import milena.broker.throttle.ReplicationThrottle;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;

@@ -3,6 +3,7 @@ package milena.kafka.api.data;
 import java.util.function.Predicate;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.ReadAhead;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;

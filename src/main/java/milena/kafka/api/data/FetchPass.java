@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.fetcher.TierFields;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
-import milena.broker.reading.WholeLog;
+import milena.broker.reading.PartitionReader;
+import milena.broker.reading.ReadAhead;
+import milena.broker.reading.ReadRecords;
+import milena.broker.reading.ReadResult;
 import milena.broker.tier.cache.TierCache;
 import milena.common.Keyed;
 import milena.common.OffsetAndEpoch;
@@ -20,7 +23,6 @@ import milena.common.OffsetRange;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.MissingKeyException;
-import milena.log.segment.OffsetOutOfLogException;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.metrics.ReplicaCount;
@@ -46,21 +48,20 @@ final class FetchPass {
   /**
    * A partition in the answer.
    *
-   * @param replica null if it isn't here
-   * @param view from which its records were read
+   * @param reader null if this broker has no replica
+   * @param records null for none; they enter the data only when the response is sent
    */
   private record Listed(
-      FetchPosition position, PartitionHandle replica, PartitionView view, PartitionData data) {}
+      FetchPosition position, PartitionReader reader, ReadRecords records, PartitionData data) {}
 
   private final FetchParams params;
   private final boolean changesOnly;
   private final boolean awaitsStore;
   private final List<Exhausted> exhausted = new ArrayList<>();
   private final FetchAnswer answer = new FetchAnswer();
-  private final List<FetchPosition> served = new ArrayList<>();
+  private final List<Listed> served = new ArrayList<>();
   private final List<Listed> listed = new ArrayList<>();
-  private PartitionHandle replica; // that is being read; null if it isn't here
-  private PartitionView replicaView;
+  private PartitionReader reader; // of the current partition; null if it isn't here
   private FetchableTopicResponse topicResponse;
   private final Map<String, Boolean> readable = new HashMap<>();
   private final FetchedRecords records;
@@ -92,7 +93,7 @@ final class FetchPass {
         read(position);
       }
     } catch (RuntimeException e) {
-      answer.close();
+      discard();
       throw e;
     }
     long bytes = records.bytes();
@@ -105,70 +106,62 @@ final class FetchPass {
     boolean isLoading = records.areLoading() || awaitsStore && records.heldBy() != null;
     if (urgent || existing == 0 || (enough && !isLoading)) {
       if (bytes > 0 && !params.context().quota().takeFetched(bytes, nowMs())) {
-        tellMeters(false);
+
         return holdBack();
       }
-      if (records.encryptedBytes() > 0) {
-        decrypt();
-      }
-      tellMeters(true);
+      takeRecords();
       rememberSent();
       records.sent();
       return answer;
     }
-    answer.close();
+    discard();
     return null;
   }
 
   /** Decrypts only now, when the answer is certain to leave: a fetch may read many times. */
-  private void decrypt() {
+  private void takeRecords() {
     try {
-      params.context().connection().willSend(records.encryptedBytes(), completedFuture(null));
-      listed.forEach(this::decrypt);
+      if (records.encryptedBytes() > 0) {
+        params.context().connection().willSend(records.encryptedBytes(), completedFuture(null));
+      }
+      for (Listed each : served) {
+        takeRecords(each);
+      }
     } catch (RuntimeException | Error e) {
-      answer.close();
+      discard();
       throw e;
     }
   }
 
-  private void decrypt(Listed partition) {
-    PartitionData data = partition.data;
-    if (data.records() instanceof RecordsSlice stored) {
-      try {
-        data.setRecords(new RecordsSlice(stored.take().decrypted(stored.sizeInBytes())));
-      } catch (IOException e) {
-        setError(data, errorOf(partition.replica, partition.view, e));
-      }
+  private void takeRecords(Listed partition) {
+    try {
+      LogSlice slice = partition.records.take(partition.records.sizeInBytes());
+      partition.data.setRecords(new RecordsSlice(slice));
+      meter(partition, slice.sizeInBytes(), slice.nextOffset());
+    } catch (IOException e) {
+      setError(partition.data, counted(partition.reader, partition.reader.errorOf(e)));
     }
   }
 
-  /** Answers nothing, since the client has exceeded its quota. It gets the same later. */
-  private FetchAnswer holdBack() {
+  private void discard() {
+    served.forEach(each -> each.records.close());
     answer.close();
+  }
+
+  /** Returns an empty response, since the client has exceeded its quota. */
+  private FetchAnswer holdBack() {
+    served.forEach(each -> meter(each, 0, each.records.nextOffset()));
+    discard();
     served.clear();
     exhausted.clear();
     return new FetchAnswer();
   }
 
-  /**
-   * Tells those who measure the client what it gets.
-   *
-   * @param isSent false if its quota holds the records back
-   */
-  private void tellMeters(boolean isSent) {
-    ReaderMeters readers = params.partitions().readers();
-    if (readers.isIdle()) {
-      return;
-    }
-    for (Listed each : listed) {
-      if (each.data.records() instanceof RecordsSlice records) {
-        readers.answered(
-            each.replica.id(),
-            params.context(),
-            isSent ? records.sizeInBytes() : 0,
-            records.slice().nextOffset(),
-            nowMs());
-      }
+  private void meter(Listed partition, int sentBytes, long nextOffset) {
+    ReaderMeters meters = params.partitions().readers();
+    if (!meters.isIdle()) {
+      meters.answered(
+          partition.reader.replica().id(), params.context(), sentBytes, nextOffset, nowMs());
     }
   }
 
@@ -184,7 +177,9 @@ final class FetchPass {
 
   /** The positions whose records are in the answer. */
   List<FetchPosition> served() {
-    return served;
+    List<FetchPosition> positions = new ArrayList<>(served.size());
+    served.forEach(each -> positions.add(each.position));
+    return positions;
   }
 
   /** The positions at the end of their partitions. */
@@ -206,7 +201,7 @@ final class FetchPass {
   }
 
   private void read(FetchPosition position) {
-    replica = null;
+    reader = null;
     if (params.mayRead() != FetchParams.ANY_TOPIC && isForbidden(position)) {
       fail(position, Errors.TOPIC_AUTHORIZATION_FAILED);
       return;
@@ -216,32 +211,20 @@ final class FetchPass {
       missing(position);
       return;
     }
-    replica = handle;
     existing++;
     PartitionView view = handle.view();
-    replicaView = view;
+    reader = new PartitionReader(handle, view, params.client().isolation());
     Errors error = params.check(handle, view, position.currentLeaderEpoch());
     if (error != Errors.NONE) {
       fail(position, error);
-      return;
-    }
-    try {
-      if (!diverges(position, view)) {
-        readRecords(position, handle, view);
-      }
-    } catch (OffsetOutOfLogException e) {
-      outOfRange(position, view);
-    } catch (MissingKeyException e) {
-      failLater(position, errorOf(handle, view, e));
-    } catch (IOException e) {
-      fail(position, errorOf(handle, view, e));
+    } else if (!diverges(position, view)) {
+      readRecords(position, handle, view);
     }
   }
 
-  private Errors errorOf(PartitionHandle handle, PartitionView view, IOException failure) {
-    Errors error = params.partitions().readErrors().of(handle, view, failure);
-    if (error != Errors.KAFKA_STORAGE_ERROR) {
-      handle.counter().one(ReplicaCount.FETCH_FAILED);
+  private static Errors counted(PartitionReader failed, Errors error) {
+    if (error != Errors.KAFKA_STORAGE_ERROR && error != Errors.OFFSET_OUT_OF_RANGE) {
+      failed.replica().counter().one(ReplicaCount.FETCH_FAILED);
     }
     return error;
   }
@@ -253,49 +236,46 @@ final class FetchPass {
     return !name.isEmpty() && !readable.computeIfAbsent(name, params.mayRead()::test);
   }
 
-  private void readRecords(FetchPosition position, PartitionHandle handle, PartitionView view)
-      throws IOException {
-    long offset = position.fetchOffset();
-    long logStart = view.log().logStartOffset();
-    if (offset < logStart || offset > view.log().logEndOffset()) {
-      outOfRange(position, view);
-      return;
-    }
-    if (params.client().isFollower() && offset < view.log().localStartOffset()) {
-      PartitionData moved = fail(position, Errors.OFFSET_MOVED_TO_TIERED_STORAGE);
-      answer.moved().add(params.client().followerId(), position, handle, view, moved);
-      return;
-    }
-    if (!view.leading() && WholeLog.isStored(view, offset)) {
-      fail(position, Errors.NOT_LEADER_OR_FOLLOWER); // only the leader reads the store
+  private void readRecords(FetchPosition position, PartitionHandle handle, PartitionView view) {
+    Errors error = reader.checkOffset(position.fetchOffset());
+    if (error != Errors.NONE) {
+      fail(position, error);
       return;
     }
     if (redirects(position, handle, view)) {
       return;
     }
-    long end = params.client().end(view);
-    if (changesOnly && offset >= end && !params.mayRedirect()) {
+    if (changesOnly && position.fetchOffset() >= reader.end() && !params.mayRedirect()) {
       exhausted.add(new Exhausted(position, handle, view));
     }
-    LogSlice slice = records.read(position, handle, view, end);
-    long tieredEnd = params.client().tieredEnd(view);
-    if (slice == null
-        && changesOnly
-        && position.isSent(view.highWatermark(), logStart, tieredEnd, params.client().gap(view))) {
-      return;
+    ReadResult result = records.read(position, reader);
+    if (result instanceof ReadRecords found) {
+      served.add(succeed(position, view, found));
+    } else if (result instanceof ReadResult.Failed failed) {
+      urgent |= !(failed.cause() instanceof MissingKeyException);
+      failLater(position, counted(reader, failed.error()));
+    } else if (!changesOnly || !isKnownToClient(position, view)) {
+      succeed(position, view, null);
     }
+  }
+
+  private boolean isKnownToClient(FetchPosition position, PartitionView view) {
+    FetchClient client = params.client();
+    return position.isSent(
+        view.highWatermark(),
+        view.log().logStartOffset(),
+        client.tieredEnd(view),
+        client.gap(view));
+  }
+
+  private Listed succeed(FetchPosition position, PartitionView view, ReadRecords found) {
     urgent |=
         params.client().servesConsumers() && position.isHighWatermarkOld(view.highWatermark());
     PartitionData data = empty(position, view);
     if (params.client().committedOnly()) {
-      data.setAbortedTransactions(aborted(slice));
+      data.setAbortedTransactions(toResponse(found == null ? List.of() : found.aborted()));
     }
-    if (slice != null) {
-      data.setRecords(new RecordsSlice(slice));
-      served.add(position);
-    }
-    // Added before the next read, so that closing the answer closes the slice if that read fails.
-    add(position, data);
+    return add(position, data, found);
   }
 
   /** Sends a consumer to the follower that the replica selector chooses, if any. */
@@ -308,7 +288,7 @@ final class FetchPass {
       return false;
     }
     urgent = true;
-    add(position, empty(position, view).setPreferredReadReplica(nearer.getAsInt()));
+    add(position, empty(position, view).setPreferredReadReplica(nearer.getAsInt()), null);
     return true;
   }
 
@@ -329,7 +309,7 @@ final class FetchPass {
     }
     OffsetAndEpoch end = position.epochEnd(view);
     if (end.leaderEpoch() < 0) {
-      outOfRange(position, view);
+      fail(position, reader.outOfRange(position.fetchOffset()));
       return true;
     }
     if (!position.diverges(end)) {
@@ -338,21 +318,8 @@ final class FetchPass {
     PartitionData data = empty(position, view);
     data.divergingEpoch().setEpoch(end.leaderEpoch()).setEndOffset(end.offset());
     urgent = true;
-    add(position, data);
+    add(position, data, null);
     return true;
-  }
-
-  private void outOfRange(FetchPosition position, PartitionView view) {
-    boolean isAhead = position.fetchOffset() > view.log().logEndOffset();
-    if (isAhead && !params.client().isFollower() && replica.mayHaveSuccessor()) {
-      fail(position, Errors.NOT_LEADER_OR_FOLLOWER);
-      return;
-    }
-    PartitionData data = fail(position, Errors.OFFSET_OUT_OF_RANGE);
-    if (params.client().isFollower()) {
-      // The follower restarts its log there, without a ListOffsets.
-      data.setHighWatermark(view.highWatermark()).setLogStartOffset(view.log().logStartOffset());
-    }
   }
 
   private void missing(FetchPosition position) {
@@ -367,23 +334,28 @@ final class FetchPass {
     }
   }
 
-  /** Lists an error that doesn't end the wait, since Kafka's clients retry it without a pause. */
-  private void failLater(FetchPosition position, Errors error) {
-    boolean wasUrgent = urgent;
-    fail(position, error);
-    urgent = wasUrgent;
+  private void fail(FetchPosition position, Errors error) {
+    urgent = true;
+    failLater(position, error);
   }
 
-  private PartitionData fail(FetchPosition position, Errors cause) {
-    urgent = true;
+  /**
+   * Lists an error without ending the wait, for errors that Kafka's clients retry without backoff.
+   */
+  private void failLater(FetchPosition position, Errors cause) {
     PartitionData data = new PartitionData().setPartitionIndex(position.key.partition());
     Errors error = setError(data, cause);
     boolean moved = error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH;
     if (moved && params.context().apiVersion() >= LEADER_HINTS_SINCE_VERSION) {
       hint(position, data);
+    } else if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
+      answer.moved().add(params.client().followerId(), position, reader, data);
+    } else if (error == Errors.OFFSET_OUT_OF_RANGE && params.client().isFollower()) {
+      // The follower restarts its log there, without a ListOffsets.
+      data.setHighWatermark(reader.view().highWatermark())
+          .setLogStartOffset(reader.view().log().logStartOffset());
     }
-    add(position, data);
-    return data;
+    add(position, data, null);
   }
 
   /** Replaces all that a partition's data say by an error; returns it as the client knows it. */
@@ -422,7 +394,7 @@ final class FetchPass {
     }
   }
 
-  private void add(FetchPosition position, PartitionData data) {
+  private Listed add(FetchPosition position, PartitionData data, ReadRecords found) {
     FetchPosition.Key key = position.key;
     if (topicResponse == null
         || !topicResponse.topicId().equals(key.topicId())
@@ -431,19 +403,21 @@ final class FetchPass {
       answer.responses().add(topicResponse);
     }
     topicResponse.partitions().add(data);
-    listed.add(new Listed(position, replica, replicaView, data));
+    Listed partition = new Listed(position, reader, found, data);
+    listed.add(partition);
+    return partition;
   }
 
   /** Remembers what the client knows from this answer. */
   private void rememberSent() {
     for (Listed each : listed) {
       PartitionData data = each.data;
-      if (each.replica != null) {
-        count(each.replica, data.records().sizeInBytes());
+      if (each.reader != null) {
+        count(each.reader.replica(), data.records().sizeInBytes());
       }
       if (data.errorCode() == Errors.NONE.code()) {
-        long tieredEnd = params.client().tieredEnd(each.view);
-        OffsetRange gap = params.client().gap(each.view);
+        long tieredEnd = params.client().tieredEnd(each.reader.view());
+        OffsetRange gap = params.client().gap(each.reader.view());
         if (gap == null) {
           TierFields.putTieredEnd(data, tieredEnd);
         } else {
@@ -478,20 +452,14 @@ final class FetchPass {
     return params.partitions().image().topic(position.key.topic(), position.key.topicId());
   }
 
-  /** The aborted transactions of which the slice may have records. */
-  private List<FetchResponseData.AbortedTransaction> aborted(LogSlice slice) {
-    List<FetchResponseData.AbortedTransaction> list = new ArrayList<>(0);
-    if (slice == null) {
-      return list;
-    }
-    for (AbortedTransaction aborted : records.aborted()) {
-      // A slice that is decrypted may have become shorter.
-      if (aborted.firstOffset() < slice.nextOffset()) {
-        list.add(
-            new FetchResponseData.AbortedTransaction()
-                .setProducerId(aborted.producerId())
-                .setFirstOffset(aborted.firstOffset()));
-      }
+  private static List<FetchResponseData.AbortedTransaction> toResponse(
+      List<AbortedTransaction> all) {
+    List<FetchResponseData.AbortedTransaction> list = new ArrayList<>(all.size());
+    for (AbortedTransaction aborted : all) {
+      list.add(
+          new FetchResponseData.AbortedTransaction()
+              .setProducerId(aborted.producerId())
+              .setFirstOffset(aborted.firstOffset()));
     }
     return list;
   }

@@ -1,16 +1,13 @@
 package milena.kafka.api.data;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import milena.broker.partition.PartitionHandle;
-import milena.broker.partition.PartitionView;
-import milena.broker.reading.WholeLog;
-import milena.broker.tier.cache.NotLoadedException;
+import milena.broker.reading.PartitionReader;
+import milena.broker.reading.ReadAhead;
+import milena.broker.reading.ReadRecords;
+import milena.broker.reading.ReadResult;
 import milena.broker.tier.cache.TierCache;
 import milena.common.MessageLimits;
-import milena.log.LogSlice;
-import milena.log.LogView.AbortedTransaction;
 import milena.record.RecordBatch;
 
 /**
@@ -26,7 +23,7 @@ final class FetchedRecords {
       MessageLimits.LIST_ENTRIES_MAX * RecordBatch.HEADER_SIZE;
 
   /** Old records that were read, and the offset after them. */
-  private record Old(ReadAhead.Piece piece, long nextOffset) {}
+  private record Old(ReadAhead.Range range, long nextOffset) {}
 
   private final FetchParams params;
   private final ReadAhead.Waiter waiter;
@@ -38,9 +35,9 @@ final class FetchedRecords {
   private boolean full;
   private boolean loading;
   private boolean awaited;
-  private boolean stored;
+  private boolean remote;
   private TierCache held; // of which this fetch lacks records; null if it lacks none
-  private List<AbortedTransaction> aborted = List.of();
+  private ReadAhead.Range prefetched; // by the current read; null for recent records
 
   /**
    * @param waiter called when old records that this fetch lacks have been loaded
@@ -60,21 +57,16 @@ final class FetchedRecords {
   }
 
   /**
-   * Whether waiting would add no records: no more can be decrypted for this response, or a piece
-   * from the store has ended them.
+   * Whether waiting would add no records: no more can be decrypted for this response, or they end
+   * with a chunk from remote storage.
    */
   boolean areFull() {
-    return full || stored;
+    return full || remote;
   }
 
   /** The cache in which it waits for records, if it has no others; else null. */
   TierCache heldBy() {
     return bytes == 0 ? held : null;
-  }
-
-  /** The aborted transactions of which the last slice may have records, if the client cares. */
-  List<AbortedTransaction> aborted() {
-    return aborted;
   }
 
   /** Whether all records of the fetch are still being loaded. */
@@ -87,116 +79,91 @@ final class FetchedRecords {
     return awaited;
   }
 
-  /** Reads at one position; null when there is nothing to send now. */
-  LogSlice read(FetchPosition position, PartitionHandle handle, PartitionView view, long end)
-      throws IOException {
-    try {
-      return readPresent(position, handle, view, end);
-    } catch (NotLoadedException e) {
-      held = handle.cache().orElseThrow();
-      params.partitions().readers().waitsForStore(view.id(), params.context(), FetchPass.nowMs());
-      return null;
-    }
-  }
-
-  private LogSlice readPresent(
-      FetchPosition position, PartitionHandle handle, PartitionView view, long end)
-      throws IOException {
+  /** Reads one partition, and counts the result. Returns null if there is nothing to send now. */
+  ReadResult read(FetchPosition position, PartitionReader reader) {
     long offset = position.fetchOffset();
-    long left = Math.max(0, params.maxBytes() - bytes);
-    int room = (int) Math.min(Math.min(position.maxBytes(), PARTITION_BYTES_MAX), left);
-    if (offset >= end
+    int room = (int) Math.min(Math.min(position.maxBytes(), PARTITION_BYTES_MAX), bytesLeft());
+    if (offset >= reader.end()
         || full
         || room <= 0 && bytes > 0
-        || params.client().isDelayed(params.partitions(), view)) {
+        || params.client().isDelayed(params.partitions(), reader.view())) {
       return null;
     }
-    ReadAhead.Piece piece = null;
-    boolean isStored = WholeLog.isStored(view, offset);
-    if (!isStored && !isRecent(view, offset)) {
-      piece = new ReadAhead.Piece(view, offset, end, position.maxBytes());
-      if (loading && loadingBytes >= left) {
-        return null; // the response is full without it
-      }
-      if (!params.readAhead().isLoaded(piece, waiter, System.nanoTime())) {
-        loading = true;
-        params.partitions().readers().waitsForDisk(view.id(), params.context(), FetchPass.nowMs());
-        loadingBytes += piece.bytes();
-        return null;
-      }
-      room = Math.min(room, piece.bytes());
+    prefetched = null;
+    ReadResult result =
+        reader.read(
+            offset,
+            room,
+            bytes == 0,
+            (view, from, end) ->
+                prefetch(new ReadAhead.Range(view, from, end, position.maxBytes())));
+    if (result instanceof ReadRecords records && records.needsDecryption()) {
+      result = limitDecryption(reader, offset, records);
     }
-    WholeLog log = new WholeLog(handle, view);
-    LogSlice slice = log.read(offset, end, room, bytes == 0);
-    if (params.client().committedOnly() && slice.sizeInBytes() > 0) {
-      findAborted(log, offset, slice);
+    if (result == ReadResult.Loading.FROM_REMOTE_STORAGE) {
+      held = reader.replica().cache().orElseThrow();
+      params
+          .partitions()
+          .readers()
+          .waitsForStore(reader.view().id(), params.context(), FetchPass.nowMs());
     }
-    if (slice.isEncrypted() && !params.client().isFollower()) {
-      slice = toDecrypt(slice, log, offset, end);
-    }
-    if (slice.sizeInBytes() == 0) {
-      slice.close();
-      return null;
-    }
-    stored |= isStored;
-    if (piece != null) {
-      old.add(new Old(piece, slice.nextOffset()));
-    }
-    bytes += slice.sizeInBytes();
-    awaited |= view.awaited();
-    throttledBytes += params.client().isThrottled(view) ? slice.sizeInBytes() : 0;
-    return slice;
+    return result instanceof ReadRecords records ? count(reader, offset, records) : result;
   }
 
-  /** Closes the slice on failure. */
-  private void findAborted(WholeLog log, long offset, LogSlice slice) throws IOException {
-    try {
-      aborted = log.abortedTransactions(offset, slice.nextOffset());
-    } catch (IOException | RuntimeException e) {
-      slice.close();
-      throw e;
-    }
+  private long bytesLeft() {
+    return Math.max(0, params.maxBytes() - bytes);
   }
 
-  /** As much of the slice as may be decrypted for this response; takes the slice over. */
-  private LogSlice toDecrypt(LogSlice slice, WholeLog log, long offset, long end)
-      throws IOException {
-    try {
-      slice.requireKey();
-    } catch (IOException | RuntimeException e) {
-      slice.close();
-      throw e;
+  private ReadAhead.Range prefetch(ReadAhead.Range range) {
+    if (loading && loadingBytes >= bytesLeft()) {
+      return null; // the running loads fill the response, and wake the fetch
     }
+    if (params.readAhead().isLoaded(range, waiter, System.nanoTime())) {
+      prefetched = range;
+      return range;
+    }
+    loading = true;
+    loadingBytes += range.bytes();
+    params
+        .partitions()
+        .readers()
+        .waitsForDisk(range.view().id(), params.context(), FetchPass.nowMs());
+    return null;
+  }
+
+  private ReadResult limitDecryption(PartitionReader reader, long offset, ReadRecords records) {
     int room = (int) Math.max(0, DecryptedBytes.max(params.context()) - encryptedBytes);
-    LogSlice taken = slice;
-    if (slice.sizeInBytes() > room) {
-      slice.close();
-      taken = log.read(offset, end, room, encryptedBytes == 0);
+    ReadResult limited =
+        records.sizeInBytes() > room
+            ? reader.shorten(records, offset, room, encryptedBytes == 0)
+            : records;
+    if (limited instanceof ReadRecords kept) {
+      full = records.sizeInBytes() >= room;
+      encryptedBytes += kept.sizeInBytes();
     }
-    full = slice.sizeInBytes() >= room;
-    encryptedBytes += taken.sizeInBytes();
-    return taken;
+    return limited;
   }
 
-  private static boolean isRecent(PartitionView view, long offset) {
-    return view.log().isRecent(offset, System.currentTimeMillis());
+  private ReadRecords count(PartitionReader reader, long offset, ReadRecords records) {
+    if (records.sizeInBytes() == 0) {
+      records.close();
+      return null;
+    }
+    if (prefetched != null) {
+      old.add(new Old(prefetched, records.nextOffset()));
+    }
+    bytes += records.sizeInBytes();
+    remote |= reader.isRemote(offset);
+    awaited |= reader.view().awaited();
+    throttledBytes += params.client().isThrottled(reader.view()) ? records.sizeInBytes() : 0;
+    return records;
   }
 
-  /** The records are being sent: loads what the client fetches next. */
+  /** Notes that the records are being sent, and loads the records that the client fetches next. */
   void sent() {
     params.client().sent(throttledBytes);
     for (Old each : old) {
-      ReadAhead.Piece piece = each.piece;
-      if (each.nextOffset < piece.end() && !isRecent(piece.view(), each.nextOffset)) {
-        params
-            .readAhead()
-            .sent(
-                piece,
-                new ReadAhead.Piece(piece.view(), each.nextOffset, piece.end(), piece.bytes()),
-                System.nanoTime());
-      } else {
-        params.readAhead().sent(piece);
-      }
+      params.readAhead().sent(each.range, each.nextOffset);
     }
   }
 }

@@ -10,6 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.FetchIsolation;
+import milena.broker.reading.PartitionReader;
 import milena.broker.reading.WholeLog;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -90,11 +92,8 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
     }
     OffsetLookup lookup =
         new OffsetLookup(
-            handle,
-            view,
-            partitions.readErrors(),
+            new PartitionReader(handle, view, isolation(request)),
             wanted.timestamp(),
-            end(request, view),
             endError(context, request, view),
             context.apiVersion() >= 4,
             answer);
@@ -106,19 +105,15 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
   }
 
   private CompletableFuture<Void> answer(ReaderQuestion question, OffsetLookup lookup) {
-    WholeLog log = new WholeLog(lookup.handle(), lookup.view());
-    question.answer(log, lookup.end(), partitions.readers()).addTo(lookup.answer());
+    WholeLog log = new WholeLog(lookup.reader().replica(), lookup.reader().view());
+    question.answer(log, lookup.reader().end(), partitions.readers()).addTo(lookup.answer());
     return CompletableFuture.completedFuture(null);
   }
 
-  /** The end of the records that the client may read. */
-  private static long end(ListOffsetsRequestData request, PartitionView view) {
-    if (request.replicaId() != ListOffsetsRequest.CONSUMER_REPLICA_ID) {
-      return view.log().logEndOffset();
-    }
-    return request.isolationLevel() == IsolationLevel.READ_COMMITTED.id()
-        ? view.lastStableOffset()
-        : view.highWatermark();
+  private static FetchIsolation isolation(ListOffsetsRequestData request) {
+    return request.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID
+        ? FetchIsolation.ofConsumer(request.isolationLevel() == IsolationLevel.READ_COMMITTED.id())
+        : FetchIsolation.LOG_END;
   }
 
   /**

@@ -18,10 +18,10 @@ import org.apache.kafka.common.protocol.Errors;
  * @param readers measures some of the consumers that read them
  */
 public record LocalPartitions(
-    ImageSource images, PartitionRegistry registry, ReadErrors readErrors, ReaderMeters readers) {
+    ImageSource images, PartitionRegistry registry, ReaderMeters readers) {
 
   public LocalPartitions(ImageSource images, PartitionRegistry registry) {
-    this(images, registry, new ReadErrors(), new ReaderMeters());
+    this(images, registry, new ReaderMeters());
   }
 
   public ClusterImage image() {

@@ -6,6 +6,7 @@ import java.util.List;
 import milena.broker.fetcher.TierFields;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.PartitionReader;
 import milena.common.OffsetRange;
 import milena.log.TieredHistory;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -26,8 +27,7 @@ final class MovedPartitions {
    * @param upTo the follower may begin here, or earlier
    * @param gap the next one that the follower's log may fill; null for none
    */
-  private record Moved(
-      PartitionHandle handle, PartitionView view, long upTo, OffsetRange gap, PartitionData data) {}
+  private record Moved(PartitionReader reader, long upTo, OffsetRange gap, PartitionData data) {}
 
   private final List<Moved> moved = new ArrayList<>();
 
@@ -35,19 +35,16 @@ final class MovedPartitions {
    * @param follower its broker id
    * @param data says OFFSET_MOVED_TO_TIERED_STORAGE
    */
-  void add(
-      int follower,
-      FetchPosition position,
-      PartitionHandle handle,
-      PartitionView view,
-      PartitionData data) {
+  void add(int follower, FetchPosition position, PartitionReader reader, PartitionData data) {
+    PartitionHandle handle = reader.replica();
+    PartitionView view = reader.view();
     data.setHighWatermark(view.highWatermark());
     boolean hasRecords = position.lastFetchedEpoch() >= 0;
     if (!(hasRecords && handle.listsFirstFor(follower)) && moved.size() < HISTORIES_MAX) {
       // The follower may lead next. So it skips only what any leader will find in the store.
       long copied = Math.min(view.stored().settledEnd(), view.lastStableOffset());
       OffsetRange gap = handle.view().stored().lastGapBelow(position.fetchOffset());
-      moved.add(new Moved(handle, view, position.skipsCopied() ? copied : -1, gap, data));
+      moved.add(new Moved(reader, position.skipsCopied() ? copied : -1, gap, data));
     }
   }
 
@@ -57,15 +54,14 @@ final class MovedPartitions {
     for (int i = 0; i < moved.size() && bytes <= params.maxBytes(); i++) {
       Moved each = moved.get(i);
       try {
-        byte[] history = each.view.log().historyUpTo(each.upTo).toBytes();
+        byte[] history = each.reader.view().log().historyUpTo(each.upTo).toBytes();
         TierFields.putHistory(each.data, history);
         if (each.gap != null) {
           TierFields.putGap(each.data, -1, each.gap);
         }
         bytes += history.length;
       } catch (IOException e) {
-        each.data.setErrorCode(
-            params.partitions().readErrors().of(each.handle, each.view, e).code());
+        each.data.setErrorCode(each.reader.errorOf(e).code());
       }
     }
   }

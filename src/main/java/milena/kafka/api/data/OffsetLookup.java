@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.PartitionReader;
 import milena.broker.reading.PatientRead;
 import milena.broker.reading.RemoteGaps;
 import milena.broker.reading.TimeSearch;
@@ -22,16 +22,12 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  * One partition of a ListOffsets request.
  *
  * @param timestamp a time, or one of Kafka's special values
- * @param end the end of the records that the client may read
  * @param endError the error for an offset at or beyond the end, or NONE
  * @param hasEpoch whether the response has a field for the leader epoch
  */
 record OffsetLookup(
-    PartitionHandle handle,
-    PartitionView view,
-    ReadErrors readErrors,
+    PartitionReader reader,
     long timestamp,
-    long end,
     Errors endError,
     boolean hasEpoch,
     ListOffsetsPartitionResponse answer) {
@@ -39,9 +35,10 @@ record OffsetLookup(
 
   /** Answers from the view; false if {@link #run} has to read the log. */
   boolean fromView() {
+    PartitionView view = reader.view();
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
       if (endError == Errors.NONE) {
-        answer(NONE, end, view.leaderEpoch());
+        answer(NONE, reader.end(), view.leaderEpoch());
       } else {
         answer.setErrorCode(endError.code());
       }
@@ -76,14 +73,14 @@ record OffsetLookup(
     long limitMs =
         timeoutMs > 0
             ? timeoutMs
-            : handle.cache().map(cache -> cache.limits().searchTimeoutMs()).orElse(0L);
-    return PatientRead.start(handle, search, limitMs, blocking).handle(this::searched);
+            : reader.replica().cache().map(cache -> cache.limits().searchTimeoutMs()).orElse(0L);
+    return PatientRead.start(reader.replica(), search, limitMs, blocking).handle(this::searched);
   }
 
   private Void searched(Optional<TimestampAndOffset> found, Throwable failure) {
     if (failure != null) {
       answer.setErrorCode(errorOf(failure).code());
-    } else if (found.isPresent() && found.get().offset() < end) {
+    } else if (found.isPresent() && found.get().offset() < reader.end()) {
       answer(found.get().timestampMs(), found.get().offset(), found.get().leaderEpoch());
     } else {
       answer.setErrorCode(endError.code());
@@ -93,21 +90,21 @@ record OffsetLookup(
 
   private Errors errorOf(Throwable failure) {
     if (failure instanceof NotLoadedException) {
-      handle.cache().orElseThrow().meters().searchExpired();
-      return Errors.REQUEST_TIMED_OUT;
-    } else if (failure instanceof OffsetOutOfLogException) {
+      reader.replica().cache().orElseThrow().meters().searchExpired();
+    }
+    if (failure instanceof OffsetOutOfLogException) {
       // The segment was deleted during the lookup. The client retries this error.
       return Errors.LEADER_NOT_AVAILABLE;
     } else if (failure instanceof OversizedRecordException) {
       return Errors.INVALID_RECORD;
     } else if (failure instanceof IOException unreadable) {
-      return readErrors.of(handle, view, unreadable);
+      return reader.errorOf(unreadable);
     }
     throw new CompletionException(failure);
   }
 
   private void answer(long offset) {
-    answer(NONE, offset, offset == NONE ? -1 : view.log().epochOfOffset(offset));
+    answer(NONE, offset, offset == NONE ? -1 : reader.view().log().epochOfOffset(offset));
   }
 
   private void answer(long timestampMs, long offset, int leaderEpoch) {

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica;
+import milena.broker.reading.ReadAhead;
 import milena.broker.throttle.TestThrottles;
 import milena.kafka.api.RequestContexts;
 import org.apache.kafka.common.Uuid;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionRegistry;
+import milena.broker.reading.ReadAhead;
 import milena.broker.throttle.TestThrottles;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.RequestContexts;
@@ -175,7 +176,6 @@ public final class LocalTopics implements AutoCloseable {
           }
         },
         registry,
-        new ReadErrors(),
         readers);
   }
 

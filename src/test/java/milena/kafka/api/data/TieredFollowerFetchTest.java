@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import milena.broker.fetcher.TierFields;
 import milena.broker.partition.PartitionView;
 import milena.broker.partition.TestReplica;
+import milena.broker.reading.ReadAhead;
 import milena.broker.throttle.TestThrottles;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.RequestContexts;

@@ -1,6 +1,5 @@
 package milena.kafka.api.share.delivery;
 
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -198,10 +197,10 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
   }
 
   private void onAnswer(ShareFetchSources.Source source, Delivery delivery, Throwable failure) {
-    if (failure instanceof IOException unreadable) {
-      sources.readFailed(source, unreadable);
-    } else if (failure != null) {
+    if (failure != null) {
       results.put(source.id(), new Result(Errors.forException(failure), null));
+    } else if (delivery.error() != Errors.NONE) {
+      sources.readFailed(source, delivery.error());
     } else if (delivery.records() != null) {
       bytes += delivery.records().sizeInBytes();
       decryptedBytes += delivery.records().isInMemory() ? delivery.records().sizeInBytes() : 0;

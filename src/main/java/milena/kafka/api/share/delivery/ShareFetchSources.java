@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.FetchIsolation;
 import milena.broker.share.delivery.ShareHandle;
 import milena.broker.share.delivery.ShareLeaders;
 import milena.broker.share.delivery.ShareView;
@@ -33,7 +34,7 @@ final class ShareFetchSources implements AutoCloseable {
   private final RequestContext context;
   private final String groupId;
   private final Predicate<String> mayRead;
-  private final boolean committedOnly;
+  private final FetchIsolation isolation;
   private final List<Source> sources = new ArrayList<>();
   private final Map<TopicIdPartition, Errors> errors = new HashMap<>();
 
@@ -51,7 +52,7 @@ final class ShareFetchSources implements AutoCloseable {
     this.context = context;
     this.groupId = groupId;
     this.mayRead = mayRead;
-    this.committedOnly = leaders.settings(groupId).committedOnly();
+    this.isolation = FetchIsolation.ofConsumer(leaders.settings(groupId).committedOnly());
   }
 
   RequestContext context() {
@@ -101,9 +102,9 @@ final class ShareFetchSources implements AutoCloseable {
   }
 
   /** Notes why the partition can't be read; this request doesn't ask it again. */
-  void readFailed(Source source, IOException cause) {
+  void readFailed(Source source, Errors error) {
     source.replica.counter().one(ReplicaCount.FETCH_FAILED);
-    errors.put(source.id, partitions.readErrors().of(source.replica, source.replica.view(), cause));
+    errors.put(source.id, error);
   }
 
   void sent(Source source, int bytes) {
@@ -146,17 +147,14 @@ final class ShareFetchSources implements AutoCloseable {
 
     private boolean isReady(PartitionView view) {
       ShareView state = leader.view();
-      return !state.isFull() && state.nextOffset() < end(view);
-    }
-
-    private long end(PartitionView view) {
-      return committedOnly ? view.lastStableOffset() : view.highWatermark();
+      return !state.isFull() && state.nextOffset() < isolation.end(view);
     }
 
     /** How many bytes it has for the group, up to a limit; a guess. */
     long bytes(int max) {
       PartitionView view = replica.view();
-      try (LogSlice slice = view.log().read(leader.view().nextOffset(), end(view), max, true)) {
+      try (LogSlice slice =
+          view.log().read(leader.view().nextOffset(), isolation.end(view), max, true)) {
         return slice.sizeInBytes();
       } catch (IOException e) {
         return max; // they are in the store, or the leader meets the same failure and reports it

@@ -2,7 +2,7 @@ package milena.kafka.api.share.delivery;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import milena.broker.reading.ReadAhead;
 import milena.broker.share.delivery.DeadLetters;
 import milena.broker.share.delivery.ShareGauges;
 import milena.broker.share.delivery.ShareLeaders;
@@ -29,7 +29,7 @@ public final class ShareWiring {
   /**
    * @param states what of the groups is stored
    * @param letters takes their dead letters
-   * @param readAhead reads old records, and may block
+   * @param readAhead loads old records into the page cache
    * @param metrics gets what is counted of the consumers
    */
   public static List<Api<?>> apis(
@@ -37,7 +37,7 @@ public final class ShareWiring {
       GroupProtocols protocols,
       ShareStates states,
       DeadLetters letters,
-      Executor readAhead,
+      ReadAhead readAhead,
       Metrics metrics) {
     ShareLeaders leaders =
         new ShareLeaders(

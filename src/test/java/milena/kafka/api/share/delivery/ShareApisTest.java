@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionView;
 import milena.broker.partition.TestReplica;
+import milena.broker.reading.ReadAhead;
 import milena.broker.reading.TieredReplica;
 import milena.broker.share.delivery.ShareGauges;
 import milena.broker.share.delivery.ShareHandle;
@@ -109,7 +110,12 @@ public class ShareApisTest extends JUnitSuite {
     leaders =
         new ShareLeaders(
             kit.system(),
-            new ShareLeaders.Setup(states, group -> settings, null, loop, Time.SYSTEM));
+            new ShareLeaders.Setup(
+                states,
+                group -> settings,
+                null,
+                new ReadAhead(loop, System::nanoTime),
+                Time.SYSTEM));
     ShareSessions sessions = new ShareSessions(3, leaders);
     counters = new ShareCounters(sessions);
     GroupProtocols protocols = topics.groupProtocols();

@@ -1,4 +1,4 @@
-package milena.kafka.api.data;
+package milena.broker.reading;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
@@ -8,7 +8,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import milena.broker.partition.FilePartition;
-import milena.kafka.api.data.ReadAhead.Piece;
+import milena.broker.reading.ReadAhead.Range;
+import milena.kafka.api.data.LocalTopics;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Test;
@@ -43,7 +44,7 @@ public class ReadAheadTest extends JUnitSuite {
   }
 
   @Test
-  public void wakesTheWaiterOnceThePieceIsLoaded() {
+  public void wakesTheWaiterOnceTheRangeIsLoaded() {
     assertFalse(isLoaded(0));
     assertEquals(0, told);
     readFromDisk();
@@ -56,36 +57,36 @@ public class ReadAheadTest extends JUnitSuite {
     ReadAhead.Waiter other = () -> told += 10;
     assertFalse(isLoaded(0));
     assertFalse(isLoaded(0));
-    assertFalse(ahead.isLoaded(piece(0), other, NOW));
+    assertFalse(ahead.isLoaded(range(0), other, NOW));
     assertEquals(1, disk.size());
     readFromDisk();
     assertEquals(11, told);
   }
 
   @Test
-  public void keepsAPieceUntilEveryWaiterHasIt() {
+  public void keepsARangeUntilEveryWaiterHasIt() {
     ReadAhead.Waiter other = () -> told += 10;
     isLoaded(0);
-    ahead.isLoaded(piece(0), other, NOW);
+    ahead.isLoaded(range(0), other, NOW);
     readFromDisk();
     assertTrue(isLoaded(0));
-    ahead.sent(piece(0));
-    assertTrue(ahead.isLoaded(piece(0), other, NOW));
-    ahead.sent(piece(0));
+    ahead.sent(range(0));
+    assertTrue(ahead.isLoaded(range(0), other, NOW));
+    ahead.sent(range(0));
     assertEquals(0, disk.size());
     assertFalse("given to both, it is forgotten", isLoaded(0));
     readFromDisk();
   }
 
   @Test
-  public void forgetsASentPieceAndLoadsTheNext() {
+  public void forgetsASentRangeAndLoadsTheNext() {
     isLoaded(0);
     readFromDisk();
-    ahead.sent(piece(0), piece(1), NOW);
+    ahead.sent(range(0), range(1), NOW);
     readFromDisk();
     assertTrue(isLoaded(1));
     assertFalse(isLoaded(0));
-    ahead.sent(piece(1));
+    ahead.sent(range(1));
     assertFalse(isLoaded(1));
   }
 
@@ -99,34 +100,34 @@ public class ReadAheadTest extends JUnitSuite {
     assertFalse(isLoaded(0));
     for (int i = 0; i < sure - 1; i++) {
       readFromDisk();
-      ahead.sent(piece(i), piece(i + 1), NOW);
+      ahead.sent(range(i), range(i + 1), NOW);
       assertEquals("fewer say nothing", 1, disk.size());
     }
     readFromDisk();
     int last = sure - 1 + ReadAhead.TRUSTED_MAX;
     for (int i = sure - 1; i < last; i++) {
-      ahead.sent(piece(i), piece(i + 1), NOW);
+      ahead.sent(range(i), range(i + 1), NOW);
       assertEquals(0, disk.size());
       assertTrue(isLoaded(i + 1));
     }
-    ahead.sent(piece(last), piece(last + 1), NOW);
+    ahead.sent(range(last), range(last + 1), NOW);
     assertEquals("now and then one is looked at", 1, disk.size());
   }
 
   @Test
-  public void keepsAPieceThatAFetchWaitsFor() {
+  public void keepsARangeThatAFetchWaitsFor() {
     isLoaded(0);
-    ahead.sent(piece(0));
+    ahead.sent(range(0));
     readFromDisk();
     assertEquals(1, told);
   }
 
   @Test
-  public void loadsAPieceAgainAfterALongTime() {
+  public void loadsARangeAgainAfterALongTime() {
     isLoaded(0);
     readFromDisk();
-    assertTrue(isLoaded(piece(0), NOW + ReadAhead.KEPT_NANOS - 1));
-    assertFalse(isLoaded(piece(0), NOW + ReadAhead.KEPT_NANOS));
+    assertTrue(isLoaded(range(0), NOW + ReadAhead.KEPT_NANOS - 1));
+    assertFalse(isLoaded(range(0), NOW + ReadAhead.KEPT_NANOS));
   }
 
   @Test
@@ -136,33 +137,33 @@ public class ReadAheadTest extends JUnitSuite {
       assertFalse(isLoaded(i));
     }
     readFromDisk();
-    ahead.sent(piece(9999), piece(most), NOW);
+    ahead.sent(range(9999), range(most), NOW);
     assertEquals(0, disk.size());
     assertFalse(isLoaded(most));
-    ahead.sent(piece(0));
-    ahead.sent(piece(1), piece(most + 1), NOW);
+    ahead.sent(range(0));
+    ahead.sent(range(1), range(most + 1), NOW);
     assertEquals(2, disk.size());
   }
 
   @Test
-  public void evictsUnusedPieces() {
+  public void evictsUnusedRanges() {
     int most = (int) (ReadAhead.AHEAD_BYTES_MAX / BYTES);
     for (int i = 0; i < most; i++) {
       isLoaded(i);
     }
     readFromDisk();
-    ahead.sent(piece(9999), piece(most), NOW + ReadAhead.KEPT_NANOS);
+    ahead.sent(range(9999), range(most), NOW + ReadAhead.KEPT_NANOS);
     assertEquals(1, disk.size());
   }
 
   @Test
-  public void sendsWithoutLoadingAtTheLimitOfPieces() {
-    for (int i = 0; i < ReadAhead.PIECES_MAX; i++) {
+  public void sendsWithoutLoadingAtTheLimitOfRanges() {
+    for (int i = 0; i < ReadAhead.RANGES_MAX; i++) {
       assertFalse(isLoaded(i));
     }
-    assertTrue(isLoaded(ReadAhead.PIECES_MAX));
+    assertTrue(isLoaded(ReadAhead.RANGES_MAX));
     assertFalse(isLoaded(0));
-    assertEquals(ReadAhead.PIECES_MAX, disk.size());
+    assertEquals(ReadAhead.RANGES_MAX, disk.size());
   }
 
   @Test
@@ -177,23 +178,23 @@ public class ReadAheadTest extends JUnitSuite {
               throw new RejectedExecutionException();
             },
             () -> 0);
-    assertTrue(ended.isLoaded(piece(0), () -> told++, NOW));
+    assertTrue(ended.isLoaded(range(0), () -> told++, NOW));
   }
 
   private boolean isLoaded(long offset) {
-    return isLoaded(piece(offset), NOW);
+    return isLoaded(range(offset), NOW);
   }
 
-  private boolean isLoaded(Piece piece, long nowNanos) {
-    return ahead.isLoaded(piece, reader, nowNanos);
+  private boolean isLoaded(Range range, long nowNanos) {
+    return ahead.isLoaded(range, reader, nowNanos);
   }
 
   private void tell() {
     told++;
   }
 
-  private Piece piece(long offset) {
-    return new Piece(partition.view(), offset, partition.view().log().logEndOffset(), BYTES);
+  private Range range(long offset) {
+    return new Range(partition.view(), offset, partition.view().log().logEndOffset(), BYTES);
   }
 
   private void readFromDisk() {

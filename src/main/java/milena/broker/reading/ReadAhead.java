@@ -1,4 +1,4 @@
-package milena.kafka.api.data;
+package milena.broker.reading;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import milena.broker.partition.PartitionView;
 import milena.common.TopicIdPartition;
@@ -17,39 +18,39 @@ import milena.log.LogSlice;
 
 /**
  * Loads old records from the disk into the page cache before they are sent, so that no event loop
- * waits for a disk. A client's first piece is loaded on request, and each further piece while the
+ * waits for a disk. A client's first range is loaded on request, and each further range while the
  * one before it is being sent.
  *
- * <p>Beyond {@link #AHEAD_BYTES_MAX}, pieces are loaded only on request. Beyond {@link
- * #PIECES_MAX}, records are sent without loading.
+ * <p>Beyond {@link #AHEAD_BYTES_MAX}, ranges are loaded only on request. Beyond {@link
+ * #RANGES_MAX}, records are sent without loading.
  *
  * <p>Loading is wasted on records that are in the page cache already. Fast reads reveal that: after
- * {@link #SURE_BYTES} of them, the next {@link #TRUSTED_MAX} pieces count as loaded.
+ * {@link #SURE_BYTES} of them, the next {@link #TRUSTED_MAX} ranges count as loaded.
  *
  * <p>Thread-safe.
  */
 public final class ReadAhead {
   /** Maximum of a partition's old records in one response. */
-  static final int PIECE_BYTES_MAX = 4 << 20;
+  static final int RANGE_BYTES_MAX = 4 << 20;
 
-  static final int PIECES_MAX = 4096;
+  static final int RANGES_MAX = 4096;
   static final long AHEAD_BYTES_MAX = 256L << 20;
 
-  /** After this time, a loaded piece may have left the page cache again. */
+  /** After this time, a loaded range may have left the page cache again. */
   static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** More than the kernel's own read-ahead, which is some MiB. */
   static final int SURE_BYTES = 32 << 20;
 
-  /** Pieces in a row that count as loaded before one is read again. */
+  /** Ranges in a row that count as loaded before one is read again. */
   static final int TRUSTED_MAX = 7;
 
   /** A faster read than this came from the page cache, not from a disk. */
   private static final int CACHED_BYTES_PER_NANO = 4;
 
-  /** A fetch that waits for pieces. */
-  interface Waiter {
-    /** A piece has been loaded; any thread. */
+  /** A fetch that waits for ranges. */
+  public interface Waiter {
+    /** A range has been loaded; any thread. */
     void loaded();
   }
 
@@ -58,32 +59,37 @@ public final class ReadAhead {
    *
    * @param end the end of the records that the client may read
    */
-  record Piece(PartitionView view, long offset, long end, int bytes) {
-    Piece {
-      bytes = Math.min(bytes, PIECE_BYTES_MAX);
+  public record Range(PartitionView view, long offset, long end, int bytes) {
+    public Range {
+      bytes = Math.min(bytes, RANGE_BYTES_MAX);
     }
+  }
+
+  /** The offsets that {@link #load} has brought into the page cache; {@code end} is exclusive. */
+  public record Loaded(long offset, long end, long atNanos, boolean wasCached) {
+    public static final Loaded NOTHING = new Loaded(0, -1, 0, false);
   }
 
   private record Place(TopicIdPartition partition, long offset) {
-    static Place of(Piece piece) {
-      return new Place(piece.view.id(), piece.offset);
+    static Place of(Range range) {
+      return new Place(range.view.id(), range.offset);
     }
   }
 
-  /** A piece from its request until it has been sent to every waiter. */
+  /** A range from its request until it has been sent to every waiter. */
   private static final class State {
     private final int bytes;
     private final long requestedNanos;
     private final List<Waiter> waiters = new ArrayList<>(1);
     private boolean loaded;
 
-    /** How many of the following pieces count as loaded. */
+    /** How many of the following ranges count as loaded. */
     private int trusted;
 
     /** Bytes that were read fast since the last slow read, up to {@link #SURE_BYTES}. */
     private int fastBytes;
 
-    /** Waiters to which the piece has not been sent yet. */
+    /** Waiters to which the range has not been sent yet. */
     private int unsent;
 
     State(int bytes, long requestedNanos) {
@@ -96,7 +102,7 @@ public final class ReadAhead {
   private final LongSupplier nanoClock;
 
   /** Oldest request first. */
-  private final Map<Place, State> pieces = new LinkedHashMap<>();
+  private final Map<Place, State> ranges = new LinkedHashMap<>();
 
   private long bytes;
 
@@ -109,9 +115,25 @@ public final class ReadAhead {
     this.nanoClock = nanoClock;
   }
 
-  /** Whether the piece may be sent now. If not, the waiter is called when it may. */
-  boolean isLoaded(Piece piece, Waiter waiter, long nowNanos) {
-    Place place = Place.of(piece);
+  /**
+   * Returns whether the record at this offset is on the local disk, but maybe not in the page
+   * cache.
+   */
+  static boolean isCold(PartitionView view, long offset) {
+    return !WholeLog.isStored(view, offset)
+        && !view.log().isRecent(offset, System.currentTimeMillis());
+  }
+
+  /** Returns whether an earlier load still covers the offsets; {@code end} is exclusive. */
+  public boolean covers(Loaded loaded, long offset, long end) {
+    return offset >= loaded.offset
+        && end <= loaded.end
+        && nanoClock.getAsLong() - loaded.atNanos < KEPT_NANOS;
+  }
+
+  /** Whether the range may be sent now. If not, the waiter is called when it may. */
+  public boolean isLoaded(Range range, Waiter waiter, long nowNanos) {
+    Place place = Place.of(range);
     State state;
     synchronized (this) {
       state = find(place, nowNanos);
@@ -121,9 +143,9 @@ public final class ReadAhead {
       if (!hasRoom(0, nowNanos)) {
         return true;
       }
-      state = add(place, piece, nowNanos);
+      state = add(place, range, nowNanos);
     }
-    read(piece, place);
+    read(range, place);
     synchronized (this) {
       return isLoaded(state, waiter);
     }
@@ -136,11 +158,20 @@ public final class ReadAhead {
     return state.loaded;
   }
 
-  /** The piece is being sent, so its client will soon request the next one: loads that. */
-  void sent(Piece piece, Piece next, long nowNanos) {
+  /** Notes that the range is being sent up to an offset, and loads the old records that follow. */
+  public void sent(Range range, long nextOffset) {
+    if (nextOffset < range.end && isCold(range.view, nextOffset)) {
+      sent(range, new Range(range.view, nextOffset, range.end, range.bytes), System.nanoTime());
+    } else {
+      sent(range);
+    }
+  }
+
+  /** The range is being sent, so its client will soon request the next one: loads that. */
+  void sent(Range range, Range next, long nowNanos) {
     Place place = Place.of(next);
     synchronized (this) {
-      State before = forget(piece);
+      State before = forget(range);
       if (find(place, nowNanos) != null || !hasRoom(next.bytes, nowNanos)) {
         return;
       }
@@ -157,26 +188,26 @@ public final class ReadAhead {
     read(next, place);
   }
 
-  /** The piece is being sent, and no old records follow it. */
-  synchronized void sent(Piece piece) {
-    forget(piece);
+  /** The range is being sent, and no old records follow it. */
+  synchronized void sent(Range range) {
+    forget(range);
   }
 
-  /** Forgets the piece once it has been sent to every waiter; returns its state or null. */
-  private State forget(Piece piece) {
-    Place place = Place.of(piece);
-    State state = pieces.get(place);
+  /** Forgets the range once it has been sent to every waiter; returns its state or null. */
+  private State forget(Range range) {
+    Place place = Place.of(range);
+    State state = ranges.get(place);
     if (state != null && state.loaded && --state.unsent <= 0) {
-      pieces.remove(place);
+      ranges.remove(place);
       bytes -= state.bytes;
     }
     return state;
   }
 
   private State find(Place place, long nowNanos) {
-    State state = pieces.get(place);
+    State state = ranges.get(place);
     if (state != null && isStale(state, nowNanos)) {
-      pieces.remove(place);
+      ranges.remove(place);
       bytes -= state.bytes;
       return null;
     }
@@ -187,15 +218,15 @@ public final class ReadAhead {
     return state.loaded && nowNanos - state.requestedNanos >= KEPT_NANOS;
   }
 
-  private State add(Place place, Piece piece, long nowNanos) {
-    State state = new State(piece.bytes, nowNanos);
-    pieces.put(place, state);
+  private State add(Place place, Range range, long nowNanos) {
+    State state = new State(range.bytes, nowNanos);
+    ranges.put(place, state);
     bytes += state.bytes;
     return state;
   }
 
   /**
-   * Whether there is room for one more piece.
+   * Whether there is room for one more range.
    *
    * @param ahead its bytes if no client has requested it yet, else 0
    */
@@ -203,7 +234,7 @@ public final class ReadAhead {
     if (isWithinBounds(ahead)) {
       return true;
     }
-    Iterator<State> oldest = pieces.values().iterator();
+    Iterator<State> oldest = ranges.values().iterator();
     while (oldest.hasNext()) {
       State state = oldest.next();
       if (nowNanos - state.requestedNanos < KEPT_NANOS) {
@@ -218,11 +249,16 @@ public final class ReadAhead {
   }
 
   private boolean isWithinBounds(int ahead) {
-    return pieces.size() < PIECES_MAX && (ahead == 0 || bytes + ahead <= AHEAD_BYTES_MAX);
+    return ranges.size() < RANGES_MAX && (ahead == 0 || bytes + ahead <= AHEAD_BYTES_MAX);
+  }
+
+  /** Returns the executor for blocking reads. */
+  public Executor disk() {
+    return disk;
   }
 
   /** Runs another read that a fetch waits for. */
-  CompletableFuture<Void> onDisk(Runnable read) {
+  public CompletableFuture<Void> onDisk(Runnable read) {
     try {
       return CompletableFuture.runAsync(read, disk);
     } catch (RejectedExecutionException stopping) {
@@ -230,33 +266,43 @@ public final class ReadAhead {
     }
   }
 
-  private void read(Piece piece, Place place) {
+  private void read(Range range, Place place) {
+    load(range, done -> loaded(place, done.wasCached));
+  }
+
+  /**
+   * Loads a range for a client that remembers the result itself. A share group does that, because
+   * it serves many fetches from one range.
+   *
+   * @param wakeUp is called on any thread, also after a failure
+   */
+  public void load(Range range, Consumer<Loaded> wakeUp) {
     try {
-      disk.execute(
-          () -> {
-            boolean cached = false;
-            try (LogSlice slice =
-                piece.view.log().read(piece.offset, piece.end, piece.bytes, true)) {
-              long began = nanoClock.getAsLong();
-              slice.load();
-              long nanos = nanoClock.getAsLong() - began;
-              cached = slice.sizeInBytes() > nanos * CACHED_BYTES_PER_NANO;
-            } catch (IOException | RuntimeException e) {
-              // The fetch meets the same failure when it reads the records, and reports it.
-              return;
-            } finally {
-              loaded(place, cached);
-            }
-          });
+      disk.execute(() -> loadNow(range, wakeUp));
     } catch (RejectedExecutionException e) {
-      loaded(place, false); // the node is stopping
+      wakeUp.accept(Loaded.NOTHING); // the node is stopping
+    }
+  }
+
+  private void loadNow(Range range, Consumer<Loaded> wakeUp) {
+    Loaded loaded = Loaded.NOTHING;
+    try (LogSlice slice = range.view.log().read(range.offset, range.end, range.bytes, true)) {
+      long began = nanoClock.getAsLong();
+      slice.load();
+      long ended = nanoClock.getAsLong();
+      boolean wasCached = slice.sizeInBytes() > (ended - began) * CACHED_BYTES_PER_NANO;
+      loaded = new Loaded(range.offset, slice.nextOffset(), ended, wasCached);
+    } catch (IOException | RuntimeException e) {
+      // The client's read hits the same failure, and reports it.
+    } finally {
+      wakeUp.accept(loaded);
     }
   }
 
   private void loaded(Place place, boolean cached) {
     List<Waiter> woken;
     synchronized (this) {
-      State state = pieces.get(place);
+      State state = ranges.get(place);
       state.loaded = true;
       state.fastBytes = cached ? Math.min(SURE_BYTES, state.fastBytes + state.bytes) : 0;
       state.trusted = state.fastBytes == SURE_BYTES ? TRUSTED_MAX : 0;
