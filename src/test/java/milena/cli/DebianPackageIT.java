@@ -106,7 +106,7 @@ public class DebianPackageIT extends JUnitSuite {
     assertIsPrivate();
   }
 
-  /** Like that of dd49d62, it owns the settings and stops the node before an upgrade. */
+  /** Like that of 0.2, it owns the settings and stops the node before an upgrade. */
   private Path firstPackage() throws Exception {
     Path files = folder.newFolder("first").toPath();
     Shell.script(files.resolve("DEBIAN/prerm"), "systemctl stop milena");

@@ -40,69 +40,69 @@ public class ReleasedDataIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   @Test
-  public void oneNodeOf552ff29ThatWasStopped() throws Exception {
-    opensWhole("552ff29/1-stop.zip", 1);
+  public void oneNodeOfRelease01ThatWasStopped() throws Exception {
+    opensWhole("0.1/1-stop.zip", 1);
   }
 
   @Test
-  public void oneNodeOf552ff29ThatWasKilled() throws Exception {
-    opensWhole("552ff29/1-kill.zip", 1);
+  public void oneNodeOfRelease01ThatWasKilled() throws Exception {
+    opensWhole("0.1/1-kill.zip", 1);
   }
 
   @Test
-  public void threeNodesOf552ff29ThatWereStopped() throws Exception {
-    opensWhole("552ff29/3-stop.zip", 3);
+  public void threeNodesOfRelease01ThatWereStopped() throws Exception {
+    opensWhole("0.1/3-stop.zip", 3);
   }
 
   @Test
-  public void threeNodesOf552ff29ThatWereKilled() throws Exception {
-    opensWhole("552ff29/3-kill.zip", 3);
+  public void threeNodesOfRelease01ThatWereKilled() throws Exception {
+    opensWhole("0.1/3-kill.zip", 3);
   }
 
   @Test
-  public void oneNodeOfDd49d62ThatWasStopped() throws Exception {
-    opensWhole("dd49d62/1-stop.zip", 1);
+  public void oneNodeOfRelease02ThatWasStopped() throws Exception {
+    opensWhole("0.2/1-stop.zip", 1);
   }
 
   @Test
-  public void oneNodeOfDd49d62ThatWasKilled() throws Exception {
-    opensWhole("dd49d62/1-kill.zip", 1);
+  public void oneNodeOfRelease02ThatWasKilled() throws Exception {
+    opensWhole("0.2/1-kill.zip", 1);
   }
 
   @Test
-  public void threeNodesOfDd49d62ThatWereStopped() throws Exception {
-    opensWhole("dd49d62/3-stop.zip", 3);
+  public void threeNodesOfRelease02ThatWereStopped() throws Exception {
+    opensWhole("0.2/3-stop.zip", 3);
   }
 
   @Test
-  public void threeNodesOfDd49d62ThatWereKilled() throws Exception {
-    opensWhole("dd49d62/3-kill.zip", 3);
+  public void threeNodesOfRelease02ThatWereKilled() throws Exception {
+    opensWhole("0.2/3-kill.zip", 3);
   }
 
   @Test
-  public void oneNodeOf06480e9ThatWasStopped() throws Exception {
-    opensWhole("06480e9/1-stop.zip", 1);
+  public void oneNodeOfRelease03ThatWasStopped() throws Exception {
+    opensWhole("0.3/1-stop.zip", 1);
   }
 
   @Test
-  public void oneNodeOf06480e9ThatWasKilled() throws Exception {
-    opensWhole("06480e9/1-kill.zip", 1);
+  public void oneNodeOfRelease03ThatWasKilled() throws Exception {
+    opensWhole("0.3/1-kill.zip", 1);
   }
 
   @Test
-  public void threeNodesOf06480e9ThatWereStopped() throws Exception {
-    opensWhole("06480e9/3-stop.zip", 3);
+  public void threeNodesOfRelease03ThatWereStopped() throws Exception {
+    opensWhole("0.3/3-stop.zip", 3);
   }
 
   @Test
-  public void threeNodesOf06480e9ThatWereKilled() throws Exception {
-    opensWhole("06480e9/3-kill.zip", 3);
+  public void threeNodesOfRelease03ThatWereKilled() throws Exception {
+    opensWhole("0.3/3-kill.zip", 3);
   }
 
   @Test
-  public void aBackupOf06480e9IsRestored() throws Exception {
+  public void aBackupOfRelease03IsRestored() throws Exception {
     Path directory = folder.getRoot().toPath();
-    unpack("06480e9/1-stop.zip", directory);
+    unpack("0.3/1-stop.zip", directory);
     Path config =
         Files.write(
             directory.resolve("restored.properties"),

@@ -32,10 +32,11 @@ import org.scalatestplus.junit.JUnitSuite;
  * sent and stored: one message a line, behind the name of its class, and one commit a line.
  */
 public class ReleasedFormatsTest extends JUnitSuite {
-  private static final List<String> RELEASES = List.of("552ff29", "7e11dc0", "dd49d62", "06480e9");
+  /** 0.2-pre is a development build between 0.1 and 0.2. */
+  private static final List<String> RELEASES = List.of("0.1", "0.2-pre", "0.2", "0.3");
 
   /** The releases that brought new events. */
-  private static final List<String> WITH_EVENTS = List.of("552ff29", "7e11dc0", "06480e9");
+  private static final List<String> WITH_EVENTS = List.of("0.1", "0.2-pre", "0.3");
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final CBORMapper CBOR = new CBORMapper();

@@ -42,7 +42,7 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
 
 /**
- * What releases after 552ff29 store besides {@link StoredCluster}: transactions, the newer groups,
+ * What releases after 0.1 store besides {@link StoredCluster}: transactions, the newer groups,
  * access rules, users and quotas. The members of the groups are still in them when the cluster
  * ends, and one transaction is open.
  */

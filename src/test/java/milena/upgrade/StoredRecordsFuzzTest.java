@@ -40,7 +40,7 @@ public class StoredRecordsFuzzTest extends JUnitSuite {
   private void fuzz(String topic, BiConsumer<ByteBuffer, ByteBuffer> parser) throws IOException {
     Fuzzer fuzzer = new Fuzzer(seeds.random(), 500, RuntimeException.class);
     int count = 0;
-    try (var zip = new ZipInputStream(getClass().getResourceAsStream("dd49d62/1-stop.zip"));
+    try (var zip = new ZipInputStream(getClass().getResourceAsStream("0.2/1-stop.zip"));
         RecordCursor records = new RecordCursor()) {
       for (ZipEntry file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {
         if (file.getName().contains(topic) && file.getName().endsWith(".log")) {

@@ -21,7 +21,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * What releases after dd49d62 store besides {@link StoredFeatures}: topics that are encrypted with
+ * What releases after 0.2 store besides {@link StoredFeatures}: topics that are encrypted with
  * two keys, tiered, both, or compacted. The key file, the remote storage and a backup lie beside
  * the nodes' directories.
  */
