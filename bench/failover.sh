@@ -46,7 +46,7 @@ unplug() {
 
 restart() { # SYSTEM FAULT NODE...: kills these nodes under load, and starts them again at once
   local began fields
-  [ -n "${BUSY_PID:-}" ] || coproc BUSY { LIMIT=3600 client Busy "$(address "$1")" "${SECONDS_EACH:-5}"; }
+  [ -n "${BUSY_PID:-}" ] || coproc BUSY { LIMIT=3600 program RestartUnderLoad "$(address "$1")" "${SECONDS_EACH:-5}"; }
   echo work >&"${BUSY[1]}"
   read -r _ <&"${BUSY[0]}"
   stop KILL "$1" "${@:3}"
@@ -66,7 +66,7 @@ end_load() {
 
 strike() { # SYSTEM FAULT: a run that fails has no row, and the others go on
   local fields victim
-  fields=$(client Failover "$(address "$1")" "${pid[$1]}" $bridge "$2") || return 0
+  fields=$(program FailoverTime "$(address "$1")" "${pid[$1]}" $bridge "$2") || return 0
   record "$1" "$2" "$fields"
   if [[ $2 = kill-* || $2 = term-* ]]; then
     victim=${fields##*:}

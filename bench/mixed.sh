@@ -8,8 +8,8 @@ seconds=${SECONDS_EACH:-300}
 
 mixed() { # SYSTEM
   up "$1"
-  measure "$1" Mixed 12 6 5000 "$warm" $((seconds < 60 ? seconds : 60))
-  LIMIT=$((warm + seconds + 120)) measure "$1" Mixed 200 1000 5000 "$warm" "$seconds"
+  measure "$1" MixedLoad 12 6 5000 "$warm" $((seconds < 60 ? seconds : 60))
+  LIMIT=$((warm + seconds + 120)) measure "$1" MixedLoad 200 1000 5000 "$warm" "$seconds"
   drop "$1"
 }
 

@@ -2,6 +2,7 @@
 # shellcheck shell=bash
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 home=$(cd "$here/.." && pwd)
+sources=$home/src/test/java/milena/bench
 work=${BENCH_DIR:-/tmp/milena-bench}
 out=$work/$(basename "$0" .sh)-$(date +%Y%m%d-%H%M%S).jsonl
 kafka_version=$(sed -n 's|.*<kafka.version>\(.*\)<.*|\1|p' "$here/kafka/pom.xml")
@@ -27,11 +28,11 @@ prepare() {
   fi
   if [ ! -f "$home/target/milena.jar" ]; then
     echo "Building Milena ..."
-    mvn -q -B -f "$home/pom.xml" -DskipTests package
+    mvn -q -B -f "$home/pom.xml" -DskipTests -DskipPackages package
   fi
-  if ! cat "$here"/*.java | cmp -s - "$work/classes/sources"; then
-    javac -proc:none -cp "$libs/*" -d "$work/classes" "$here"/*.java
-    cat "$here"/*.java >"$work/classes/sources"
+  if ! cat "$sources"/load/*.java | cmp -s - "$work/classes/sources"; then
+    javac -proc:none -cp "$libs/*" -d "$work/classes" "$sources"/load/*.java
+    cat "$sources"/load/*.java >"$work/classes/sources"
   fi
   [ -z "${PROFILE:-}" ] || [ -f "$profiler" ] || fetch_profiler
   make_archive
@@ -70,7 +71,8 @@ client() { # CLASS ARGS...: a JVM of the client's side
   }
 }
 tool() { client "org.apache.kafka.tools.$1" "${@:2}"; }
-load() { client Load "$@"; }
+program() { client "milena.bench.load.$1" "${@:2}"; }
+load() { program ClientLatency "$@"; }
 topics() { load topics "$(address "$1")" "${@:2}"; } # SYSTEM NAMES PARTITIONS [SETTING=VALUE]
 
 # For half a minute, new files and heaps get pages that the host of a virtual machine has mapped.
@@ -105,7 +107,7 @@ record() { # SYSTEM ROW FIELDS
   [[ $3 = \"* ]] || fail "$1 has no result for: $2"
   echo "{\"system\":\"$1\",\"row\":\"$2\",$3}" | keep
 }
-measure() { client "$2" "$1" "$(address "$1")" "${pid[$1]}" "${@:3}" | keep; } # SYSTEM CLASS ARGS...
+measure() { program "$2" "$1" "$(address "$1")" "${pid[$1]}" "${@:3}" | keep; } # SYSTEM CLASS ARGS...
 report() { "$here/report.py" "$out"; }
 
 both() { # ROUND FUNCTION ARGS...: for each system in turn, the first one changing from round to round
@@ -181,7 +183,8 @@ launch() { # SYSTEM NODE...
     case $1 in
       milena) command=(env "MILENA_HEAP=$heap" "MILENA_OPTS=$options" "$home/bin/milena" start --config "$config") ;;
       earlier) command=(env "MILENA_HEAP=$heap" "$EARLIER/bin/milena" start --config "$config") ;;
-      nothing) command=(java -Xmx256m -XX:+UseSerialGC -cp "$work/classes:$libs/*" Nothing "${port[nothing]}") ;;
+      nothing) command=(java -Xmx256m -XX:+UseSerialGC -cp "$work/classes:$libs/*"
+        milena.bench.load.NullBroker "${port[nothing]}") ;;
       # As bin/kafka-server-start.sh runs it.
       kafka) command=(java "-Xmx$heap" "-Xms$heap" -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20
         -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -Djava.awt.headless=true
@@ -230,14 +233,14 @@ up() { # SYSTEM: unless it runs. Leaves the figures of its start in $start.
     echo "$(address "$1") $began ${process[$1-1]}" >&"${FIRST[1]}"
     read -r start <&"${FIRST[0]}"
   else
-    start=$(client First <<<"$(address "$1") $began ${process[$1-1]}")
+    start=$(program StartupTime <<<"$(address "$1") $began ${process[$1-1]}")
   fi
 }
 
 # The start of a client's JVM takes half as much CPU time as a node's, from the same cores.
 with_warm_client() { # COMMAND...: one client measures all its starts, after one that doesn't count
   local system=${SYSTEMS:-milena} input first
-  coproc FIRST { LIMIT=3600 client First; }
+  coproc FIRST { LIMIT=3600 program StartupTime; }
   input=${FIRST[1]} first=$FIRST_PID
   drop "${system##* }"
   nodes=1 REPLICAS=1 up "${system##* }"

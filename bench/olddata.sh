@@ -6,12 +6,12 @@ set -euo pipefail
 
 old() { # SYSTEM
   up "$1"
-  measure "$1" OldData fill "${MIB:-4096}"
-  WARMING=1 measure "$1" OldData alone "${WARM:-15}" 1
+  measure "$1" ColdReadLoad fill "${MIB:-4096}"
+  WARMING=1 measure "$1" ColdReadLoad alone "${WARM:-15}" 1
   for _ in $(seq "$rounds"); do
     for case in alone beside; do
       "$here/uncache.py" "$work/data-$1" old-
-      measure "$1" OldData $case 3 "${SECONDS_EACH:-8}"
+      measure "$1" ColdReadLoad $case 3 "${SECONDS_EACH:-8}"
     done
   done
   drop "$1"

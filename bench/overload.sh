@@ -8,9 +8,10 @@ work=${BENCH_DIR:-/tmp/milena-bench}/overload
 rounds=${ROUNDS:-20}
 [ $# -gt 0 ] || set -- kit embedded dev
 
-[ -f "$target/milena.jar" ] || mvn -q -B -f "$here/../pom.xml" -DskipTests package
+[ -f "$target/milena.jar" ] || mvn -q -B -f "$here/../pom.xml" -DskipTests -DskipPackages package
 mkdir -p "$work/classes"
-javac -proc:none -cp "$target/milena.jar" -d "$work/classes" "$here/overload/Overload.java"
+javac -proc:none -cp "$target/milena.jar" -d "$work/classes" \
+  "$here/../src/test/java/milena/bench/testkit/OverloadedStart.java"
 
 busy=()
 trap 'kill "${busy[@]}" 2>/dev/null || :' EXIT
@@ -33,7 +34,8 @@ for part in "$@"; do
     rm -rf "$work/data"
     log=$work/$part-$round.log
     # shellcheck disable=SC2086
-    if java "${options[@]}" -cp "$work/classes:$target/milena.jar" Overload "${WATCH:-10}" ${SETTINGS-} >"$log" 2>&1; then
+    if java "${options[@]}" -cp "$work/classes:$target/milena.jar" milena.bench.testkit.OverloadedStart \
+      "${WATCH:-10}" ${SETTINGS-} >"$log" 2>&1; then
       good=$((good + 1))
     fi
     echo "$part $round: $(grep '^Result: ' "$log" | cut -c9-); $(grep -cE ' (WARN|ERROR) ' "$log") warnings in $log"

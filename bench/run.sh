@@ -51,7 +51,7 @@ part_produce() {
 
 grouped() { # SYSTEM
   WARMING=1 produce "$1" 1024 all large groups
-  measure "$1" Groups groups "$(count 1024)" "$rounds"
+  measure "$1" GroupThroughput groups "$(count 1024)" "$rounds"
 }
 part_groups() { both 1 ready; both 1 grouped; }
 

@@ -11,7 +11,7 @@ more() { echo socket.listen.backlog.size=4096; }
 
 crashed() { # SYSTEM MIB
   local began fields filling
-  measure "$1" OldData fill "$2" &
+  measure "$1" ColdReadLoad fill "$2" &
   filling=$!
   # Pages that were just freed are the cheapest to write to, see warm_pages.
   while kill -0 $filling 2>/dev/null; do "$here/uncache.py" "$work/data-$1" old-; done
@@ -21,7 +21,7 @@ crashed() { # SYSTEM MIB
   "$here/uncache.py" "$work/data-$1" old-
   began=$(now)
   launch "$1" 1
-  fields=$(client Writable "$(address "$1")" old-0 "$began") || return
+  fields=$(program TimeToWritable "$(address "$1")" old-0 "$began") || return
   record "$1" "scale: MiB of log after a crash" "\"x\":$2,$fields,\"cpu_s\":$(cpu "$1")"
 }
 
@@ -29,11 +29,11 @@ returned() { # SYSTEM PARTITIONS: the third node is killed, and started again
   local began led in_sync before
   began=$(now)
   stop KILL "$1" 3
-  led=$(client InSync "$(endpoint "$1" 1)" "$began" 3) || return
+  led=$(program IsrRecoveryTime "$(endpoint "$1" 1)" "$began" 3) || return
   began=$(now)
   launch "$1" 3
   before=$(cpu "$1")
-  in_sync=$(client InSync "$(endpoint "$1" 1)" "$began") || return
+  in_sync=$(program IsrRecoveryTime "$(endpoint "$1" 1)" "$began") || return
   record "$1" "scale: kill -9 of a node, replicas: $REPLICAS" \
     "\"x\":$2,\"led_ms\":$led,\"in_sync_ms\":$in_sync,\"cpu_s\":$(calc "$(cpu "$1") - $before")"
 }
@@ -44,10 +44,10 @@ scale() { # SYSTEM PART COUNT: a system that fails has no row, and the others go
   case $2 in
     log) crashed "$1" "$3" ;;
     partitions)
-      measure "$1" Scale "$2" "$3" "partitions, replicas: $REPLICAS" "${IDLE:-30}" &&
+      measure "$1" ScalingCost "$2" "$3" "partitions, replicas: $REPLICAS" "${IDLE:-30}" &&
         [ "$REPLICAS" -gt 1 ] && returned "$1" "$3"
       ;;
-    *) measure "$1" Scale "$2" "$3" "$2" "${IDLE:-30}" ;;
+    *) measure "$1" ScalingCost "$2" "$3" "$2" "${IDLE:-30}" ;;
   esac || true
   if [ "$2" = partitions ]; then
     # One process removes only a thousand folders a second.

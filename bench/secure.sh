@@ -99,7 +99,7 @@ part_tls() {
 connect() { # SYSTEM PROTOCOL ROW
   local before line count=${LOGINS:-1000}
   before=$(cpu "$1")
-  line=$(client Secure connect "$(secure "$1" "$2")" "$keys/trusted" "$2" "$count")
+  line=$(program SecurityLoad connect "$(secure "$1" "$2")" "$keys/trusted" "$2" "$count")
   record "$1" "$3" "$line,\"cpu_ms_per_connection\":$(calc "($(cpu "$1") - $before) * 1000 / $count")"
 }
 connections() { # SYSTEM
@@ -123,13 +123,13 @@ part_rules() {
     both "$i" produce SASL_PLAINTEXT $topic "produce 1 KiB with ${RULES:-10000} access rules"
   done
 }
-rules() { client Secure rules "$(address "$1")" "$2" "$3"; }
+rules() { program SecurityLoad rules "$(address "$1")" "$2" "$3"; }
 
 silent() { # SYSTEM TOPIC
   local count=${SILENT:-10000}
   record "$1" "latency 1,000/s of 1 KiB, alone" "$(load latency "$(address "$1")" "$2" 1000 1024 "${SECONDS_EACH:-5}" 0)"
   for protocol in SSL SASL_PLAINTEXT; do
-    coproc client Secure silent "$(secure "$1" $protocol)" "$count"
+    coproc program SecurityLoad silent "$(secure "$1" $protocol)" "$count"
     local holder=$COPROC_PID
     read -r _ <&"${COPROC[0]}"
     record "$1" "latency 1,000/s of 1 KiB, beside $count silent connections to $protocol" \
@@ -207,7 +207,7 @@ part_rest() {
     systems+=(proxy)
   fi
   local SYSTEMS=${systems[*]}
-  coproc at_rest { LIMIT=3600 client AtRest; }
+  coproc at_rest { LIMIT=3600 program EncryptedTopicLoad; }
   both 1 rest_topic "" 6
   for i in $(seq $((1 - ${WARM:-1})) "$rounds"); do
     local WARMING=""
@@ -226,7 +226,7 @@ make_keys
 prepare
 for system in ${SYSTEMS:-kafka milena}; do
   up "$system"
-  client Secure user "$(address "$system")"
+  program SecurityLoad user "$(address "$system")"
 done
 for part in $parts; do "part_$part"; done
 "$here/report.py" "$out"

@@ -14,7 +14,7 @@ sweep() { # SYSTEM PART VALUE...
     topics "$1" readers 6
     "$here/readers.py" "$1" "$(address "$1")" "${pid[$1]}" "${WARM:-12}" "${SECONDS_EACH:-4}" "${@:3}" | keep
   else
-    DATA=$work/data-$1 LIMIT=400 measure "$1" Sweep "$2" "${WARM:-12}" "${SECONDS_EACH:-4}" "${@:3}" || true
+    DATA=$work/data-$1 LIMIT=400 measure "$1" CostSweep "$2" "${WARM:-12}" "${SECONDS_EACH:-4}" "${@:3}" || true
   fi
   drop "$1"
 }

@@ -15,9 +15,9 @@ if [ ! -d "$work/libs" ]; then
 fi
 if [ ! -f "$kit" ]; then
   echo "Building Milena ..."
-  mvn -q -B -f "$home/pom.xml" -DskipTests package
+  mvn -q -B -f "$home/pom.xml" -DskipTests -DskipPackages package
 fi
-javac -nowarn -proc:none -cp "$kit:$work/libs/*" -d "$work/classes" "$here"/testkit/*.java
+javac -nowarn -proc:none -cp "$kit:$work/libs/*" -d "$work/classes" "$sources"/testkit/{SuiteTime,ComparedBrokers}.java
 
 # The embedded broker and milena-test get the same clients; a node inside the JVM needs its own.
 clients=$(printf '%s:' "$work"/libs/{kafka-clients,slf4j-api}-*[0-9].jar)
@@ -27,7 +27,8 @@ rows=('first broker' 'second broker' 'a hundred small tests' 'ten transactions')
 for _ in $(seq "$rounds"); do
   for system in embedded milena-test milena; do
     read -ra ms < <(timeout -k 5 300 java -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider \
-      -cp "$work/classes:${classes[$system]}" Suite "$system" 2>>"$work/log" | grep '^times ' | cut -d' ' -f3-)
+      -cp "$work/classes:${classes[$system]}" milena.bench.testkit.SuiteTime "$system" 2>>"$work/log" |
+      grep '^times ' | cut -d' ' -f3-)
     for i in "${!rows[@]}"; do record $system "test kit: ${rows[i]}" "\"ms\":${ms[i]}"; done
   done
 done

@@ -15,12 +15,12 @@ part_loads() { # SYSTEM
     loads+=("produce:100:all:default:$seconds" "produce:1024:all:large:$seconds" consume:1024 "latency:0:$seconds")
   done
   warm_pages 2048
-  LIMIT=900 measure "$1" Steady "${loads[@]}"
+  LIMIT=900 measure "$1" ReplicatedLoad "${loads[@]}"
 }
 
 part_transactions() { # SYSTEM
-  WARMING=1 measure "$1" Transactions 1
-  for _ in $(seq "$rounds"); do measure "$1" Transactions "$seconds"; done
+  WARMING=1 measure "$1" TransactionLoad 1
+  for _ in $(seq "$rounds"); do measure "$1" TransactionLoad "$seconds"; done
 }
 
 part_idle() { sync; idle_and_grow "$1"; }

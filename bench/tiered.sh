@@ -35,7 +35,7 @@ P
   fi
 }
 
-step() { LIMIT=900 measure "$1" Tiered "$segment_mib" "${@:2}"; } # SYSTEM STEP ARGS...
+step() { LIMIT=900 measure "$1" TieredStorageLoad "$segment_mib" "${@:2}"; } # SYSTEM STEP ARGS...
 
 store() { # SYSTEM MIB SECONDS-OF-WARM-UP
   step "$1" fill "$2"

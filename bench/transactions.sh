@@ -6,6 +6,6 @@ set -euo pipefail
 
 prepare
 both 1 up
-WARMING=1 both 0 measure Transactions 1
-repeat measure Transactions "${SECONDS_EACH:-5}"
+WARMING=1 both 0 measure TransactionLoad 1
+repeat measure TransactionLoad "${SECONDS_EACH:-5}"
 report

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,11 +19,11 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
  * A consumer of some partitions over one connection, with an incremental fetch session as a stock
  * consumer has it; it looks at the headers of batches and no further.
  */
-final class Fetches {
+final class WireConsumer {
   private static final int VERSION = 12;
 
-  private final Field field;
-  private final Wire.Peer peer;
+  private final TargetPartitions field;
+  private final WireConnections.Peer peer;
   private final int maxWaitMs;
   private final Seen seen;
   private final Map<Integer, Long> next = new HashMap<>();
@@ -38,7 +40,12 @@ final class Fetches {
    *
    * @param from the first offset that is wanted of each partition
    */
-  Fetches(Field field, Wire.Peer peer, int maxWaitMs, Map<Integer, Long> from, Seen seen) {
+  WireConsumer(
+      TargetPartitions field,
+      WireConnections.Peer peer,
+      int maxWaitMs,
+      Map<Integer, Long> from,
+      Seen seen) {
     this.field = field;
     this.peer = peer;
     this.maxWaitMs = maxWaitMs;
@@ -75,7 +82,7 @@ final class Fetches {
         ApiKeys.FETCH,
         VERSION,
         (body, nanos) -> fetched(body),
-        ByteBuffer.wrap(Wire.frame(ApiKeys.FETCH, VERSION, request)));
+        ByteBuffer.wrap(WireConnections.frame(ApiKeys.FETCH, VERSION, request)));
   }
 
   private void fetched(ByteBuffer body) {

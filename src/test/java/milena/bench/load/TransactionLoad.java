@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,10 +20,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Loads in transactions, one after another in one JVM: {@code Transactions SYSTEM SERVERS PIDS
+ * Loads in transactions, one after another in one JVM: {@code TransactionLoad SYSTEM SERVERS PIDS
  * SECONDS} measures each for so long and prints a line of JSON. Records have 100 bytes.
  */
-public final class Transactions {
+public final class TransactionLoad {
   private static final int WARM_SECONDS = 2;
   private static final int PARTITIONS = 6;
   private static final int FILLED = 200_000;
@@ -29,18 +31,18 @@ public final class Transactions {
 
   private final String system;
   private final String servers;
-  private final Broker brokers;
+  private final BrokerProcesses brokers;
   private final String run = Long.toString(System.nanoTime(), 36);
 
   private final AtomicLong transactions = new AtomicLong();
-  private final Latencies took = new Latencies();
+  private final LatencySamples took = new LatencySamples();
   private volatile boolean over;
   private volatile boolean written;
 
-  private Transactions(String[] args) throws Exception {
+  private TransactionLoad(String[] args) throws Exception {
     this.system = args[0];
     this.servers = args[1];
-    this.brokers = new Broker(args[2]);
+    this.brokers = new BrokerProcesses(args[2]);
     try (Admin admin = Admin.create(config())) {
       List<NewTopic> topics = new ArrayList<>();
       for (String name : List.of("from-" + run, "to-" + run)) {
@@ -63,19 +65,20 @@ public final class Transactions {
     for (int producers : new int[] {1, 10, 100}) {
       for (int size : producers < 100 ? new int[] {1} : new int[] {1, 100}) {
         String row = "transactions, producers: %d, records each: %d".formatted(producers, size);
-        new Transactions(args).measure(row, seconds, producers, (load, i) -> load.write(i, size));
+        new TransactionLoad(args)
+            .measure(row, seconds, producers, (load, i) -> load.write(i, size));
       }
     }
-    new Transactions(args)
+    new TransactionLoad(args)
         .measure("commit until it is read", seconds, 1, (load, i) -> load.readEach());
-    Transactions copying = new Transactions(args);
+    TransactionLoad copying = new TransactionLoad(args);
     copying.fill();
     copying.measure("read, write and commit offsets", seconds, 1, (load, i) -> load.copy());
     System.exit(0);
   }
 
   private interface Work {
-    void run(Transactions load, int number) throws Exception;
+    void run(TransactionLoad load, int number) throws Exception;
   }
 
   /** Runs the work in so many threads until it is over. */
@@ -112,11 +115,7 @@ public final class Transactions {
     System.out.printf(
         "{\"system\":\"%s\",\"row\":\"%s\",\"transactions_per_s\":%.1f%s,"
             + "\"cpu_us_per_transaction\":%.0f}%n",
-        system,
-        row,
-        count / elapsed,
-        took.fields(""),
-        cpu * 1e6 / count);
+        system, row, count / elapsed, took.fields(""), cpu * 1e6 / count);
     over = true;
     for (Thread thread : all) {
       thread.join();

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,7 +9,7 @@ import java.nio.file.Path;
  *
  * @param pids with blanks between them
  */
-record Broker(String pids) {
+record BrokerProcesses(String pids) {
   /** CPU seconds used so far. */
   double cpu() throws IOException {
     long ticks = 0;

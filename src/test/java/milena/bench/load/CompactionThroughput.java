@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -12,16 +14,16 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 
 /**
- * {@code Compaction SERVER TOPIC RECORDS}: fills the one partition of a topic on node 1 with records
- * of 1 KiB, each key twice, and prints how fast the node compacts it.
+ * {@code CompactionThroughput SERVER TOPIC RECORDS}: fills the one partition of a topic on node 1
+ * with records of 1 KiB, each key twice, and prints how fast the node compacts it.
  */
-public final class Compaction {
+public final class CompactionThroughput {
   /** Half of the records go, but none of the active segment. */
   private static final double SHRUNK = 0.56;
 
   private static final int POLL_MS = 20;
 
-  private Compaction() {}
+  private CompactionThroughput() {}
 
   public static void main(String[] args) throws ExecutionException, InterruptedException {
     String topic = args[1];

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +28,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
  * requests of a connection in their order. The requests that follow from the answers of one read
  * leave with one write: with a system call for each, this thread would be slower than a broker.
  */
-final class Wire implements AutoCloseable {
+final class WireConnections implements AutoCloseable {
   /** What to do with an answer. */
   interface Answer {
     /**
@@ -48,7 +50,7 @@ final class Wire implements AutoCloseable {
   private Thread reader;
 
   /** To the brokers at these addresses, with commas between them. */
-  Wire(String servers) throws IOException {
+  WireConnections(String servers) throws IOException {
     for (String server : servers.split(",")) {
       String[] parts = server.split(":");
       addresses.add(new InetSocketAddress(parts[0], Integer.parseInt(parts[1])));
@@ -139,11 +141,15 @@ final class Wire implements AutoCloseable {
   }
 
   @Override
-  public void close() throws Exception {
+  public void close() throws IOException {
     closed = true;
     selector.wakeup();
     if (reader != null) {
-      reader.join();
+      try {
+        reader.join();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
     }
     for (SelectionKey key : selector.keys()) {
       key.channel().close();

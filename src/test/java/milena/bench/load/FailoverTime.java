@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,10 +31,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * What a fault of one of three brokers costs a producer: {@code Failover SERVERS PIDS BRIDGE FAULT}
- * prints fields of JSON, with the victim's id as the last. A stock producer writes 200 records a
- * second to a partition of three replicas; after three seconds the fault strikes its leader, or a
- * follower. The victim is the controller only where the fault says so.
+ * What a fault of one of three brokers costs a producer: {@code FailoverTime SERVERS PIDS BRIDGE
+ * FAULT} prints fields of JSON, with the victim's id as the last. A stock producer writes 200
+ * records a second to a partition of three replicas; after three seconds the fault strikes its
+ * leader, or a follower. The victim is the controller only where the fault says so.
  *
  * <pre>
  *   kill-leader term-leader     the process gets the signal, and stays away
@@ -46,7 +48,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * made every 200 ms, which knows the other brokers only, and what counts is when the first of them
  * has a record acknowledged. In the end all that was acknowledged is looked for.
  */
-public final class Failover {
+public final class FailoverTime {
   private static final int RATE = 200;
   private static final int BEFORE = 3 * RATE;
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -74,14 +76,14 @@ public final class Failover {
   /** When a producer that was made after the fault had a record acknowledged, 0 for never. */
   private final AtomicLong freshAck = new AtomicLong();
 
-  private Failover(String servers, String pids, String bridge) {
+  private FailoverTime(String servers, String pids, String bridge) {
     this.servers = byId(servers);
     this.pids = byId(pids);
     this.bridge = bridge;
   }
 
   public static void main(String[] args) throws Exception {
-    System.out.println(new Failover(args[0], args[1], args[2]).measure(args[3]));
+    System.out.println(new FailoverTime(args[0], args[1], args[2]).measure(args[3]));
     System.exit(0);
   }
 
@@ -123,7 +125,7 @@ public final class Failover {
       int victim = replicas.get(fault.endsWith("follower") ? 1 : 0);
       long struck = System.nanoTime();
       strike(fault, victim);
-      ExecutorService fresh = Executors.newCachedThreadPool(Failover::daemon);
+      ExecutorService fresh = Executors.newCachedThreadPool(FailoverTime::daemon);
       Thread maker = daemon(() -> makeFresh(fresh, victim));
       boolean hangs = fault.matches("(stop|cut)-leader");
       if (hangs) {

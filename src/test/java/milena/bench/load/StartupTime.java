@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -11,8 +13,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * (acks=all). It answers each line {@code SERVERS BEGAN PID} of its input, with the nodes' start in
  * milliseconds since 1970 and the first node's process.
  */
-public final class First {
-  private First() {}
+public final class StartupTime {
+  private StartupTime() {}
 
   public static void main(String[] args) throws Exception {
     Scanner input = new Scanner(System.in);
@@ -27,15 +29,15 @@ public final class First {
     awaitPort(nodes[0].split(":"), pid);
     long port = System.currentTimeMillis() - began;
     long acknowledged;
-    try (Admin admin = Admin.create(Load.config(servers));
+    try (Admin admin = Admin.create(ClientLatency.config(servers));
         KafkaProducer<byte[], byte[]> producer =
-            Load.producer(servers, "acks", "all", "linger.ms", 0)) {
+            ClientLatency.producer(servers, "acks", "all", "linger.ms", 0)) {
       // Or the nodes that are up first would lead more partitions than the others.
       while (nodes.length > 1 && admin.describeCluster().nodes().get().size() < nodes.length) {
         Thread.sleep(20);
       }
       String topic = "first-" + began;
-      Load.createUntilDone(admin, topic, 1);
+      ClientLatency.createUntilDone(admin, topic, 1);
       producer.send(new ProducerRecord<>(topic, new byte[100])).get();
       acknowledged = System.currentTimeMillis() - began;
     }

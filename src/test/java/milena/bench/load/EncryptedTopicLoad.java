@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.FileReader;
@@ -24,7 +26,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * The stock clients for the rows of encrypted topics. One JVM serves all rows, so its code is
  * compiled once. It reads a command from each line of its input, and answers with JSON fields.
  */
-public final class AtRest {
+public final class EncryptedTopicLoad {
   private static final int LATENCY_RATE = 5_000;
   private static final int LATENCY_BYTES = 1024;
 
@@ -68,7 +70,7 @@ public final class AtRest {
     }
   }
 
-  private AtRest() {}
+  private EncryptedTopicLoad() {}
 
   public static void main(String[] none) throws Exception {
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in));
@@ -82,7 +84,8 @@ public final class AtRest {
         case "produce" -> produce(target, number, Integer.parseInt(words[3]), words[4]);
         case "consume" -> consume(target, number, words[3]);
         case "latency" -> latency(number, List.of(words).subList(2, words.length));
-        case "compact" -> Compaction.main(new String[] {target.server, target.topic, words[1]});
+        case "compact" ->
+            CompactionThroughput.main(new String[] {target.server, target.topic, words[1]});
         default -> throw new IllegalArgumentException(line);
       }
     }
@@ -115,7 +118,7 @@ public final class AtRest {
       settings.addAll(List.of("batch.size", 262_144, "linger.ms", 20));
     }
     byte[] value = new byte[bytes];
-    try (var producer = Load.producer(target.server, settings.toArray())) {
+    try (var producer = ClientLatency.producer(target.server, settings.toArray())) {
       producer.partitionsFor(target.topic);
       double cpu = target.cpu();
       long start = System.nanoTime();
@@ -189,18 +192,18 @@ public final class AtRest {
   private static final class Timed {
     private final Target target;
     private final KafkaProducer<byte[], byte[]> producer;
-    private final Latencies took = new Latencies();
+    private final LatencySamples took = new LatencySamples();
     private double cpuSeconds;
 
     Timed(Target target) {
       this.target = target;
-      this.producer = Load.producer(target.server, "acks", "all", "linger.ms", 0);
+      this.producer = ClientLatency.producer(target.server, "acks", "all", "linger.ms", 0);
     }
 
     void takeTurn() {
       byte[] value = new byte[LATENCY_BYTES];
       double before = target.cpu();
-      Pace pace = new Pace(LATENCY_RATE);
+      FixedRate pace = new FixedRate(LATENCY_RATE);
       for (int i = 0; i < LATENCY_RATE / TURNS_A_SECOND; i++) {
         pace.await(i);
         long sent = System.nanoTime();

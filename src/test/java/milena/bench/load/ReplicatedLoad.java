@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +23,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Loads on a cluster of three, one after another in one JVM, so that the client is as warm as the
- * brokers: {@code Steady SYSTEM SERVERS PIDS LOAD...} prints a line of JSON for each measured load.
+ * brokers: {@code ReplicatedLoad SYSTEM SERVERS PIDS LOAD...} prints a line of JSON for each
+ * measured load.
  *
  * <pre>
  *   warm:SECONDS                      produce in default batches, a quarter as long in large, unmeasured
@@ -33,23 +36,23 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  *
  * Rates and the brokers' CPU time are taken over the same window, after a second of the same load.
  */
-public final class Steady {
+public final class ReplicatedLoad {
   private static final int PARTITIONS = 6;
   private static final double NANOS = 1e9;
 
   private final String system;
   private final String servers;
-  private final Broker brokers;
+  private final BrokerProcesses brokers;
   private final Map<Integer, String> topics = new HashMap<>();
 
-  private Steady(String system, String servers, String pids) {
+  private ReplicatedLoad(String system, String servers, String pids) {
     this.system = system;
     this.servers = servers;
-    this.brokers = new Broker(pids);
+    this.brokers = new BrokerProcesses(pids);
   }
 
   public static void main(String[] args) throws Exception {
-    Steady steady = new Steady(args[0], args[1], args[2]);
+    ReplicatedLoad steady = new ReplicatedLoad(args[0], args[1], args[2]);
     steady.createTopics();
     for (String load : Arrays.asList(args).subList(3, args.length)) {
       steady.run(load.split(":"));

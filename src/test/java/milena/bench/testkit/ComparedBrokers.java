@@ -1,12 +1,14 @@
+package milena.bench.testkit;
+
 import java.util.Map;
 import milena.testkit.DisposableBroker;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 
 /** Starts a broker for tests, with the topic "orders". Only one system's classes are loaded. */
-final class Brokers {
+final class ComparedBrokers {
   record Running(String servers, AutoCloseable end) {}
 
-  private Brokers() {}
+  private ComparedBrokers() {}
 
   static Running start(String system) {
     return system.equals("embedded") ? Embedded.start() : Milena.start();

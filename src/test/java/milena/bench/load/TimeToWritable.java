@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -7,10 +9,10 @@ import org.apache.kafka.common.PartitionInfo;
 
 /**
  * How long it takes until each partition of a topic has acknowledged a record (acks=all): {@code
- * Writable SERVERS TOPIC BEGAN}, with the nodes' start in milliseconds since 1970.
+ * TimeToWritable SERVERS TOPIC BEGAN}, with the nodes' start in milliseconds since 1970.
  */
-public final class Writable {
-  private Writable() {}
+public final class TimeToWritable {
+  private TimeToWritable() {}
 
   public static void main(String[] args) throws Exception {
     await(args[0], args[1]);
@@ -20,7 +22,7 @@ public final class Writable {
   /** Writes a record to each partition. */
   static void await(String servers, String topic) throws Exception {
     try (KafkaProducer<byte[], byte[]> producer =
-        Load.producer(servers, "max.block.ms", 900_000, "delivery.timeout.ms", 900_000)) {
+        ClientLatency.producer(servers, "max.block.ms", 900_000, "delivery.timeout.ms", 900_000)) {
       List<Future<?>> sent = new ArrayList<>();
       for (PartitionInfo each : producer.partitionsFor(topic)) {
         sent.add(producer.send(new ProducerRecord<>(topic, each.partition(), null, new byte[1])));

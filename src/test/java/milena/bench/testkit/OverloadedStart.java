@@ -1,3 +1,5 @@
+package milena.bench.testkit;
+
 import java.io.BufferedReader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +19,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * One round of overload.sh: starts three nodes, produces for a while, and exits with 0 if there was
  * no election meanwhile. Arguments: SECONDS [NAME=VALUE...].
  */
-public final class Overload {
+public final class OverloadedStart {
   private static final long BEGAN_NANOS = System.nanoTime();
 
   public static void main(String[] arguments) {
@@ -73,7 +75,8 @@ public final class Overload {
     long startS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - BEGAN_NANOS);
     Map<String, Object> client = Map.of("bootstrap.servers", servers);
     try (Admin admin = Admin.create(client);
-        var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+        var producer =
+            new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
       long first = epoch(admin);
       admin.createTopics(List.of(new NewTopic("load", 6, (short) 3))).all().get();
       long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,7 +32,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * Partitions numbered from 0, in topics of at most a thousand, and the requests that write to them:
  * each one batch to one partition, acks=all.
  */
-final class Field {
+final class TargetPartitions {
   /** Kafka makes no more than 10,000 metadata records of a request. */
   private static final int PER_TOPIC = 1000;
 
@@ -41,7 +43,7 @@ final class Field {
   private final int partitions;
 
   /** Makes the topics. */
-  Field(String server, String prefix, int partitions) throws Exception {
+  TargetPartitions(String server, String prefix, int partitions) throws Exception {
     this.prefix = prefix;
     this.partitions = partitions;
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", server))) {
@@ -113,7 +115,12 @@ final class Field {
 
   private static List<Node> leaders(Admin admin, String topic) throws Exception {
     try {
-      return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions()
+      return admin
+          .describeTopics(List.of(topic))
+          .allTopicNames()
+          .get()
+          .get(topic)
+          .partitions()
           .stream()
           .map(TopicPartitionInfo::leader)
           .toList();
@@ -164,7 +171,8 @@ final class Field {
         request
             .topicData()
             .add(new TopicProduceData().setName(topic(first)).setPartitionData(List.of(data)));
-        ByteBuffer frame = ByteBuffer.wrap(Wire.frame(ApiKeys.PRODUCE, PRODUCE_VERSION, request));
+        ByteBuffer frame =
+            ByteBuffer.wrap(WireConnections.frame(ApiKeys.PRODUCE, PRODUCE_VERSION, request));
         int indexAt = 0;
         while (frame.getInt(indexAt) != INDEX) {
           indexAt++;
@@ -182,12 +190,12 @@ final class Field {
      *
      * @param written is given the nanoseconds it took, or -1 if it was refused
      */
-    void send(Wire.Peer peer, int partition, LongConsumer written) throws IOException {
+    void send(WireConnections.Peer peer, int partition, LongConsumer written) throws IOException {
       send(peer, partition, (offset, nanos) -> written.accept(offset < 0 ? -1 : nanos));
     }
 
     /** The same, for who wants the offset, which is -1 if it was refused. */
-    void send(Wire.Peer peer, int partition, Written written) throws IOException {
+    void send(WireConnections.Peer peer, int partition, Written written) throws IOException {
       byte[] head = heads.get(partition / PER_TOPIC).clone();
       ByteBuffer.wrap(head).putInt(head.length - 4, index(partition));
       peer.send(
@@ -208,7 +216,7 @@ final class Field {
     }
 
     /** Writes one batch to each partition, as often as it takes; returns the offsets after them. */
-    long[] fill(Wire wire, IntFunction<Wire.Peer> peers) throws Exception {
+    long[] fill(WireConnections wire, IntFunction<WireConnections.Peer> peers) throws Exception {
       long[] next = new long[partitions];
       List<Integer> left = new ArrayList<>();
       for (int i = 0; i < partitions; i++) {
@@ -243,7 +251,7 @@ final class Field {
     }
 
     /** The same over these connections in turn. */
-    long[] fill(Wire wire, List<Wire.Peer> peers) throws Exception {
+    long[] fill(WireConnections wire, List<WireConnections.Peer> peers) throws Exception {
       return fill(wire, partition -> peers.get(partition % peers.size()));
     }
   }

@@ -1,11 +1,13 @@
+package milena.bench.load;
+
 import java.util.concurrent.locks.LockSupport;
 
 /** A fixed rate, from now on; who falls behind catches up. */
-final class Pace {
+final class FixedRate {
   private final long start = System.nanoTime();
   private final double nanosEach;
 
-  Pace(int aSecond) {
+  FixedRate(int aSecond) {
     nanosEach = 1e9 / aSecond;
   }
 

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,11 +25,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /**
  * Loads that the stock tools don't have; each prints its figures as JSON fields, without braces.
  */
-public final class Load {
+public final class ClientLatency {
   /** So long a client writes before its latencies count: a young one's are its own. */
   private static final int WARM_SECONDS = 10;
 
-  private Load() {}
+  private ClientLatency() {}
 
   public static void main(String[] args) throws Exception {
     String server = args[1];

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,44 +13,44 @@ import java.util.concurrent.locks.LockSupport;
  * Half of the connections write records of 1 KiB at a fixed rate, each to its share of the
  * partitions, and half read them as they come.
  *
- * <pre>Mixed SYSTEM SERVERS PIDS CONNECTIONS PARTITIONS RATE WARM-SECONDS SECONDS</pre>
+ * <pre>MixedLoad SYSTEM SERVERS PIDS CONNECTIONS PARTITIONS RATE WARM-SECONDS SECONDS</pre>
  *
  * With several servers each partition is written and read at its leader's.
  */
-public final class Mixed {
+public final class MixedLoad {
   private static final int BYTES = 1024;
 
   /** Send times of a partition's last records, by offset. */
   private static final int REMEMBERED = 1 << 14;
 
-  private Mixed() {}
+  private MixedLoad() {}
 
   public static void main(String[] args) throws Exception {
     String system = args[0];
     String servers = args[1];
-    Broker broker = new Broker(args[2]);
+    BrokerProcesses broker = new BrokerProcesses(args[2]);
     int pairs = Integer.parseInt(args[3]) / 2;
     int partitions = Integer.parseInt(args[4]);
     int rate = Integer.parseInt(args[5]);
     int warm = Integer.parseInt(args[6]);
     int seconds = Integer.parseInt(args[7]);
 
-    Wire wire = new Wire(servers);
-    List<Wire.Peer> producers = new ArrayList<>();
-    List<Wire.Peer> consumers = new ArrayList<>();
+    WireConnections wire = new WireConnections(servers);
+    List<WireConnections.Peer> producers = new ArrayList<>();
+    List<WireConnections.Peer> consumers = new ArrayList<>();
     for (int i = 0; i < pairs; i++) {
       producers.add(wire.connect(i % wire.brokers()));
       consumers.add(wire.connect(i % wire.brokers()));
     }
     wire.start();
-    Field field = new Field(servers, "mixed" + partitions, partitions);
+    TargetPartitions field = new TargetPartitions(servers, "mixed" + partitions, partitions);
     int[] spread = field.spread(servers, pairs);
-    Field.Writer writer = field.writer(1, BYTES);
+    TargetPartitions.Writer writer = field.writer(1, BYTES);
     long[] first = writer.fill(wire, partition -> producers.get(spread[partition]));
     int kept = Math.max(64, REMEMBERED / partitions);
     AtomicLongArray sentAt = new AtomicLongArray(partitions * kept);
-    Latencies acknowledged = new Latencies();
-    Latencies consumed = new Latencies();
+    LatencySamples acknowledged = new LatencySamples();
+    LatencySamples consumed = new LatencySamples();
     AtomicLong written = new AtomicLong();
     AtomicLong read = new AtomicLong();
 
@@ -57,7 +59,7 @@ public final class Mixed {
       shares.computeIfAbsent(spread[p], i -> new HashMap<>()).put(p, first[p]);
     }
     for (int i : shares.keySet()) {
-      new Fetches(
+      new WireConsumer(
               field,
               consumers.get(i),
               500,
@@ -77,7 +79,7 @@ public final class Mixed {
         new Thread(
             () -> {
               long[] next = first.clone();
-              Pace pace = new Pace(rate);
+              FixedRate pace = new FixedRate(rate);
               try {
                 for (long i = 0; ; i++) {
                   pace.await(i);
@@ -139,7 +141,7 @@ public final class Mixed {
     System.exit(0);
   }
 
-  private static void rest(Wire wire, Thread sender, long millis) {
+  private static void rest(WireConnections wire, Thread sender, long millis) {
     long until = System.nanoTime() + millis * 1_000_000;
     while (System.nanoTime() < until) {
       wire.check();

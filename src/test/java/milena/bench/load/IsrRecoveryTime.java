@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -12,23 +14,23 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  * Prints the milliseconds until all partitions are led by other brokers than the absent one, or
  * until all their replicas are in sync.
  *
- * <pre>InSync SERVER BEGAN [ABSENT-BROKER]</pre>
+ * <pre>IsrRecoveryTime SERVER BEGAN [ABSENT-BROKER]</pre>
  *
  * BEGAN is in milliseconds since 1970.
  */
-public final class InSync {
+public final class IsrRecoveryTime {
   private static final short METADATA = 12;
   private static final long POLL_MS = 500;
 
-  private InSync() {}
+  private IsrRecoveryTime() {}
 
   public static void main(String[] args) throws Exception {
     Predicate<MetadataResponsePartition> isDone =
         args.length > 2
             ? each -> each.leaderId() >= 0 && each.leaderId() != Integer.parseInt(args[2])
             : each -> each.isrNodes().size() == each.replicaNodes().size();
-    try (Wire wire = new Wire(args[0])) {
-      Wire.Peer peer = wire.connect();
+    try (WireConnections wire = new WireConnections(args[0])) {
+      WireConnections.Peer peer = wire.connect();
       wire.start();
       while (!metadata(peer).topics().stream()
           .allMatch(topic -> topic.partitions().stream().allMatch(isDone))) {
@@ -38,9 +40,11 @@ public final class InSync {
     }
   }
 
-  private static MetadataResponseData metadata(Wire.Peer peer) throws Exception {
+  private static MetadataResponseData metadata(WireConnections.Peer peer) throws Exception {
     CompletableFuture<MetadataResponseData> answer = new CompletableFuture<>();
-    byte[] all = Wire.frame(ApiKeys.METADATA, METADATA, new MetadataRequestData().setTopics(null));
+    byte[] all =
+        WireConnections.frame(
+            ApiKeys.METADATA, METADATA, new MetadataRequestData().setTopics(null));
     peer.send(
         ApiKeys.METADATA,
         METADATA,

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,18 +23,18 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
  * written long ago as fast as it gets it.
  *
  * <pre>
- * OldData SYSTEM SERVER PID fill MIB
- * OldData SYSTEM SERVER PID alone|beside WARM-SECONDS SECONDS
+ * ColdReadLoad SYSTEM SERVER PID fill MIB
+ * ColdReadLoad SYSTEM SERVER PID alone|beside WARM-SECONDS SECONDS
  * </pre>
  */
-public final class OldData {
+public final class ColdReadLoad {
   private static final int PARTITIONS = 6;
   private static final int RATE = 5000;
   private static final int BATCH = 256;
   private static final int FETCH = 12;
   private static final int FETCH_BYTES = 6 << 20;
 
-  private OldData() {}
+  private ColdReadLoad() {}
 
   public static void main(String[] args) throws Exception {
     String server = args[1];
@@ -42,7 +44,7 @@ public final class OldData {
       measure(
           args[0],
           server,
-          new Broker(args[2]),
+          new BrokerProcesses(args[2]),
           args[3].equals("beside"),
           Integer.parseInt(args[4]),
           Integer.parseInt(args[5]));
@@ -51,14 +53,14 @@ public final class OldData {
   }
 
   private static void fill(String server, int mib) throws Exception {
-    Wire wire = new Wire(server);
-    List<Wire.Peer> peers = new ArrayList<>();
+    WireConnections wire = new WireConnections(server);
+    List<WireConnections.Peer> peers = new ArrayList<>();
     for (int i = 0; i < PARTITIONS; i++) {
       peers.add(wire.connect());
     }
     wire.start();
-    Field field = new Field(server, "old", PARTITIONS);
-    Field.Writer writer = field.writer(BATCH, 1024);
+    TargetPartitions field = new TargetPartitions(server, "old", PARTITIONS);
+    TargetPartitions.Writer writer = field.writer(BATCH, 1024);
     writer.fill(wire, peers);
     AtomicLong left = new AtomicLong(mib * 4L);
     AtomicLong underWay = new AtomicLong();
@@ -73,7 +75,11 @@ public final class OldData {
   }
 
   private static void again(
-      Field.Writer writer, Wire.Peer peer, int partition, AtomicLong left, AtomicLong underWay)
+      TargetPartitions.Writer writer,
+      WireConnections.Peer peer,
+      int partition,
+      AtomicLong left,
+      AtomicLong underWay)
       throws IOException {
     writer.send(
         peer,
@@ -95,24 +101,24 @@ public final class OldData {
   }
 
   private static void measure(
-      String system, String server, Broker broker, boolean beside, int warm, int seconds)
+      String system, String server, BrokerProcesses broker, boolean beside, int warm, int seconds)
       throws Exception {
-    Wire wire = new Wire(server);
-    List<Wire.Peer> peers = new ArrayList<>();
+    WireConnections wire = new WireConnections(server);
+    List<WireConnections.Peer> peers = new ArrayList<>();
     for (int i = 0; i < PARTITIONS; i++) {
       peers.add(wire.connect());
     }
     wire.start();
-    Field field = new Field(server, "new", PARTITIONS);
-    Field.Writer writer = field.writer(1, 1024);
+    TargetPartitions field = new TargetPartitions(server, "new", PARTITIONS);
+    TargetPartitions.Writer writer = field.writer(1, 1024);
     writer.fill(wire, peers);
-    Latencies latencies = new Latencies();
+    LatencySamples latencies = new LatencySamples();
     Thread sender = new Thread(() -> send(writer, peers, latencies), "sender");
     sender.setDaemon(true);
     sender.start();
     Thread.sleep(warm * 1000L);
 
-    Reader reader = new Reader(server, new Field(server, "old", PARTITIONS));
+    Reader reader = new Reader(server, new TargetPartitions(server, "old", PARTITIONS));
     Thread reading = new Thread(reader, "reader");
     reading.setDaemon(true);
     double cpuBefore = broker.cpu();
@@ -150,8 +156,9 @@ public final class OldData {
   }
 
   /** Writes to the partitions in turn, for ever. */
-  static void send(Field.Writer writer, List<Wire.Peer> peers, Latencies latencies) {
-    Pace pace = new Pace(RATE);
+  static void send(
+      TargetPartitions.Writer writer, List<WireConnections.Peer> peers, LatencySamples latencies) {
+    FixedRate pace = new FixedRate(RATE);
     try {
       for (long i = 0; ; i++) {
         pace.await(i);
@@ -176,10 +183,10 @@ public final class OldData {
    */
   private static final class Reader implements Runnable {
     private final String server;
-    private final Field field;
+    private final TargetPartitions field;
     private volatile long bytes;
 
-    private Reader(String server, Field field) {
+    private Reader(String server, TargetPartitions field) {
       this.server = server;
       this.field = field;
     }
@@ -194,7 +201,7 @@ public final class OldData {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         boolean more = true;
         while (more) {
-          out.write(Wire.frame(ApiKeys.FETCH, FETCH, request(next)));
+          out.write(WireConnections.frame(ApiKeys.FETCH, FETCH, request(next)));
           int size = in.readInt();
           in.readFully(answer, 0, size);
           ByteBuffer body = ByteBuffer.wrap(answer, 5, size - 5).slice();

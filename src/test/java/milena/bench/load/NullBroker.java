@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,7 +33,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
  *
  * <p>Knows what a producer asks, and nothing else. Every topic is there, with six partitions.
  */
-public final class Nothing {
+public final class NullBroker {
   private static final int PARTITIONS = 6;
   private static final Uuid TOPIC_ID = new Uuid(1, 1);
 
@@ -40,7 +42,7 @@ public final class Nothing {
   private long offset;
   private ByteBuffer in = ByteBuffer.allocateDirect(1 << 20);
 
-  private Nothing(SocketChannel channel, int port) {
+  private NullBroker(SocketChannel channel, int port) {
     this.channel = channel;
     this.port = port;
   }
@@ -51,7 +53,7 @@ public final class Nothing {
     ServerSocketChannel server = ServerSocketChannel.open();
     server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     while (true) {
-      Nothing connection = new Nothing(server.accept(), port);
+      NullBroker connection = new NullBroker(server.accept(), port);
       new Thread(connection::serve, "connection").start();
     }
   }
@@ -123,7 +125,8 @@ public final class Nothing {
   private static ApiVersionsResponseData versions() {
     ApiVersionsResponseData versions = new ApiVersionsResponseData();
     for (ApiKeys api :
-        List.of(ApiKeys.API_VERSIONS, ApiKeys.METADATA, ApiKeys.INIT_PRODUCER_ID, ApiKeys.PRODUCE)) {
+        List.of(
+            ApiKeys.API_VERSIONS, ApiKeys.METADATA, ApiKeys.INIT_PRODUCER_ID, ApiKeys.PRODUCE)) {
       versions
           .apiKeys()
           .add(

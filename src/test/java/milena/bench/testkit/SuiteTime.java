@@ -1,3 +1,5 @@
+package milena.bench.testkit;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,19 +12,19 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** What a suite of tests does with its brokers. Prints the milliseconds of each part, in a line. */
-public final class Suite {
+public final class SuiteTime {
   private static long sinceNanos;
 
-  private Suite() {}
+  private SuiteTime() {}
 
   public static void main(String[] arguments) throws Exception {
     String system = arguments[0];
     sinceNanos = System.nanoTime();
-    Brokers.Running first = Brokers.start(system);
+    ComparedBrokers.Running first = ComparedBrokers.start(system);
     long firstMs = lapMs();
     first.end().close();
     lapMs();
-    Brokers.Running second = Brokers.start(system);
+    ComparedBrokers.Running second = ComparedBrokers.start(system);
     long secondMs = lapMs();
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", second.servers()))) {
       for (int i = 0; i < 100; i++) {

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,12 +25,12 @@ import org.apache.kafka.common.errors.TopicExistsException;
  * more segments stay on the disk of broker 1.
  *
  * <pre>
- * Tiered SYSTEM SERVERS PIDS SEGMENT-MIB fill MIB
- * Tiered SYSTEM SERVERS PIDS SEGMENT-MIB copy MIB WARM-SECONDS SECONDS
- * Tiered SYSTEM SERVERS PIDS SEGMENT-MIB replica ROUNDS MIB...
+ * TieredStorageLoad SYSTEM SERVERS PIDS SEGMENT-MIB fill MIB
+ * TieredStorageLoad SYSTEM SERVERS PIDS SEGMENT-MIB copy MIB WARM-SECONDS SECONDS
+ * TieredStorageLoad SYSTEM SERVERS PIDS SEGMENT-MIB replica ROUNDS MIB...
  * </pre>
  */
-public final class Tiered {
+public final class TieredStorageLoad {
   private static final int LOCAL_SEGMENTS = 2;
   private static final int PRODUCED_PARTITIONS = 6;
 
@@ -42,20 +44,20 @@ public final class Tiered {
 
   private final String system;
   private final String servers;
-  private final Broker broker;
+  private final BrokerProcesses broker;
   private final long segmentBytes;
   private final Admin admin;
 
-  private Tiered(String[] args) {
+  private TieredStorageLoad(String[] args) {
     system = args[0];
     servers = args[1];
-    broker = new Broker(args[2]);
+    broker = new BrokerProcesses(args[2]);
     segmentBytes = Long.parseLong(args[3]) << 20;
-    admin = Admin.create(Load.config(servers));
+    admin = Admin.create(ClientLatency.config(servers));
   }
 
   public static void main(String[] args) throws Exception {
-    Tiered tiered = new Tiered(args);
+    TieredStorageLoad tiered = new TieredStorageLoad(args);
     int[] numbers = Arrays.stream(args).skip(5).mapToInt(Integer::parseInt).toArray();
     switch (args[4]) {
       case "fill" -> tiered.fill(numbers[0]);
@@ -76,7 +78,7 @@ public final class Tiered {
   }
 
   /** Makes a topic on broker 1, unless it is there. */
-  private Field create(String prefix, int partitions, Map<String, String> settings)
+  private TargetPartitions create(String prefix, int partitions, Map<String, String> settings)
       throws Exception {
     Map<Integer, List<Integer>> replicas = new HashMap<>();
     for (int i = 0; i < partitions; i++) {
@@ -88,7 +90,7 @@ public final class Tiered {
         admin.createTopics(List.of(topic)).all().get();
       } catch (ExecutionException e) {
         if (e.getCause() instanceof TopicExistsException) {
-          return new Field(servers, prefix, partitions);
+          return new TargetPartitions(servers, prefix, partitions);
         }
         Thread.sleep(100); // broker 1 may still be starting
       }
@@ -97,10 +99,11 @@ public final class Tiered {
 
   /** Fills the partition while it has no tiering. */
   private void fill(int mib) throws Exception {
-    Wire wire = new Wire(servers);
-    Wire.Peer peer = wire.connect();
+    WireConnections wire = new WireConnections(servers);
+    WireConnections.Peer peer = wire.connect();
     wire.start();
-    Field.Writer writer = create("stored" + mib, 1, Map.of()).writer(BATCH_RECORDS, 1024);
+    TargetPartitions.Writer writer =
+        create("stored" + mib, 1, Map.of()).writer(BATCH_RECORDS, 1024);
     writer.fill(wire, List.of(peer));
     Semaphore room = new Semaphore(BATCHES_UNDER_WAY);
     long count = batches(mib) + LOCAL_SEGMENTS * (segmentBytes / BATCH_BYTES);
@@ -119,8 +122,8 @@ public final class Tiered {
 
   /** Switches tiering on. Measures producers before, until all is copied, and afterwards. */
   private void copy(int mib, int warmSeconds, int seconds) throws Exception {
-    Wire wire = new Wire(servers);
-    Latencies latencies = produce(wire);
+    WireConnections wire = new WireConnections(servers);
+    LatencySamples latencies = produce(wire);
     TopicPartition partition = partition(mib);
     rest(partition, warmSeconds);
     atRest(latencies, mib, seconds);
@@ -147,7 +150,7 @@ public final class Tiered {
     atRest(latencies, mib, seconds);
   }
 
-  private void atRest(Latencies latencies, int mib, int seconds) throws Exception {
+  private void atRest(LatencySamples latencies, int mib, int seconds) throws Exception {
     latencies.begin();
     rest(partition(mib), seconds);
     print("producers at rest", mib, latencies.fields(""));
@@ -161,18 +164,19 @@ public final class Tiered {
     }
   }
 
-  /** Begins to write as {@link OldData} does, to a tiered topic. */
-  private Latencies produce(Wire wire) throws Exception {
-    List<Wire.Peer> peers = new ArrayList<>();
+  /** Begins to write as {@link ColdReadLoad} does, to a tiered topic. */
+  private LatencySamples produce(WireConnections wire) throws Exception {
+    List<WireConnections.Peer> peers = new ArrayList<>();
     for (int i = 0; i < PRODUCED_PARTITIONS; i++) {
       peers.add(wire.connect());
     }
     wire.start();
-    Field field = create("new", PRODUCED_PARTITIONS, Map.of("remote.storage.enable", "true"));
-    Field.Writer writer = field.writer(1, 1024);
+    TargetPartitions field =
+        create("new", PRODUCED_PARTITIONS, Map.of("remote.storage.enable", "true"));
+    TargetPartitions.Writer writer = field.writer(1, 1024);
     writer.fill(wire, peers);
-    Latencies latencies = new Latencies();
-    Thread sender = new Thread(() -> OldData.send(writer, peers, latencies), "sender");
+    LatencySamples latencies = new LatencySamples();
+    Thread sender = new Thread(() -> ColdReadLoad.send(writer, peers, latencies), "sender");
     sender.setDaemon(true);
     sender.start();
     return latencies;

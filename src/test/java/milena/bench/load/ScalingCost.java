@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -33,21 +35,21 @@ import org.apache.kafka.common.requests.AbstractResponse;
  * same at rest, and how much more of their heaps is in use afterwards.
  *
  * <pre>
- * Scale SYSTEM SERVERS "PIDS" members|ids|groups|names|connections|partitions COUNT ROW REST-SECONDS
+ * ScalingCost SYSTEM SERVERS "PIDS" members|ids|groups|names|connections|partitions COUNT ROW REST-SECONDS
  * </pre>
  */
-public final class Scale {
+public final class ScalingCost {
   private static final String TOPIC = "scale";
   private static final int NAME_CHARS = 4096;
   private static final int CONNECTIONS = 100;
   private static final int PARTITIONS_PER_TOPIC = 500;
 
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final Wire wire;
+  private final WireConnections wire;
   private final String[] pids;
 
-  private Scale(String servers, String[] pids) throws IOException {
-    this.wire = new Wire(servers);
+  private ScalingCost(String servers, String[] pids) throws IOException {
+    this.wire = new WireConnections(servers);
     this.pids = pids;
     wire.start();
   }
@@ -56,7 +58,7 @@ public final class Scale {
     String servers = args[1];
     String part = args[3];
     int count = Integer.parseInt(args[4]);
-    Scale scale = new Scale(servers, args[2].split(" "));
+    ScalingCost scale = new ScalingCost(servers, args[2].split(" "));
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
       // With the default replicas, so that it keeps a leader when a node is killed.
       Optional<Integer> partitions = Optional.of(part.equals("members") ? count : 1);
@@ -76,7 +78,7 @@ public final class Scale {
       case "names" -> scale.names(count);
       case "connections" -> scale.connections(count);
       case "partitions" ->
-          Load.create(servers, "many", count / PARTITIONS_PER_TOPIC, PARTITIONS_PER_TOPIC);
+          ClientLatency.create(servers, "many", count / PARTITIONS_PER_TOPIC, PARTITIONS_PER_TOPIC);
       default -> throw new IllegalArgumentException(part);
     }
     double seconds = (System.nanoTime() - startNanos) / 1e9;
@@ -147,7 +149,7 @@ public final class Scale {
   }
 
   private void sendFrom(
-      Wire.Peer peer, int next, int count, IntFunction<Ask> asks, CountDownLatch done) {
+      WireConnections.Peer peer, int next, int count, IntFunction<Ask> asks, CountDownLatch done) {
     if (next < count) {
       insist(
           peer,
@@ -175,7 +177,7 @@ public final class Scale {
     CountDownLatch done = new CountDownLatch(3 * count);
     for (int i = 0; i < count; i++) {
       String name = (i + "x".repeat(NAME_CHARS)).substring(0, NAME_CHARS);
-      Wire.Peer peer = wire.connect();
+      WireConnections.Peer peer = wire.connect();
       for (Ask ask : List.of(commit(name), transactionalId(name), fetchSession(name))) {
         insist(peer, ask.from(name), answer -> done.countDown());
       }
@@ -185,12 +187,12 @@ public final class Scale {
 
   /** Members join at once, and have settled when each owns exactly one partition. */
   private void members(int count) throws Exception {
-    List<Wire.Peer> peers = new ArrayList<>();
+    List<WireConnections.Peer> peers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       peers.add(wire.connect());
     }
     Settling settling = new Settling(count);
-    for (Wire.Peer peer : peers) {
+    for (WireConnections.Peer peer : peers) {
       ConsumerGroupHeartbeatRequestData join =
           new ConsumerGroupHeartbeatRequestData()
               .setGroupId("many")
@@ -222,7 +224,10 @@ public final class Scale {
 
   /** As a stock consumer does, a member confirms a new assignment at once. */
   private void beat(
-      Wire.Peer peer, ConsumerGroupHeartbeatRequestData beat, int owned, Settling settling) {
+      WireConnections.Peer peer,
+      ConsumerGroupHeartbeatRequestData beat,
+      int owned,
+      Settling settling) {
     insist(
         peer,
         new Ask(beat, 1),
@@ -256,9 +261,9 @@ public final class Scale {
   }
 
   /** Sends a request, and again after each error that a client would retry. */
-  private void insist(Wire.Peer peer, Ask ask, Consumer<ApiMessage> then) {
+  private void insist(WireConnections.Peer peer, Ask ask, Consumer<ApiMessage> then) {
     ApiKeys api = ApiKeys.forId(ask.body().apiKey());
-    Wire.Answer answer =
+    WireConnections.Answer answer =
         (body, nanos) -> {
           AbstractResponse response =
               AbstractResponse.parseResponse(
@@ -277,7 +282,7 @@ public final class Scale {
           }
         };
     try {
-      byte[] frame = Wire.frame(api, ask.version(), ask.clientId(), ask.body());
+      byte[] frame = WireConnections.frame(api, ask.version(), ask.clientId(), ask.body());
       peer.send(api, ask.version(), answer, ByteBuffer.wrap(frame));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -310,6 +315,6 @@ public final class Scale {
   }
 
   private double cpuSeconds() throws IOException {
-    return new Broker(String.join(" ", pids)).cpu();
+    return new BrokerProcesses(String.join(" ", pids)).cpu();
   }
 }

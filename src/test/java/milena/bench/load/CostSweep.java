@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +12,7 @@ import java.util.function.LongConsumer;
 /**
  * What a record costs the broker as one thing grows and all else stays the same.
  *
- * <pre>Sweep SYSTEM SERVERS PIDS KIND WARM-SECONDS SECONDS VALUE...</pre>
+ * <pre>CostSweep SYSTEM SERVERS PIDS KIND WARM-SECONDS SECONDS VALUE...</pre>
  *
  * <p>KIND is {@code partitions} (batches of 100 records as fast as they go), {@code batch} (the
  * same to 6 partitions, with so many records in a batch), {@code connections} (4,000 batches of 10
@@ -18,7 +20,7 @@ import java.util.function.LongConsumer;
  * them all). Only the first two work with several servers. Prints a row of JSON for each value.
  * {@code batch} needs the variable {@code DATA}: the folder of the log directories.
  */
-public final class Sweep {
+public final class CostSweep {
   private static final int BYTES = 100;
   private static final int FEW = 6;
   private static final int PEERS = 8;
@@ -30,22 +32,22 @@ public final class Sweep {
 
   private final String system;
   private final String server;
-  private final Broker broker;
+  private final BrokerProcesses broker;
   private final String kind;
-  private final Latencies latencies = new Latencies();
+  private final LatencySamples latencies = new LatencySamples();
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
   private volatile boolean sending;
 
-  private Sweep(String[] args) {
+  private CostSweep(String[] args) {
     system = args[0];
     server = args[1];
-    broker = new Broker(args[2]);
+    broker = new BrokerProcesses(args[2]);
     kind = args[3];
   }
 
   public static void main(String[] args) throws Exception {
-    Sweep sweep = new Sweep(args);
+    CostSweep sweep = new CostSweep(args);
     int warm = Integer.parseInt(args[4]);
     double seconds = Double.parseDouble(args[5]);
     // A JVM broker is dear until it is warm.
@@ -66,8 +68,8 @@ public final class Sweep {
     done.set(0);
     failures.set(0);
     int connections = kind.equals("partitions") || kind.equals("batch") ? PEERS : value;
-    try (Wire wire = new Wire(server)) {
-      List<Wire.Peer> peers = new ArrayList<>();
+    try (WireConnections wire = new WireConnections(server)) {
+      List<WireConnections.Peer> peers = new ArrayList<>();
       for (int i = 0; i < connections * wire.brokers(); i++) {
         peers.add(wire.connect(i % wire.brokers()));
       }
@@ -95,17 +97,18 @@ public final class Sweep {
 
   private record Figures(String unit, long units, double seconds, double cpuSeconds) {}
 
-  private Run run(Wire wire, List<Wire.Peer> peers, String name, int value) throws Exception {
+  private Run run(WireConnections wire, List<WireConnections.Peer> peers, String name, int value)
+      throws Exception {
     return switch (kind) {
-      case "partitions" -> flood(wire, peers, new Field(server, name, value), 100);
-      case "connections" -> steady(wire, peers, new Field(server, name, FEW));
+      case "partitions" -> flood(wire, peers, new TargetPartitions(server, name, value), 100);
+      case "connections" -> steady(wire, peers, new TargetPartitions(server, name, FEW));
       case "groups" -> groups(wire, peers, name);
       default -> throw new IllegalArgumentException(kind);
     };
   }
 
   /** Measures a load without a break, after its first second. */
-  private Figures stretch(Wire wire, Run run, double seconds) throws Exception {
+  private Figures stretch(WireConnections wire, Run run, double seconds) throws Exception {
     sending = true;
     Thread sender = new Thread(run::send, "sender");
     sender.start();
@@ -132,7 +135,12 @@ public final class Sweep {
    * @param measured whether a burst that isn't counted prepares the pages
    */
   private Figures bursts(
-      Wire wire, List<Wire.Peer> peers, String name, int records, double seconds, boolean measured)
+      WireConnections wire,
+      List<WireConnections.Peer> peers,
+      String name,
+      int records,
+      double seconds,
+      boolean measured)
       throws Exception {
     if (measured) {
       burst(wire, peers, name + "first", records);
@@ -151,9 +159,10 @@ public final class Sweep {
         bursts.stream().mapToDouble(Figures::cpuSeconds).sum());
   }
 
-  private Figures burst(Wire wire, List<Wire.Peer> peers, String name, int records)
+  private Figures burst(
+      WireConnections wire, List<WireConnections.Peer> peers, String name, int records)
       throws Exception {
-    Field field = new Field(server, name, FEW);
+    TargetPartitions field = new TargetPartitions(server, name, FEW);
     Run run = flood(wire, peers, field, records);
     long requestsMax = BURST_BYTES / wire.brokers() / records / BYTES;
     done.set(0);
@@ -174,7 +183,7 @@ public final class Sweep {
     return figures;
   }
 
-  private static void join(Wire wire, Thread sender) throws InterruptedException {
+  private static void join(WireConnections wire, Thread sender) throws InterruptedException {
     do {
       sender.join(100);
       wire.check();
@@ -218,8 +227,10 @@ public final class Sweep {
   }
 
   /** The same number of requests under way at any time, each connection going round its share. */
-  private Run flood(Wire wire, List<Wire.Peer> peers, Field field, int records) throws Exception {
-    Field.Writer writer = field.writer(records, BYTES);
+  private Run flood(
+      WireConnections wire, List<WireConnections.Peer> peers, TargetPartitions field, int records)
+      throws Exception {
+    TargetPartitions.Writer writer = field.writer(records, BYTES);
     int brokers = wire.brokers();
     int[] leaders = field.spread(server, brokers);
     writer.fill(wire, partition -> peers.get(partition % PEERS * brokers + leaders[partition]));
@@ -256,8 +267,9 @@ public final class Sweep {
   }
 
   /** The same number of requests a second, the connections in turn. */
-  private Run steady(Wire wire, List<Wire.Peer> peers, Field field) throws Exception {
-    Field.Writer writer = field.writer(10, BYTES);
+  private Run steady(WireConnections wire, List<WireConnections.Peer> peers, TargetPartitions field)
+      throws Exception {
+    TargetPartitions.Writer writer = field.writer(10, BYTES);
     writer.fill(wire, peers);
     LongConsumer counted = counted();
     return new Paced("record", 10, BATCHES_A_SECOND) {
@@ -270,15 +282,16 @@ public final class Sweep {
   }
 
   /** Groups of one member each, which has a connection of its own. */
-  private Run groups(Wire wire, List<Wire.Peer> peers, String name) throws Exception {
-    Field field = new Field(server, name, 1);
+  private Run groups(WireConnections wire, List<WireConnections.Peer> peers, String name)
+      throws Exception {
+    TargetPartitions field = new TargetPartitions(server, name, 1);
     field.writer(1, BYTES).fill(wire, peers);
-    List<Member> members = Member.join(wire, peers, name, field.topic(0));
+    List<WireGroupMember> members = WireGroupMember.join(wire, peers, name, field.topic(0));
     return new Paced("request", 1, CALLS_A_SECOND) {
       @Override
       void call(long number) throws IOException {
-        Member member = members.get((int) (number / 2 % members.size()));
-        Member.Outcome outcome =
+        WireGroupMember member = members.get((int) (number / 2 % members.size()));
+        WireGroupMember.Outcome outcome =
             (error, nanos) -> {
               (error == 0 ? done : failures).incrementAndGet();
               if (number % 2 == 0) {
@@ -308,7 +321,7 @@ public final class Sweep {
     @Override
     void send() {
       try {
-        Pace pace = new Pace(rate);
+        FixedRate pace = new FixedRate(rate);
         for (long i = 0; sending; i++) {
           pace.await(i);
           call(i);

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -15,14 +17,16 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * One stock consumer reads records of 1 KiB in a new group of each kind. The time to the first
  * record counts from the subscription, and the rate from the first record.
  *
- * <pre>Groups SYSTEM SERVERS PIDS TOPIC RECORDS ROUNDS</pre>
+ * <pre>GroupThroughput SYSTEM SERVERS PIDS TOPIC RECORDS ROUNDS</pre>
  */
-public record Groups(String system, String servers, Broker broker, String topic, int records) {
+public record GroupThroughput(
+    String system, String servers, BrokerProcesses broker, String topic, int records) {
   private static final Duration POLL = Duration.ofMillis(100);
 
   public static void main(String[] args) throws Exception {
-    Groups groups =
-        new Groups(args[0], args[1], new Broker(args[2]), args[3], Integer.parseInt(args[4]));
+    GroupThroughput groups =
+        new GroupThroughput(
+            args[0], args[1], new BrokerProcesses(args[2]), args[3], Integer.parseInt(args[4]));
     // Round 0 warms the client and the broker, and its share group has the state topic created.
     for (int round = 0; round <= Integer.parseInt(args[5]); round++) {
       for (String kind : List.of("classic", "consumer", "share")) {

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,7 +29,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /** The only member of a consumer group, over a connection of its own. */
-final class Member {
+final class WireGroupMember {
   private static final int AT_ONCE = 50;
   private static final int FIND = 4;
   private static final int JOIN = 3;
@@ -35,13 +37,13 @@ final class Member {
   private static final int HEARTBEAT = 3;
   private static final int COMMIT = 7;
 
-  private final Wire.Peer peer;
+  private final WireConnections.Peer peer;
   private final String group;
   private final String topic;
   private String id;
   private int generation;
 
-  private Member(Wire.Peer peer, String group, String topic) {
+  private WireGroupMember(WireConnections.Peer peer, String group, String topic) {
     this.peer = peer;
     this.group = group;
     this.topic = topic;
@@ -53,17 +55,18 @@ final class Member {
   }
 
   /** A group for each connection, all of them stable when this returns. */
-  static List<Member> join(Wire wire, List<Wire.Peer> peers, String name, String topic)
+  static List<WireGroupMember> join(
+      WireConnections wire, List<WireConnections.Peer> peers, String name, String topic)
       throws Exception {
-    List<Member> members = new ArrayList<>();
+    List<WireGroupMember> members = new ArrayList<>();
     for (int first = 0; first < peers.size(); first += AT_ONCE) {
-      List<Member> some = new ArrayList<>();
+      List<WireGroupMember> some = new ArrayList<>();
       for (int i = first; i < Math.min(first + AT_ONCE, peers.size()); i++) {
-        some.add(new Member(peers.get(i), name + "-" + i, topic));
+        some.add(new WireGroupMember(peers.get(i), name + "-" + i, topic));
       }
-      untilDone(wire, some, Member::find);
-      untilDone(wire, some, Member::join);
-      untilDone(wire, some, Member::sync);
+      untilDone(wire, some, WireGroupMember::find);
+      untilDone(wire, some, WireGroupMember::join);
+      untilDone(wire, some, WireGroupMember::sync);
       members.addAll(some);
     }
     return members;
@@ -71,18 +74,19 @@ final class Member {
 
   /** A step of joining; its error code. */
   private interface Step {
-    CompletableFuture<Short> of(Member member) throws IOException;
+    CompletableFuture<Short> of(WireGroupMember member) throws IOException;
   }
 
-  private static void untilDone(Wire wire, List<Member> members, Step step) throws Exception {
+  private static void untilDone(WireConnections wire, List<WireGroupMember> members, Step step)
+      throws Exception {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    List<Member> left = new ArrayList<>(members);
+    List<WireGroupMember> left = new ArrayList<>(members);
     while (!left.isEmpty()) {
       List<CompletableFuture<Short>> errors = new ArrayList<>();
-      for (Member member : left) {
+      for (WireGroupMember member : left) {
         errors.add(step.of(member));
       }
-      List<Member> again = new ArrayList<>();
+      List<WireGroupMember> again = new ArrayList<>();
       for (int i = 0; i < errors.size(); i++) {
         wire.check();
         short error = errors.get(i).get(30, TimeUnit.SECONDS);
@@ -100,9 +104,9 @@ final class Member {
     }
   }
 
-  private void send(ApiKeys api, int version, ApiMessage body, Wire.Answer answer)
+  private void send(ApiKeys api, int version, ApiMessage body, WireConnections.Answer answer)
       throws IOException {
-    peer.send(api, version, answer, ByteBuffer.wrap(Wire.frame(api, version, body)));
+    peer.send(api, version, answer, ByteBuffer.wrap(WireConnections.frame(api, version, body)));
   }
 
   private CompletableFuture<Short> find() throws IOException {

@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -36,7 +38,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient.ScramSaslClientFactory;
 
 /** What secure.sh needs beside the stock tools: a user, rules, and many connections. */
-public final class Secure {
+public final class SecurityLoad {
   private static final String USER = "ann";
   private static final String PASSWORD = "secret";
   private static final String MECHANISM = "SCRAM-SHA-512";
@@ -46,7 +48,7 @@ public final class Secure {
   private static final short SASL_AUTHENTICATE = 36;
   private static final short API_VERSIONS = 18;
 
-  private Secure() {}
+  private SecurityLoad() {}
 
   public static void main(String[] args) throws Exception {
     String server = args[1];
@@ -143,7 +145,7 @@ public final class Secure {
     SaslClient client =
         new ScramSaslClientFactory()
             .createSaslClient(
-                new String[] {MECHANISM}, null, "kafka", "", Map.of(), Secure::answer);
+                new String[] {MECHANISM}, null, "kafka", "", Map.of(), SecurityLoad::answer);
     byte[] name = MECHANISM.getBytes(StandardCharsets.UTF_8);
     call(socket, SASL_HANDSHAKE, 1, withLength(Short.BYTES, name)).readFully(new byte[2]);
     byte[] token = client.evaluateChallenge(new byte[0]);

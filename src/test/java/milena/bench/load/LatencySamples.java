@@ -1,7 +1,9 @@
+package milena.bench.load;
+
 import java.util.Arrays;
 
 /** Durations gathered by one thread and asked for by another. */
-final class Latencies {
+final class LatencySamples {
   private long[] nanos = new long[1 << 16];
   private int count;
   private boolean on;

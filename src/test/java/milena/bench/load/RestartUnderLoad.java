@@ -1,3 +1,5 @@
+package milena.bench.load;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +14,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Twenty stock clients of the topic {@code busy}: ten write 500 records of 1 KiB a second each, and
- * ten read them in five groups. {@code Busy SERVERS SECONDS} answers each line of its input, and
- * ends with it. It answers {@code work} when all clients have been at work for these seconds, and a
- * time as {@link Writable} does.
+ * ten read them in five groups. {@code RestartUnderLoad SERVERS SECONDS} answers each line of its
+ * input, and ends with it. It answers {@code work} when all clients have been at work for these
+ * seconds, and a time as {@link TimeToWritable} does.
  */
-public final class Busy {
+public final class RestartUnderLoad {
   private static final String TOPIC = "busy";
   private static final int PAIRS = 10;
   private static final int RATE = 500;
@@ -24,10 +26,10 @@ public final class Busy {
   /** The threads of the clients that have written or read since the last {@code work}. */
   private static final Set<Thread> WORKING = ConcurrentHashMap.newKeySet();
 
-  private Busy() {}
+  private RestartUnderLoad() {}
 
   public static void main(String[] args) throws Exception {
-    Writable.await(args[0], TOPIC);
+    TimeToWritable.await(args[0], TOPIC);
     String run = Long.toString(System.nanoTime(), 36);
     for (int i = 0; i < PAIRS; i++) {
       String group = run + i / 2;
@@ -45,7 +47,7 @@ public final class Busy {
         Thread.sleep(1000 * Long.parseLong(args[1]));
         System.out.println("busy");
       } else {
-        Writable.main(new String[] {args[0], TOPIC, line});
+        TimeToWritable.main(new String[] {args[0], TOPIC, line});
       }
     }
     System.exit(0);
@@ -56,7 +58,7 @@ public final class Busy {
     Map<String, Object> config = Map.of("bootstrap.servers", servers, "buffer.memory", 16 << 20);
     var producer =
         new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
-    Pace pace = new Pace(RATE);
+    FixedRate pace = new FixedRate(RATE);
     for (long i = 0; ; i++) {
       pace.await(i);
       producer.send(

@@ -1,0 +1,4 @@
+/**
+ * These programs measure the test kit, for {@code bench/testkit.sh} and {@code bench/overload.sh}.
+ */
+package milena.bench.testkit;
