@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import milena.broker.raft.RaftSettings;
+import milena.chaos.process.NodeProcess;
+import milena.chaos.process.ProcessCluster;
+import milena.chaos.process.Shell;
 import org.apache.kafka.common.utils.Utils;
 
 /**

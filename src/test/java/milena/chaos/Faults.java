@@ -10,6 +10,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import milena.chaos.Finding.Kind;
+import milena.chaos.process.NodeProcess;
+import milena.chaos.process.Place;
+import milena.chaos.process.ProcessCluster;
 
 /** Breaks nodes and what is between them, at moments and in ways that a seed decides. */
 final class Faults {

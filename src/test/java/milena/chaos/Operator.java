@@ -11,6 +11,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import milena.chaos.process.NodeProcess;
+import milena.chaos.process.ProcessCluster;
 
 /**
  * Makes an operator's mistakes, one at a time and between the other faults. One intact copy of each

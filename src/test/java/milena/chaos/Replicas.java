@@ -13,22 +13,22 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /** Asks how the replicas of some partitions stand. */
-final class Replicas {
+public final class Replicas {
   private final Admin admin;
   private final List<String> topics;
 
-  Replicas(Admin admin, List<TopicPartition> partitions) {
+  public Replicas(Admin admin, List<TopicPartition> partitions) {
     this.admin = admin;
     this.topics = partitions.stream().map(TopicPartition::topic).distinct().toList();
   }
 
   /** Whether each partition has a leader, and all its replicas in sync. */
-  boolean areTogether() {
+  public boolean areTogether() {
     return apart().isEmpty();
   }
 
   /** What is missing. */
-  List<String> apart() {
+  public List<String> apart() {
     try {
       List<String> apart = new ArrayList<>();
       described()
@@ -44,7 +44,7 @@ final class Replicas {
   }
 
   /** Whether each partition has a leader, and so many replicas, all of them in sync. */
-  boolean areTogether(int count) {
+  public boolean areTogether(int count) {
     try {
       return described().values().stream()
           .flatMap(topic -> topic.partitions().stream())
@@ -56,7 +56,7 @@ final class Replicas {
   }
 
   /** Which nodes are to have a replica of the partition. */
-  List<Integer> of(TopicPartition partition) throws ExecutionException, TimeoutException {
+  public List<Integer> of(TopicPartition partition) throws ExecutionException, TimeoutException {
     return described()
         .get(partition.topic())
         .partitions()
@@ -68,7 +68,7 @@ final class Replicas {
   }
 
   /** What each replica must have on disk now. */
-  ReplicaFiles.Required required(TopicPartition partition)
+  public ReplicaFiles.Required required(TopicPartition partition)
       throws ExecutionException, InterruptedException {
     boolean isTiered = TieredTopics.ALL.contains(partition.topic());
     return new ReplicaFiles.Required(
@@ -82,7 +82,7 @@ final class Replicas {
   }
 
   /** The leader; -1 if there is none, or nobody responds. */
-  int leaderOf(TopicPartition partition) {
+  public int leaderOf(TopicPartition partition) {
     try {
       Node leader =
           described().get(partition.topic()).partitions().get(partition.partition()).leader();
@@ -93,7 +93,7 @@ final class Replicas {
   }
 
   /** Whether the controller has committed that the node is down. */
-  boolean isFenced(int node) {
+  public boolean isFenced(int node) {
     try {
       return admin.describeCluster().nodes().get().stream().noneMatch(each -> each.id() == node);
     } catch (ExecutionException e) {

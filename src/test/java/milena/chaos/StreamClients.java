@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.chaos.Finding.Kind;
 import milena.chaos.StreamHistory.Input;
+import milena.chaos.process.ProcessCluster;
 import milena.streams.Brokers;
 import milena.streams.CommitterSettings;
 import milena.streams.ConsumerMessage.CommittableOffset;

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import milena.chaos.process.ProcessCluster;
 import milena.streams.javadsl.Consumer.DrainingControl;
 
 /**

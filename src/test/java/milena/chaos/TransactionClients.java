@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import milena.chaos.Finding.Kind;
 import milena.chaos.TransactionHistory.Outcome;
+import milena.chaos.process.ProcessCluster;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;

@@ -17,10 +17,7 @@ import milena.log.producer.AppendOutcome.Refused;
 import milena.metadata.InSyncChange;
 import milena.metadata.PartitionImage;
 import milena.metadata.decision.ReplicaEvidence;
-import milena.metadata.decision.ReplicaEvidence.Cut;
-import milena.metadata.decision.ReplicaEvidence.Verdict;
 import milena.record.AppendOrigin;
-import milena.record.RecordBatch;
 import milena.replication.FollowerState;
 import milena.replication.InSyncProposal;
 import milena.replication.InSyncReplicas;
@@ -68,7 +65,7 @@ final class SimulatedReplica {
   private LeaderState leader;
   private FollowerState follower;
   private long highWatermark;
-  private long fetchNumber;
+  private final SimulatedFetcher fetcher;
   private final SimulatedAppends appends;
   private final Map<Integer, Long> ends = new HashMap<>();
   private final Map<Integer, Long> incarnations = new HashMap<>();
@@ -85,6 +82,7 @@ final class SimulatedReplica {
     this.log = new MemoryLog(world.bug == Bug.ANY_FIRST_SEQUENCE);
     this.disk = new SimulatedDisk(log);
     this.appends = new SimulatedAppends(offset -> invariants.acknowledged(this, offset));
+    this.fetcher = new SimulatedFetcher(this, broker, world);
     this.tier = world.tiering == null ? null : new SimulatedTier(world, this);
   }
 
@@ -102,6 +100,10 @@ final class SimulatedReplica {
 
   long highWatermark() {
     return highWatermark;
+  }
+
+  void setHighWatermark(long offset) {
+    highWatermark = offset;
   }
 
   void open() {
@@ -183,7 +185,7 @@ final class SimulatedReplica {
     report();
   }
 
-  private ReplicaEvidence evidence() {
+  ReplicaEvidence evidence() {
     return new ReplicaEvidence(
         ReplicationWorld.name(partition), id, decided, broker.image(), world.electsUncleanly());
   }
@@ -254,7 +256,7 @@ final class SimulatedReplica {
     log.truncateTo(world.bug == Bug.TRUNCATE_TO_HIGH_WATERMARK ? highWatermark : log.end());
     if (decision.hasLeader()) {
       follower = new FollowerState(decision.leader(), decision.leaderEpoch(), highWatermark);
-      fetch();
+      fetcher.fetch();
     }
   }
 
@@ -344,6 +346,12 @@ final class SimulatedReplica {
     return smallest;
   }
 
+  void receives(Fetch fetch) {
+    if (broker.isUp()) {
+      onFetch(fetch);
+    }
+  }
+
   private void onFetch(Fetch fetch) {
     boolean checked = world.bug != Bug.NO_EPOCH_CHECK;
     MemoryLog.Slice nothing = log.read(log.end(), 0);
@@ -405,7 +413,7 @@ final class SimulatedReplica {
             () -> {
               Fetched fetched = new Fetched(fetch, state, records.read(), moved);
               world.network.sendCarelessly(
-                  id, to, () -> world.replica(to, partition).onFetched(fetched));
+                  id, to, () -> world.replica(to, partition).fetcher.onFetched(fetched));
             }));
   }
 
@@ -457,131 +465,6 @@ final class SimulatedReplica {
           brokerEpoch < 0 ? brokerEpoch : incarnations.get(follower);
       default -> brokerEpoch;
     };
-  }
-
-  // Following.
-
-  private void fetch() {
-    long number = ++fetchNumber;
-    FollowerState asking = follower;
-    int to = asking.leader();
-    Fetch fetch =
-        new Fetch(
-            id,
-            broker.brokerEpoch(),
-            number,
-            asking.leaderEpoch(),
-            log.end(),
-            log.latestEpoch(),
-            log.start(),
-            tier != null && tier.skipsCopied && log.latestEpoch() < 0);
-    world.network.sendCarelessly(id, to, () -> world.replica(to, partition).receives(fetch));
-    world.happenings.in(
-        200,
-        broker.alive(
-            () -> {
-              if (follower == asking && fetchNumber == number) {
-                fetch();
-              }
-            }));
-  }
-
-  private void receives(Fetch fetch) {
-    if (broker.isUp()) {
-      onFetch(fetch);
-    }
-  }
-
-  private void onFetched(Fetched fetched) {
-    Fetch fetch = fetched.fetch();
-    boolean expected =
-        broker.isUp()
-            && follower != null
-            && fetch.number() == fetchNumber
-            && fetch.brokerEpoch() == broker.brokerEpoch()
-            && fetch.leaderEpoch() == follower.leaderEpoch();
-    if (!expected || fetched.state() == null) {
-      return; // asked again before long
-    }
-    FollowerState.Step step = follower.onAnswer(fetched.state(), log.end(), log::endOffsetForEpoch);
-    if (step instanceof FollowerState.TruncateTo truncate
-            && !mayTruncate(truncate.offset(), fetched.state())
-        || step instanceof FollowerState.StartAt && !mayTruncate(0, fetched.state())) {
-      return; // asked again before long
-    }
-    if (step instanceof FollowerState.TruncateTo truncate) {
-      log.truncateTo(truncate.offset());
-      world.trace("%s has cut its log", this);
-      invariants.truncated(this);
-      follower.onTruncated(log.end());
-      highWatermark = follower.highWatermark();
-    } else if (step instanceof FollowerState.StartAt start) {
-      log.restartAt(start.offset());
-      world.trace("%s has begun anew", this);
-      invariants.truncated(this);
-      follower.onStartedAt(start.offset());
-      highWatermark = follower.highWatermark();
-    } else if (step instanceof FollowerState.StartBehind start) {
-      if (!tier.mayStartBehind()) {
-        return; // asked again before long
-      }
-      log.restartBehind(fetched.moved());
-      world.tiering.invariants.leavesToStore(this, log.start(), log.localStart());
-      world.trace("%s has begun behind the store", this);
-      invariants.truncated(this);
-      follower.onStartedAt(start.history().localStart());
-      highWatermark = follower.highWatermark();
-    } else if (take(fetched)) {
-      follower.onTaken(fetched.state().highWatermark(), log.end());
-      highWatermark = Math.max(highWatermark, follower.highWatermark());
-      invariants.committed(this);
-    } else {
-      return; // asked again before long
-    }
-    fetch();
-  }
-
-  private boolean mayTruncate(long offset, FollowerState.Answer answer) {
-    long from = Math.max(offset, Math.max(log.start(), answer.logStart()));
-    if (from >= log.end()) {
-      return true;
-    }
-    Cut cut =
-        new Cut(
-            log.epochs().epochOf(from - 1),
-            from,
-            log.latestEpoch(),
-            highWatermark,
-            answer.highWatermark());
-    boolean deletesAnyway =
-        world.bug == Bug.TRUNCATE_COMMITTED
-            || world.bug == Bug.TRUST_OWN_HIGH_WATERMARK && from >= highWatermark;
-    Verdict verdict = deletesAnyway ? Verdict.DELETE : evidence().judge(cut);
-    world.trace("%s is to make %s: %s", this, cut, verdict);
-    if (verdict.keeps()) {
-      broker.report(evidence().claim(cut, verdict));
-      return false;
-    }
-    world.ifOperated(operator -> operator.truncates(this, from, verdict != Verdict.DELETE));
-    disk.checkpoint = Math.min(disk.checkpoint, from);
-    return true;
-  }
-
-  private boolean take(Fetched fetched) {
-    ByteBuffer records = fetched.records();
-    log.raiseStart(fetched.state().logStart());
-    if (world.bug == Bug.NO_START_WITHIN_A_BATCH
-        && records.hasRemaining()
-        && RecordBatch.at(records, 0).baseOffset() < log.end()) {
-      return false;
-    }
-    int epoch =
-        world.bug == Bug.TAKE_LATER_EPOCHS ? Integer.MAX_VALUE : fetched.fetch().leaderEpoch();
-    AppendOutcome outcome = log.appendAsFollower(records, epoch);
-    if (outcome instanceof Refused refused) {
-      world.trace("%s does not take it: %s", this, refused.message());
-    }
-    return outcome instanceof Appended;
   }
 
   @Override

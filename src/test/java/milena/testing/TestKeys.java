@@ -13,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
@@ -158,5 +159,26 @@ public final class TestKeys {
               "-----END " + kind + "-----"
             })
         .collect(Collectors.joining("\n", "", "\n"));
+  }
+
+  /** Converts a PKCS12 keystore to JKS, and returns the new file. */
+  public static Path asJks(Path file) throws Exception {
+    char[] password = PASSWORD.toCharArray();
+    KeyStore from = KeyStore.getInstance(file.toFile(), password);
+    KeyStore to = KeyStore.getInstance("JKS");
+    to.load(null, null);
+    for (String alias : Collections.list(from.aliases())) {
+      if (from.isKeyEntry(alias)) {
+        to.setKeyEntry(
+            alias, from.getKey(alias, password), password, from.getCertificateChain(alias));
+      } else {
+        to.setCertificateEntry(alias, from.getCertificate(alias));
+      }
+    }
+    Path jks = file.resolveSibling(file.getFileName() + ".jks");
+    try (OutputStream out = Files.newOutputStream(jks)) {
+      to.store(out, password);
+    }
+    return jks;
   }
 }

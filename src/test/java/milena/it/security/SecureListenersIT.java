@@ -11,7 +11,6 @@ import akka.stream.javadsl.Source;
 import akka.testkit.javadsl.TestKit;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,10 +19,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -113,7 +110,7 @@ public class SecureListenersIT extends JUnitSuite {
     TestKeys own =
         TestKeys.make(folder.resolve("node"), "CN=node", "dns:localhost", "ip:127.0.0.1");
     keys = TestKeys.make(folder.resolve("ann"), "CN=ann");
-    trusted = asJks(TestKeys.trust(folder.resolve("trusted"), own, keys));
+    trusted = TestKeys.asJks(TestKeys.trust(folder.resolve("trusted"), own, keys));
     Files.writeString(folder.resolve("authority.pem"), own.certificateAsPem());
     Files.writeString(folder.resolve("ann.pem"), keys.certificateAsPem());
     Files.writeString(folder.resolve("ann.key"), keys.keyAsPem());
@@ -171,7 +168,7 @@ public class SecureListenersIT extends JUnitSuite {
     builder.config(
         "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER,GSSAPI");
     store("truststore", trusted).forEach(builder::config);
-    store("keystore", asJks(own.file())).forEach(builder::config);
+    store("keystore", TestKeys.asJks(own.file())).forEach(builder::config);
     node = builder.start();
   }
 
@@ -241,7 +238,7 @@ public class SecureListenersIT extends JUnitSuite {
     client.put("bootstrap.servers", login.address());
     client.put("security.protocol", login.protocol());
     if (login.isBy("")) {
-      client.putAll(store("keystore", asJks(keys.file())));
+      client.putAll(store("keystore", TestKeys.asJks(keys.file())));
       return client;
     }
     client.put("sasl.mechanism", login.mechanism());
@@ -287,27 +284,6 @@ public class SecureListenersIT extends JUnitSuite {
         file.toString(),
         "ssl." + kind + ".password",
         TestKeys.PASSWORD);
-  }
-
-  /** Writes a store of type PKCS12 anew. */
-  private static Path asJks(Path file) throws Exception {
-    char[] password = TestKeys.PASSWORD.toCharArray();
-    KeyStore from = KeyStore.getInstance(file.toFile(), password);
-    KeyStore to = KeyStore.getInstance("JKS");
-    to.load(null, null);
-    for (String alias : Collections.list(from.aliases())) {
-      if (from.isKeyEntry(alias)) {
-        to.setKeyEntry(
-            alias, from.getKey(alias, password), password, from.getCertificateChain(alias));
-      } else {
-        to.setCertificateEntry(alias, from.getCertificate(alias));
-      }
-    }
-    Path jks = file.resolveSibling(file.getFileName() + ".jks");
-    try (OutputStream out = Files.newOutputStream(jks)) {
-      to.store(out, password);
-    }
-    return jks;
   }
 
   // Passwords in a file.

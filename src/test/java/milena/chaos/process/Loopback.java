@@ -1,4 +1,4 @@
-package milena.chaos;
+package milena.chaos.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** All on this machine, with nothing between the nodes that could break. */
-class Loopback implements Place {
+public class Loopback implements Place {
   private final Path home;
 
-  Loopback(Path home) {
+  public Loopback(Path home) {
     this.home = home;
   }
 

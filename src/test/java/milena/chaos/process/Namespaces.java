@@ -1,4 +1,4 @@
-package milena.chaos;
+package milena.chaos.process;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,7 +16,7 @@ import java.util.List;
  * one by an address that nobody has, so that packets leave and never arrive, in that direction
  * only.
  */
-final class Namespaces implements Place {
+public final class Namespaces implements Place {
   private static final String NOBODY = "02:00:de:ad:00:00";
 
   private final String name;
@@ -34,7 +34,7 @@ final class Namespaces implements Place {
   }
 
   /** Whether this system and this user can have namespaces. */
-  static boolean possible() {
+  public static boolean possible() {
     String probe = "mlnaprobe" + ProcessHandle.current().pid();
     return Shell.succeeds("ip netns add " + probe)
         && Shell.succeeds("tc -V")
@@ -44,7 +44,7 @@ final class Namespaces implements Place {
   /**
    * @param diskMegabytes the size of each node's disk
    */
-  static Namespaces create(int nodes, Path home, int diskMegabytes) {
+  public static Namespaces create(int nodes, Path home, int diskMegabytes) {
     int number = 1;
     while (!Shell.succeeds("ip link add mlna" + number + " type bridge")) {
       number++;

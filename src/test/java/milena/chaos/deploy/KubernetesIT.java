@@ -1,4 +1,4 @@
-package milena.chaos;
+package milena.chaos.deploy;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
@@ -15,6 +15,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import milena.chaos.process.Loopback;
+import milena.chaos.process.NodeProcess;
+import milena.chaos.process.Place;
+import milena.chaos.process.ProcessCluster;
 import milena.node.FreePorts;
 import milena.testing.Slow;
 import org.junit.Test;

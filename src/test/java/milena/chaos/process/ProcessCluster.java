@@ -1,4 +1,4 @@
-package milena.chaos;
+package milena.chaos.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +16,7 @@ import milena.node.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
 
 /** Nodes with the numbers 1, 2, 3 ..., each broker and controller, each a process. */
-final class ProcessCluster implements AutoCloseable {
+public final class ProcessCluster implements AutoCloseable {
   private final Place place;
   private final List<NodeProcess> nodes = new ArrayList<>();
   private final Map<Integer, int[]> ports = new LinkedHashMap<>();
@@ -26,12 +26,13 @@ final class ProcessCluster implements AutoCloseable {
    * @param home where configurations and outputs go
    * @param settings over those of {@link #properties}
    */
-  ProcessCluster(int count, Place place, Path home, Map<String, String> settings) {
+  public ProcessCluster(int count, Place place, Path home, Map<String, String> settings) {
     this(count, place, home, id -> settings);
   }
 
   /** With other settings for each node. */
-  ProcessCluster(int count, Place place, Path home, IntFunction<Map<String, String>> settings) {
+  public ProcessCluster(
+      int count, Place place, Path home, IntFunction<Map<String, String>> settings) {
     this.place = place;
     List<Integer> free = FreePorts.some(2 * count);
     for (int id = 1; id <= count; id++) {
@@ -84,29 +85,29 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   /** The one directory of {@code log.dirs}. */
-  Path dataOf(int id) {
+  public Path dataOf(int id) {
     return place.disk(id).resolve("data");
   }
 
-  List<Integer> ids() {
+  public List<Integer> ids() {
     return List.copyOf(ports.keySet());
   }
 
-  NodeProcess node(int id) {
+  public NodeProcess node(int id) {
     return nodes.get(id - 1);
   }
 
-  List<NodeProcess> nodes() {
+  public List<NodeProcess> nodes() {
     return nodes;
   }
 
   /** Where clients connect: the addresses of all nodes, running or not. */
-  String bootstrapServers() {
+  public String bootstrapServers() {
     return bootstrapServersBut(-1);
   }
 
   /** Without that node. */
-  String bootstrapServersBut(int node) {
+  public String bootstrapServersBut(int node) {
     return ids().stream()
         .filter(id -> id != node)
         .map(id -> place.host(id) + ":" + ports.get(id)[0])
@@ -114,13 +115,13 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   /** Where a {@code MilenaClient} joins: the addresses of all nodes, running or not. */
-  String memberAddresses() {
+  public String memberAddresses() {
     return ids().stream()
         .map(id -> place.host(id) + ":" + ports.get(id)[1])
         .collect(Collectors.joining(","));
   }
 
-  Admin admin() {
+  public Admin admin() {
     return Admin.create(
         Map.of(
             "bootstrap.servers",
@@ -134,7 +135,7 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   /** Starts all and waits until each serves. */
-  void startAll() {
+  public void startAll() {
     nodes.forEach(NodeProcess::start);
     for (NodeProcess node : nodes) {
       if (!await(180, node::isUp)) {
@@ -144,7 +145,7 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   /** Whether the condition held within that many seconds. */
-  static boolean await(int seconds, BooleanSupplier condition) {
+  public static boolean await(int seconds, BooleanSupplier condition) {
     long deadline = System.nanoTime() + seconds * 1_000_000_000L;
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadline) {

@@ -1,4 +1,4 @@
-package milena.chaos;
+package milena.chaos.deploy;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import milena.chaos.process.NodeProcess;
 import milena.node.MilenaNode;
 import milena.testing.Slow;
 import org.junit.Assert;

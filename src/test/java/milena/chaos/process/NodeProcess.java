@@ -1,4 +1,4 @@
-package milena.chaos;
+package milena.chaos.process;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** One node as a process, started and broken as often as wanted, on the data it left. */
-final class NodeProcess {
+public final class NodeProcess {
   /** The directory of the project, where {@code bin/milena} and {@code target} are. */
-  static final Path PROJECT =
+  public static final Path PROJECT =
       Path.of(System.getProperty("basedir", System.getProperty("user.dir")));
 
-  final int id;
+  public final int id;
   private final Place place;
   private final Path config;
   private final Path output;
@@ -24,7 +24,7 @@ final class NodeProcess {
   private long saidBefore;
   private boolean wanted;
 
-  NodeProcess(int id, Place place, Path config, Path output) {
+  public NodeProcess(int id, Place place, Path config, Path output) {
     this.id = id;
     this.place = place;
     this.config = config;
@@ -32,11 +32,11 @@ final class NodeProcess {
   }
 
   /** The next start runs the release in this folder, with its {@code bin} and its jars. */
-  void use(Path folder) {
+  public void use(Path folder) {
     release = folder;
   }
 
-  void start() {
+  public void start() {
     List<String> command =
         place.inside(
             id,
@@ -58,34 +58,34 @@ final class NodeProcess {
   }
 
   /** Whether it has ended by itself since it was started. */
-  boolean endedByItself() {
+  public boolean endedByItself() {
     return wanted && !process.isAlive();
   }
 
-  int exitCode() {
+  public int exitCode() {
     return process.exitValue();
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return process != null && process.isAlive();
   }
 
   /** Whether the process has said that it serves. */
-  boolean isUp() {
+  public boolean isUp() {
     return hasSaid("Node " + id + " of cluster ");
   }
 
   /** Whether the process gave up waiting for its cluster. */
-  boolean gaveUpStarting() {
+  public boolean gaveUpStarting() {
     return hasSaid("it did not join its cluster in time");
   }
 
   /** From now on, only later output counts for {@link #hasSaid} and {@link #isUp}. */
-  void skipOutput() throws IOException {
+  public void skipOutput() throws IOException {
     saidBefore = Files.size(output);
   }
 
-  boolean hasSaid(String words) {
+  public boolean hasSaid(String words) {
     try (InputStream in = Files.newInputStream(output)) {
       in.skipNBytes(saidBefore);
       return new String(in.readAllBytes(), StandardCharsets.UTF_8).contains(words);
@@ -95,18 +95,18 @@ final class NodeProcess {
   }
 
   /** Its end is what is wanted now. */
-  void mayEnd() {
+  public void mayEnd() {
     wanted = false;
   }
 
-  void kill() {
+  public void kill() {
     wanted = false;
     process.destroyForcibly();
     await(180);
   }
 
   /** SIGTERM; the exit code, or -1 when it had to be killed after three minutes. */
-  int stop() {
+  public int stop() {
     terminate();
     if (await(180)) {
       return process.exitValue();
@@ -115,16 +115,16 @@ final class NodeProcess {
     return -1;
   }
 
-  void terminate() {
+  public void terminate() {
     wanted = false;
     process.destroy();
   }
 
-  void pause() {
+  public void pause() {
     Shell.run("kill -STOP " + process.pid());
   }
 
-  void resume() {
+  public void resume() {
     Shell.run("kill -CONT " + process.pid());
   }
 

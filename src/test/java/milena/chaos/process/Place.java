@@ -1,10 +1,10 @@
-package milena.chaos;
+package milena.chaos.process;
 
 import java.nio.file.Path;
 import java.util.List;
 
 /** Where the nodes of a cluster live: their addresses, their disks, and what is between them. */
-interface Place extends AutoCloseable {
+public interface Place extends AutoCloseable {
   /** The address that the node binds, and by which all others know it. */
   String host(int node);
 

@@ -1,11 +1,11 @@
-package milena.chaos;
+package milena.chaos.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Brief commands of the system. */
-final class Shell {
+public final class Shell {
   private Shell() {}
 
   /**
@@ -13,7 +13,7 @@ final class Shell {
    *
    * @throws IllegalStateException when it fails, with what it said
    */
-  static void run(String command) {
+  public static void run(String command) {
     Result result = tried(command);
     if (result.code() != 0) {
       throw new IllegalStateException(
@@ -22,7 +22,7 @@ final class Shell {
   }
 
   /** Whether the command succeeds; one that is not installed does not. */
-  static boolean succeeds(String command) {
+  public static boolean succeeds(String command) {
     return tried(command).code() == 0;
   }
 

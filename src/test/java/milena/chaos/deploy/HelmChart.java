@@ -1,4 +1,4 @@
-package milena.chaos;
+package milena.chaos.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import milena.chaos.process.NodeProcess;
 
 /** The objects that {@code deploy/helm/milena} makes of some values, as release "test". */
 record HelmChart(Map<String, JsonNode> objects) {

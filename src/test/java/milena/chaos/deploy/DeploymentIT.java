@@ -1,4 +1,4 @@
-package milena.chaos;
+package milena.chaos.deploy;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
@@ -10,6 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import milena.chaos.Replicas;
+import milena.chaos.process.Loopback;
+import milena.chaos.process.NodeProcess;
+import milena.chaos.process.ProcessCluster;
 import milena.node.FreePorts;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
