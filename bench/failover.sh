@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures what faults of brokers cost their clients. See README.md.
+# Measures how long broker failures interrupt clients. See README.md.
 set -euo pipefail
 HEAP=${HEAP:-512m}
 # shellcheck source=bench/node.sh
@@ -7,8 +7,8 @@ HEAP=${HEAP:-512m}
 bridge=mlnf
 net=10.212.${FAILOVER_NET:-7}
 
-# A network of its own for each node. Hardware addresses are fixed on all sides, so that who is cut
-# off hears nothing at all, not even that it can't be reached.
+# Each node has a network namespace. ARP entries are static, so a network partition drops packets
+# silently, without "host unreachable" errors.
 
 hardware() { printf '02:00:00:00:02:%02x' "$1"; }
 inside() { local node=$1; shift; ip netns exec "$bridge-$node" "$@"; }

@@ -1,4 +1,4 @@
-# Sourced by the scripts that measure: how to start, watch and stop one node of each system, or three.
+# The benchmark scripts source this file to start, monitor and stop the nodes of each system.
 # shellcheck shell=bash
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 home=$(cd "$here/.." && pwd)
@@ -18,7 +18,7 @@ declare -A port=([milena]=${MILENA_PORT:-29092} [kafka]=${KAFKA_PORT:-29192} [no
 declare -A process=() pid=([milena]="" [kafka]="" [nothing]="" [earlier]="")
 mkdir -p "$work"
 
-# What is measured, and with what.
+# Building and running the brokers and clients.
 
 prepare() {
   if ! ls "$libs"/kafka-storage-*-test-fixtures.jar >/dev/null 2>&1; then
@@ -63,7 +63,7 @@ make_archive() {
 
 fail() { echo "$1" >&2 && exit 1; }
 
-client() { # CLASS ARGS...: a JVM of the client's side
+client() { # CLASS ARGS...: runs a client JVM
   timeout --foreground -k 5 "${LIMIT:-300}" java -Xmx512m -Dlog4j2.configurationFile="$here/kafka/log4j2.properties" \
     -cp "$work/classes:$libs/*" "$@" 2>>"$work/clients.log" || {
     echo "$1 has failed, see $work/clients.log" >&2
@@ -207,7 +207,7 @@ stop() { # SIGNAL SYSTEM NODE...: returns when they have ended
 }
 
 drop() { # SYSTEM: its processes and its data
-  # The profiler writes its last graph when the JVM ends in order.
+  # The profiler writes its last graph when the JVM shuts down cleanly.
   [[ -z ${PROFILE:-} || $1 != milena ]] || stop TERM "$1" 1 2 3
   stop KILL "$1" 1 2 3
   pid[$1]=""
@@ -227,7 +227,7 @@ up() { # SYSTEM: unless it runs. Leaves the figures of its start in $start.
   wipe "$1"
   began=$(now)
   launch "$1" "${all[@]}"
-  # What does nothing makes no topics either; its clients wait for its port.
+  # The null broker creates no topics; its clients wait for its port.
   [ "$1" != nothing ] || return 0
   if [ -n "${FIRST_PID:-}" ]; then
     echo "$(address "$1") $began ${process[$1-1]}" >&"${FIRST[1]}"

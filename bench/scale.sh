@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Gives fresh nodes many of one thing, and a tenth of that. See README.md.
+# Measures how costs scale with the number of members, groups, connections or partitions. See README.md.
 set -euo pipefail
 HEAP=${HEAP:-512m}
 ROUNDS=${ROUNDS:-1}
@@ -50,7 +50,7 @@ scale() { # SYSTEM PART COUNT: a system that fails has no row, and the others go
     *) measure "$1" ScalingCost "$2" "$3" "$2" "${IDLE:-30}" ;;
   esac || true
   if [ "$2" = partitions ]; then
-    # One process removes only a thousand folders a second.
+    # One process removes only a thousand directories a second.
     stop KILL "$1" 1 2 3
     find "$work/data-$1" -mindepth 2 -maxdepth 2 -print0 | xargs -0 -P 64 -n 200 rm -rf
   fi

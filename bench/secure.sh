@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures TLS, logins, access rules and encrypted topics on one node of each system. See README.md.
+# Measures TLS, authentication, ACLs and encrypted topics on one node of each system. See README.md.
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
@@ -117,10 +117,10 @@ part_rules() {
   both 1 topics $topic 6
   both 1 rules $topic 1
   for i in $(seq "${WARM:-1}"); do WARMING=1 both "$i" produce SASL_PLAINTEXT $topic ""; done
-  for i in $(seq "$rounds"); do both "$i" produce SASL_PLAINTEXT $topic "produce 1 KiB with 1 access rule"; done
+  for i in $(seq "$rounds"); do both "$i" produce SASL_PLAINTEXT $topic "produce 1 KiB with 1 ACL"; done
   both 1 rules $topic "${RULES:-10000}"
   for i in $(seq "$rounds"); do
-    both "$i" produce SASL_PLAINTEXT $topic "produce 1 KiB with ${RULES:-10000} access rules"
+    both "$i" produce SASL_PLAINTEXT $topic "produce 1 KiB with ${RULES:-10000} ACLs"
   done
 }
 rules() { program SecurityLoad rules "$(address "$1")" "$2" "$3"; }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures what a record costs as one thing grows, and draws it. See README.md.
+# Measures and plots the cost of a record as one parameter grows. See README.md.
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures tiered storage in a folder: copying, reading, and new replicas. See README.md.
+# Measures tiered storage in a directory: uploads, remote reads and new replicas. See README.md.
 set -euo pipefail
 NODES=2 REPLICAS=1
 # shellcheck source=bench/node.sh

@@ -3,7 +3,7 @@
 port[proxy]=$((port[kafka] + 10))
 trap 'stop KILL proxy 1 2; clean_up' EXIT
 
-# Kroxylicious listens on all addresses, so the script begins anew in a network that has only loopback.
+# Kroxylicious listens on all addresses, so the script restarts in a network namespace that has only loopback.
 if [ -z "${ISOLATED:-}" ]; then
   command -v vault >/dev/null || fail "PROXY=1 needs vault on the PATH."
   prepare

@@ -8,14 +8,14 @@ groups:
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.instance }} has not answered for 3 minutes."
-      # A pod that waits for a machine is no target of Prometheus, so only the controllers miss it.
+          summary: "Node {{ $labels.instance }} has been unreachable for 3 minutes."
+      # Prometheus doesn't scrape a pending pod, so only the controllers notice that it is missing.
       - alert: MilenaBrokerFenced
         expr: max by (job, namespace, service, app_kubernetes_io_instance) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} brokers of the cluster have not served for 5 minutes."
+          summary: "{{ $value }} brokers have been fenced for 5 minutes."
       - alert: MilenaNoActiveController
         expr: sum by (job, namespace, service, app_kubernetes_io_instance) (kafka_controller_kafkacontroller_activecontrollercount) != 1
         for: 1m
@@ -27,7 +27,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partitions have no leader: nobody can read or write them."
+          summary: "{{ $value }} partitions have no leader: clients can't produce to them or consume from them."
       - alert: MilenaUnderMinIsr
         expr: kafka_server_replicamanager_underminisrpartitioncount > 0
         for: 1m
@@ -39,12 +39,12 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} partitions led by {{ $labels.instance }} have replicas that are not in sync."
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} are under-replicated: some replicas are not in the ISR."
       - alert: MilenaUncleanElection
         expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "A replica that was not in sync became a leader: records may be lost."
+          summary: "An unclean leader election chose a replica outside the ISR: records may be lost."
       - alert: MilenaDataLoss
         expr: milena_problems{kind="data_loss"} > 0
         labels: {severity: critical}
@@ -61,7 +61,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} keeps data that it was told to destroy, and needs a decision: `milena cluster health` has the details."
+          summary: "{{ $labels.instance }} has blocked a deletion that could lose data, and needs an operator's decision: `milena cluster health` has the details."
       - alert: MilenaUploadsStalled
         expr: milena_problems{kind="upload_stalled"} > 0
         for: 5m
@@ -101,7 +101,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} can't use the tiered store: `milena cluster health` says why."
+          summary: "{{ $labels.instance }} can't access remote storage: `milena cluster health` says why."
       - alert: MilenaRemoteSegmentDamaged
         expr: increase(milena_tier_damaged_segments_total[1h]) > 0
         labels: {severity: warning}
@@ -113,7 +113,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}."
-      # A group's series begins with its first letter, and increase() misses that first step.
+      # A group's series starts with its first dead-letter record, and increase() misses that first step.
       - alert: MilenaDeadLettersLost
         expr: >-
           increase(kafka_server_sharegroupmetrics_deadletterqueuelostrecordcount[10m]) > 0
@@ -121,10 +121,10 @@ groups:
           unless kafka_server_sharegroupmetrics_deadletterqueuelostrecordcount offset 10m)
         labels: {severity: critical}
         annotations:
-          summary: "Share group {{ $labels.group }} has lost dead letters: the log of {{ $labels.instance }} says why."
+          summary: "Share group {{ $labels.group }} has lost dead-letter records: the log of {{ $labels.instance }} says why."
       - alert: MilenaDeadLettersWait
         expr: rate(kafka_server_sharegroupmetrics_deadletterqueuefailedproducerequests_total[2m]) > 0
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} can't write the dead letters of share group {{ $labels.group }}."
+          summary: "{{ $labels.instance }} can't write to the dead-letter topic of share group {{ $labels.group }}."

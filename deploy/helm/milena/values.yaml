@@ -1,5 +1,5 @@
 # Nodes. Three or more keep working when one fails; the first three are also the controllers. Before
-# you take nodes away, move their replicas to others (milena reassign).
+# you scale down, reassign the replicas of the nodes that you remove (milena reassign).
 replicaCount: 3
 
 image:
@@ -12,10 +12,10 @@ image:
 config: {}
 
 # The name of a secret, mounted at /etc/milena/secrets. Certificates and passwords belong there. If it
-# has the key server.properties, its settings are added to those above and win over them.
+# has the key server.properties, its settings are added to those above and override them.
 existingSecret: ""
 
-# How nodes log in to the bucket that milena.tier.store names under config. Either a secret with the
+# The credentials for the bucket that milena.tier.store names under config. Either a secret with the
 # keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a service account of yours that has a role.
 extraEnvVarsSecret: ""
 serviceAccountName: ""
@@ -26,20 +26,20 @@ listeners:
   client:
     port: 9092
     protocol: PLAINTEXT
-  # For clients outside. Each node has a service of its own. A name for each, in the order of the
-  # nodes, must lead there; clients are told these names.
+  # For clients outside. Each node has a service of its own. List one address per node, in node
+  # order, that routes to its service. The nodes advertise these addresses to clients.
   external:
     enabled: false
     port: 9094
     protocol: SSL
     type: LoadBalancer # or NodePort, with nodePorts
-    # Cluster: any machine leads to the node, wherever its pod runs. Local: only the pod's own machine
+    # Cluster: any machine routes to the node, wherever its pod runs. Local: only the pod's own machine
     # does, but the node sees its clients' addresses. Choose that only with a LoadBalancer.
     trafficPolicy: Cluster
     hosts: []
     nodePorts: []
     annotations: {}
-  # Between the nodes only. Whoever reaches it can do to the cluster what a node can.
+  # Between the nodes only. Anyone who can reach this port has a node's privileges.
   controller:
     port: 9093
 
@@ -68,7 +68,7 @@ resources:
   limits:
     memory: 4Gi
 
-# Keeps all but the nodes away from the controller port, where network policies are enforced.
+# Restricts the controller port to the nodes, where network policies are enforced.
 networkPolicy:
   enabled: true
 

@@ -7,7 +7,7 @@
 {{ include "milena.name" . }}-nodes
 {{- end }}
 
-{{/* What the pods of a release have in common. It can't change after the installation. */}}
+{{/* These labels select a release's pods. They can't change after the installation. */}}
 {{- define "milena.selector" -}}
 app.kubernetes.io/name: milena
 app.kubernetes.io/instance: {{ .Release.Name }}

@@ -12,7 +12,7 @@ largest long is no float, and arrives as one more.
 {{- end }}
 {{- end }}
 
-{{/* The lines of some settings. `--set config.a.b=1` makes a map within the map. */}}
+{{/* Renders settings as properties. `--set config.a.b=1` creates a nested map. */}}
 {{- define "milena.settings" -}}
 {{- range $name, $value := .values }}
 {{- if kindIs "map" $value }}

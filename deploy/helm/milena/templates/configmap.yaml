@@ -41,7 +41,7 @@ data:
       roles=broker,controller
       listeners=$listeners,CONTROLLER://:{{ .Values.listeners.controller.port }}
     fi
-    # A console without login answers only to the names that it knows.
+    # A console without login accepts only the host names listed here.
     names=
     for name in {{ include "milena.name" . }} {{ include "milena.nodes" . }} "$HOSTNAME.{{ include "milena.nodes" . }}"; do
       full=$name.{{ .Release.Namespace }}

@@ -1,4 +1,4 @@
-# One node at a time may be taken away for maintenance.
+# One node at a time may be evicted for maintenance.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -9,7 +9,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  # The job is "milena" whatever the release is called: the alerts ask for that.
+  # The job is "milena" whatever the release is called, because the alerts select it.
   jobLabel: app.kubernetes.io/name
   selector:
     matchLabels:

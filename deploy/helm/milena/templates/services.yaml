@@ -1,4 +1,4 @@
-# Clients begin here: any node that is ready tells them of the others.
+# Clients bootstrap through this service, from any node that is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -16,7 +16,7 @@ spec:
       port: {{ .Values.http.port }}
       targetPort: http
 ---
-# Gives each node a name. Nodes need each other's before they are ready.
+# This service gives each node a DNS name. Nodes must resolve each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:

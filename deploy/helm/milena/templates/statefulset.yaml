@@ -7,7 +7,7 @@ metadata:
 spec:
   serviceName: {{ include "milena.nodes" . }}
   replicas: {{ .Values.replicaCount }}
-  # A new cluster begins when all controllers are there: they must start side by side.
+  # A new cluster forms only when all controllers are up, so they must start in parallel.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -90,12 +90,12 @@ spec:
           env:
             - name: MILENA_HEAP
               value: {{ include "milena.text" .Values.heap | quote }}
-            # A pod's address changes with each restart, so names must not be kept for long.
+            # A pod's address changes with each restart, so DNS results must not be cached for long.
             - name: MILENA_OPTS
               value: "-Dsun.net.inetaddr.ttl=5"
             - name: XDG_CACHE_HOME
               value: /var/lib/milena/cache
-            # Where Kubernetes copies the machine's zone to the pod; else empty.
+            # This is empty unless Kubernetes copies the machine's zone label to the pod.
             - name: ZONE
               valueFrom:
                 fieldRef:
