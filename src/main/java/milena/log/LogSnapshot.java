@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * The view that a log's writer has published.
  *
  * @param segments in the order of their offsets; shared with other snapshots. Only {@link
- *     PartitionLog#UNOPENED} has none
+ *     #UNOPENED} has none
  * @param activeSize size of the last segment at that time
  * @param activeLargest largest timestamp of the last segment at that time
  * @param producers live: always the present states, of which readers may use the thread-safe part
@@ -56,6 +56,22 @@ record LogSnapshot(
     int decompressedMaxBytes)
     implements LogView {
   private static final Logger LOG = LoggerFactory.getLogger(LogSnapshot.class);
+
+  static final LogView UNOPENED =
+      new LogSnapshot(
+          new Segment[0],
+          0,
+          SegmentIndexes.Largest.NONE,
+          0,
+          0,
+          0,
+          -1,
+          0,
+          LeaderEpochs.EMPTY,
+          new ProducerStates(),
+          new RecentWrites(),
+          null,
+          0);
 
   @Override
   public long sizeInBytes() {

@@ -15,6 +15,11 @@ import milena.record.VerificationGuard;
  * {@link OffsetOutOfLogException}.
  */
 public interface LogView {
+  /** Returns an empty view, for a log that could not be opened. */
+  static LogView unopened() {
+    return LogSnapshot.UNOPENED;
+  }
+
   /** Offset of the first record that may be read. */
   long logStartOffset();
 

@@ -13,11 +13,9 @@ import milena.log.producer.AppendCheck;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.ProducerSnapshots;
 import milena.log.producer.ProducerStates;
-import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogCipher;
 import milena.log.segment.MissingKeyException;
 import milena.log.segment.Segment;
-import milena.log.segment.SegmentIndexes;
 import milena.record.AppendOrigin;
 import milena.record.KeySource;
 import milena.record.RecordBatch;
@@ -52,23 +50,6 @@ public final class PartitionLog implements Closeable {
       int producerIdExpirationMs) {
     public static final OpenOptions NEW = new OpenOptions(0, 0, 0, true, 86_400_000);
   }
-
-  /** An empty view, for a log that could not be opened. */
-  public static final LogView UNOPENED =
-      new LogSnapshot(
-          new Segment[0],
-          0,
-          SegmentIndexes.Largest.NONE,
-          0,
-          0,
-          0,
-          -1,
-          0,
-          LeaderEpochs.EMPTY,
-          new ProducerStates(),
-          new RecentWrites(),
-          null,
-          0);
 
   private final Path directory;
   private final TopicPartition name;
@@ -359,14 +340,14 @@ public final class PartitionLog implements Closeable {
     tail.write();
   }
 
-  /** Closes the active segment of a tiered log if it is old; false if it stays. */
+  /** Rolls the active segment of a tiered log if it is old enough, and returns whether it did. */
   public boolean rollForTier(long nowMs) throws IOException {
     status.ensureOpen();
-    if (!config.tiering().enabled() || !tail.isDueForTier(config, nowMs)) {
-      return false;
+    boolean isDue = config.tiering().enabled() && tail.isDueForTier(config, nowMs);
+    if (isDue) {
+      roll(nowMs);
     }
-    roll(nowMs);
-    return true;
+    return isDue;
   }
 
   /** Closes the active segment, which must not be empty. */

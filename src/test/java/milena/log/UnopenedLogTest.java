@@ -11,7 +11,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** A replica whose log could not be opened still has a view, which has no segment. */
 public class UnopenedLogTest extends JUnitSuite {
-  private final LogView view = PartitionLog.UNOPENED;
+  private final LogView view = LogView.unopened();
 
   @Test
   public void everyQuestionFindsNothing() throws IOException {

@@ -51,14 +51,50 @@ final class LeaderRole extends ReplicaRole {
   /** Writes at once when this much is staged. */
   private static final long WRITE_AT_BYTES = 4 << 20;
 
+  /**
+   * The calls from a leader to its {@link LeaderTier}. The defaults are for a topic without
+   * tiering.
+   */
+  interface Tier {
+    Tier NONE = new Tier() {};
+
+    default boolean holdsPartition() {
+      return false;
+    }
+
+    default boolean hasRestartedLog() {
+      return false;
+    }
+
+    default boolean hasFoundLoss() {
+      return false;
+    }
+
+    default void onReconfigured() {}
+
+    default void onFollowerFetched() {}
+
+    default void onTick() throws IOException {}
+
+    default void onAnswered(StoreAnswered answered) throws IOException {}
+
+    default void step() throws IOException {}
+
+    default void skipGap(SkipGap skip) {
+      skip.answer().complete(Errors.OFFSET_OUT_OF_RANGE);
+    }
+
+    default void resign() {}
+  }
+
   private final ReplicaCounter counter;
   private final LeaderState state;
   private final UnansweredAppends unanswered;
   private final RecordDeletions deletions;
   private long stagedBytes;
 
-  /** Null unless the node has a store, and the topic has or had records there. */
-  private LeaderTier tier;
+  /** Does nothing unless the node has remote storage, and the topic has or had records there. */
+  private Tier tier = Tier.NONE;
 
   /** The end of the records that are flushed as far as the topic's settings ask. */
   private long safeEnd;
@@ -110,17 +146,17 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   boolean isOutdated() {
-    return tier != null && tier.endCheck().hasRestartedLog();
+    return tier.hasRestartedLog();
   }
 
   @Override
   boolean hasFoundLoss() {
-    return tier != null && tier.endCheck().hasFoundLoss();
+    return tier.hasFoundLoss();
   }
 
   /** False while the leader finds out whether remote storage has more than its log. */
   private boolean serves() {
-    return tier == null || !tier.endCheck().holdsPartition();
+    return !tier.holdsPartition();
   }
 
   @Override
@@ -142,12 +178,10 @@ final class LeaderRole extends ReplicaRole {
     state.onLimits(limits(), host.nowMs());
     LogConfig.Tiering tiering = log.get().config().tiering();
     boolean usesTier = tiering.enabled() || tiering.deletesOnDisable();
-    if (tier == null && usesTier && host.tier().isPresent()) {
+    if (tier == Tier.NONE && usesTier && host.tier().isPresent()) {
       tier = new LeaderTier(this, state, host.tier().get());
     }
-    if (tier != null) {
-      tier.onReconfigured();
-    }
+    tier.onReconfigured();
     publish(); // searches by time take their limit from the view
   }
 
@@ -156,9 +190,7 @@ final class LeaderRole extends ReplicaRole {
     ReplicaRole none = super.resign(error);
     unanswered.resign(error);
     deletions.resign(error);
-    if (tier != null) {
-      tier.resign();
-    }
+    tier.resign();
     return none;
   }
 
@@ -346,9 +378,7 @@ final class LeaderRole extends ReplicaRole {
           state.onFollowerFetched(follower, fetched.brokerEpoch(), fetched.offset(), host.nowMs());
       state.onFollowerLogStart(follower, fetched.brokerEpoch(), fetched.logStart());
       deletions.answer();
-      if (tier != null) {
-        tier.onFollowerFetched();
-      }
+      tier.onFollowerFetched();
       if (moved) {
         publish();
       }
@@ -395,33 +425,23 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   void skipGap(SkipGap skip) {
-    if (tier == null) {
-      skip.answer().complete(Errors.OFFSET_OUT_OF_RANGE);
-    } else {
-      tier.skipGap(skip);
-    }
+    tier.skipGap(skip);
   }
 
   @Override
   void onStartSaved() throws IOException {
     deletions.answer();
-    if (tier != null) {
-      tier.step();
-    }
+    tier.step();
   }
 
   @Override
   void onTierTick() throws IOException {
-    if (tier != null) {
-      tier.onTick();
-    }
+    tier.onTick();
   }
 
   @Override
   void onStoreAnswered(StoreAnswered answered) throws IOException {
-    if (tier != null) {
-      tier.onAnswered(answered);
-    }
+    tier.onAnswered(answered);
   }
 
   private void refuse(Append append, Errors error, String message) {

@@ -31,7 +31,7 @@ import org.apache.kafka.common.protocol.Errors;
  * of {@link TierWork} and only read the log, so nothing waits for them: not a deletion, a move or a
  * stop. Part of the {@link LeaderRole}, and owned by the replica's actor.
  */
-final class LeaderTier {
+final class LeaderTier implements LeaderRole.Tier {
   private final LeaderRole role;
   private final LeaderState leader;
   private final TierWork work;
@@ -72,12 +72,24 @@ final class LeaderTier {
     role.handle.listingWaits = listingWaits;
   }
 
-  RemoteEndCheck endCheck() {
-    return endCheck;
+  @Override
+  public boolean holdsPartition() {
+    return endCheck.holdsPartition();
+  }
+
+  @Override
+  public boolean hasRestartedLog() {
+    return endCheck.hasRestartedLog();
+  }
+
+  @Override
+  public boolean hasFoundLoss() {
+    return endCheck.hasFoundLoss();
   }
 
   /** Ends a call that the new settings no longer want, and looks what they want. */
-  void onReconfigured() {
+  @Override
+  public void onReconfigured() {
     LogConfig.Tiering now = role.log.get().config().tiering();
     if (!now.enabled()) {
       endCheck.end();
@@ -91,7 +103,8 @@ final class LeaderTier {
   }
 
   /** Rolls an old active segment, so that the records of an idle partition are copied, too. */
-  void onTick() throws IOException {
+  @Override
+  public void onTick() throws IOException {
     role.write();
     if (role.log.get().rollForTier(role.host.nowMs())) {
       role.publish();
@@ -108,7 +121,8 @@ final class LeaderTier {
   }
 
   /** A follower has reported its log start. */
-  void onFollowerFetched() {
+  @Override
+  public void onFollowerFetched() {
     if (awaitedStart >= 0 && leader.inSyncLogStart(awaitedStart) >= awaitedStart) {
       awaitedStart = -1;
       role.handle.replica().tell(Tick.TIER);
@@ -116,7 +130,8 @@ final class LeaderTier {
   }
 
   /** Bridges the offsets if they are a gap, so that consumers pass over them. */
-  void skipGap(SkipGap skip) {
+  @Override
+  public void skipGap(SkipGap skip) {
     OffsetRange gap = skip.gap();
     if (!state.chain().gaps().contains(gap)) {
       skip.answer().complete(Errors.OFFSET_OUT_OF_RANGE);
@@ -144,7 +159,8 @@ final class LeaderTier {
             });
   }
 
-  void onAnswered(StoreAnswered answered) throws IOException {
+  @Override
+  public void onAnswered(StoreAnswered answered) throws IOException {
     if (endCheck.isItsCall(answered)) {
       onResult(endCheck.onAnswered(answered.result()));
       return;
@@ -183,7 +199,8 @@ final class LeaderTier {
   }
 
   /** Raises the log start, publishes the chain, and starts the next task. */
-  void step() throws IOException {
+  @Override
+  public void step() throws IOException {
     long nowMs = role.host.nowMs();
     LocalLog local = read();
     boolean raised = role.log.get().raiseLogStart(state.logStart(local, nowMs));
@@ -280,7 +297,8 @@ final class LeaderTier {
   }
 
   /** The leader epoch ends. What the running call still does, the next leader's list shows. */
-  void resign() {
+  @Override
+  public void resign() {
     if (call != null) {
       call.cancel();
       if (task instanceof TierTask.Delete || task instanceof TierTask.Forget) {

@@ -11,6 +11,7 @@ import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.tier.cache.TierCache;
 import milena.broker.tier.work.StoreCall;
 import milena.common.TopicIdPartition;
+import milena.log.LogView;
 import milena.log.PartitionLog;
 import milena.metadata.PartitionImage;
 import milena.metrics.ReplicaCounter;
@@ -106,7 +107,7 @@ final class ReplicaHandle implements PartitionHandle {
             image.partitionEpoch(),
             0,
             0,
-            PartitionLog.UNOPENED,
+            LogView.unopened(),
             SegmentChain.UNLISTED,
             false,
             false);

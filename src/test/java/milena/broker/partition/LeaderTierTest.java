@@ -8,21 +8,14 @@ import static org.junit.Assert.assertTrue;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -46,10 +39,7 @@ import milena.log.segment.LeaderEpochs;
 import milena.replication.FollowerState;
 import milena.replication.SettingsLease;
 import milena.store.BucketSegments;
-import milena.store.ObjectStore;
-import milena.store.StoreException;
 import milena.testing.ShownMetrics;
-import milena.tier.ObjectName;
 import milena.tier.Resumption;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -65,7 +55,7 @@ public class LeaderTierTest extends JUnitSuite {
   private static final String GAUGE = "kafka_server_brokertopicmetrics_remote";
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
-  private final Memory store = new Memory();
+  private final HangingObjectStore store = new HangingObjectStore();
   private final Problems problems = new Problems(SELF);
   private final TierWork work =
       new TierWork(
@@ -74,82 +64,6 @@ public class LeaderTierTest extends JUnitSuite {
           TestSettings.broker(Map.of()).tier(),
           problems);
   private Replicas node;
-
-  /** Puts of segments and deletions can hang, and all calls can fail. */
-  private static final class Memory implements ObjectStore {
-    final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
-    final Semaphore hanging = new Semaphore(0);
-    final Semaphore putsEnded = new Semaphore(0);
-    volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
-    volatile boolean away;
-    volatile boolean interrupted;
-
-    @Override
-    public void put(String key, Content content) throws IOException {
-      ensureThere();
-      boolean hangs = content.sizeInBytes() > 0 && !gate.isDone();
-      if (hangs) {
-        hanging.release();
-        gate.join();
-        interrupted |= Thread.interrupted();
-      }
-      try (InputStream bytes = content.open()) {
-        objects.put(key, bytes.readAllBytes());
-      } finally {
-        putsEnded.release(hangs ? 1 : 0);
-      }
-    }
-
-    private void ensureThere() throws StoreException {
-      if (away) {
-        throw new StoreException("it is away");
-      }
-    }
-
-    @Override
-    public byte[] get(String key, long position, int maxBytes) {
-      byte[] object = objects.get(key);
-      return Arrays.copyOfRange(object, (int) position, object.length);
-    }
-
-    @Override
-    public void read(String key, long position, long length, FileChannel into) {
-      throw new AssertionError("A leader reads no records");
-    }
-
-    @Override
-    public SortedMap<String, Long> sizes(String folder) throws IOException {
-      ensureThere();
-      SortedMap<String, Long> sizes = new TreeMap<>();
-      objects.forEach(
-          (key, bytes) -> {
-            if (key.startsWith(folder)) {
-              sizes.put(key.substring(folder.length()), (long) bytes.length);
-            }
-          });
-      return sizes;
-    }
-
-    @Override
-    public void delete(String key) throws IOException {
-      ensureThere();
-      if (!gate.isDone()) {
-        hanging.release();
-        gate.join();
-      }
-      objects.remove(key);
-    }
-
-    @Override
-    public void close() {}
-
-    List<Long> baseOffsets() {
-      return objects.keySet().stream()
-          .flatMap(key -> ObjectName.parseSegment(key.substring(key.lastIndexOf('/') + 1)).stream())
-          .map(segment -> segment.baseOffset())
-          .toList();
-    }
-  }
 
   @Before
   public void start() throws IOException {

@@ -11,7 +11,6 @@ import akka.actor.typed.javadsl.Adapter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,20 +22,14 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
-import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Delete;
-import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.Reconfigure;
-import milena.broker.partition.PartitionReplica.RecordsDeleted;
 import milena.broker.partition.PartitionReplica.Stopped;
-import milena.broker.partition.PartitionReplica.Tick;
 import milena.broker.partition.Replicas.Answer;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
-import milena.log.LogSlice;
-import milena.log.disk.BootMark;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
@@ -45,40 +38,15 @@ import milena.metadata.RecoveryNote;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
-import milena.record.RecordBatches;
-import milena.record.RecordCursor;
 import milena.replication.FollowerState;
-import milena.testing.SeedRule;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.After;
-import org.junit.Assume;
-import org.junit.Before;
-import org.junit.Rule;
 import org.junit.Test;
-import org.junit.rules.TemporaryFolder;
-import org.scalatestplus.junit.JUnitSuite;
 
-public class PartitionReplicaTest extends JUnitSuite {
-  private static final LogConfig DEFAULT = LogConfig.DEFAULT;
-
-  @Rule public final TemporaryFolder folder = new TemporaryFolder();
-  @Rule public final SeedRule seeds = new SeedRule();
-
-  private Replicas node;
-
-  @Before
-  public void start() throws IOException {
-    node = new Replicas(folder.getRoot().toPath());
-  }
-
-  @After
-  public void end() throws IOException {
-    node.close();
-  }
-
+/** Tests appends, leadership changes, shutdown and deletion at a replica. */
+public class PartitionReplicaTest extends ReplicaFixture {
   @Test
   public void appendsAreVisibleWhenAnswered() throws IOException {
     ActorRef<Command> leader = node.leader(0, DEFAULT);
@@ -277,20 +245,6 @@ public class PartitionReplicaTest extends JUnitSuite {
     assertEquals(2, handle.view().lastStableOffset());
   }
 
-  /** A reader that has all committed records. */
-  private static final class Reader implements PartitionHandle.Watcher {
-    @Override
-    public void published(PartitionView view) {}
-
-    @Override
-    public void stopped() {}
-
-    @Override
-    public boolean awaitsCommits() {
-      return true;
-    }
-  }
-
   @Test
   public void refusesAppendsWithTooFewInSync() {
     ActorRef<Command> replica = node.spawn(0);
@@ -461,218 +415,6 @@ public class PartitionReplicaTest extends JUnitSuite {
     assertEquals(List.of("released", "completed"), answer.calls());
   }
 
-  private static void awaitQuietly(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  @Test
-  public void recordsAreDeletedUpToTheHighWatermarkAtMost() {
-    ActorRef<Command> leader = node.leader(0, DEFAULT);
-    node.append(leader, 1, node.batch("a", "b", "c")).await();
-    var probe = node.kit.<RecordsDeleted>createTestProbe();
-    leader.tell(new DeleteRecords(2, Long.MAX_VALUE, probe.getRef()));
-    assertEquals(new RecordsDeleted(Errors.NONE.code(), 2), probe.receiveMessage());
-    assertEquals(2, node.view(0).log().logStartOffset());
-    leader.tell(new DeleteRecords(4, Long.MAX_VALUE, probe.getRef()));
-    assertEquals(Errors.OFFSET_OUT_OF_RANGE.code(), probe.receiveMessage().errorCode());
-    leader.tell(new DeleteRecords(-1, Long.MAX_VALUE, probe.getRef()));
-    assertEquals(new RecordsDeleted(Errors.NONE.code(), 3), probe.receiveMessage());
-  }
-
-  @Test
-  public void retentionDeletesOldSegments() {
-    LogConfig brief =
-        TestSettings.topic(
-            Map.of(
-                "internal.segment.bytes", 1024, "retention.ms", 1000, "file.delete.delay.ms", 0));
-    ActorRef<Command> leader = node.leader(0, brief);
-    for (int i = 0; i < 20; i++) {
-      node.append(leader, 1, node.batch("x".repeat(400))).await();
-    }
-    node.nowMs.addAndGet(2000);
-    node.append(leader, 1, node.batch("new")).await();
-    leader.tell(PartitionReplica.Tick.RETENTION);
-    AppendResult last = node.append(leader, 1, node.batch("newer")).await();
-    assertEquals(21, last.baseOffset());
-    assertTrue(last.logStartOffset() > 15);
-    assertEquals(last.logStartOffset(), node.view(0).log().logStartOffset());
-  }
-
-  @Test
-  public void compactionKeepsTheLastValueOfEachKeyWhileAppendsGoOn() throws IOException {
-    LogConfig compacted =
-        TestSettings.topic(
-            Map.of(
-                "cleanup.policy",
-                "compact",
-                "internal.segment.bytes",
-                4096,
-                "file.delete.delay.ms",
-                0));
-    ActorRef<Command> leader = node.leader(0, compacted);
-    Random random = seeds.random();
-    int[] last = new int[10];
-    for (int i = 0; i < 600; i++) {
-      int key = random.nextInt(10);
-      last[key] = i;
-      append(leader, "k" + key, i);
-      if (i % 100 == 50) {
-        node.host.compactions().ask(leader);
-      }
-    }
-    var probe = node.kit.createTestProbe();
-    probe.awaitAssert(
-        () -> {
-          node.host.compactions().ask(leader);
-          assertTrue(node.view(0).log().sizeInBytes() < 3 * 4096);
-          return null;
-        });
-    List<String> values = values(node.view(0), 0);
-    for (int key = 0; key < 10; key++) {
-      assertTrue(values.contains("k" + key + "=" + last[key]));
-    }
-    append(leader, "k0", 600);
-    assertEquals(601, node.view(0).highWatermark());
-  }
-
-  private void append(ActorRef<Command> leader, String key, int value) {
-    ByteBuffer batch =
-        new BatchBuilder(Compression.NONE)
-            .append(node.nowMs.get(), key.getBytes(), (key + "=" + value).getBytes())
-            .build();
-    assertEquals(Errors.NONE, node.append(leader, 1, batch).await().error());
-  }
-
-  @Test
-  public void replicasTakeTurnsAtCompaction() {
-    var first = node.kit.<Command>createTestProbe();
-    var second = node.kit.<Command>createTestProbe();
-    CompactionTurns turns = new CompactionTurns(() -> 1);
-    turns.ask(first.getRef());
-    turns.ask(second.getRef());
-    turns.ask(second.getRef());
-    first.expectMessage(PartitionReplica.Tick.COMPACT);
-    second.expectNoMessage(Duration.ofMillis(10));
-    turns.done(second.getRef()); // not its turn
-    turns.withdraw(first.getRef(), true);
-    second.expectNoMessage(Duration.ofMillis(10));
-    turns.done(first.getRef());
-    second.expectMessage(PartitionReplica.Tick.COMPACT);
-    turns.ask(first.getRef());
-    turns.withdraw(second.getRef(), false);
-    first.expectMessage(PartitionReplica.Tick.COMPACT);
-  }
-
-  @Test
-  public void aFailingDiskTakesItsReplicasOffline() throws IOException {
-    Assume.assumeTrue(Files.exists(Path.of("/dev/full")));
-    BootMark.replace(node.directory.path());
-    LogConfig small = TestSettings.topic(Map.of("internal.segment.bytes", 1024));
-    ActorRef<Command> leader = node.leader(0, small);
-    ActorRef<Command> neighbour = node.leader(1, small);
-    node.append(leader, 1, node.batch("x".repeat(900))).await();
-    // The next segment is on a device that is always full.
-    Files.createSymbolicLink(
-        node.directory.path().resolve("t-0/00000000000000000001.log"), Path.of("/dev/full"));
-    Answer answer = node.append(leader, 1, node.batch("x".repeat(900)));
-    assertEquals(Errors.KAFKA_STORAGE_ERROR, answer.await().error());
-    assertEquals(List.of("released", "completed"), answer.calls());
-    assertEquals(
-        Errors.KAFKA_STORAGE_ERROR, node.append(leader, 1, node.batch("y")).await().error());
-    assertTrue(node.view(0).offline());
-    assertFalse(node.view(0).leading());
-    assertEquals(List.of(node.directory), node.failed);
-    assertEquals(BootMark.Found.UNKNOWN, BootMark.replace(node.directory.path()));
-    neighbour.tell(PartitionReplica.Tick.DIRECTORY_FAILED);
-    assertEquals(
-        Errors.KAFKA_STORAGE_ERROR, node.append(neighbour, 1, node.batch("y")).await().error());
-    assertEquals(List.of(node.directory), node.failed);
-  }
-
-  @Test
-  public void aReplicaWhoseLogCanNotBeOpenedIsOfflineButRegistered() throws IOException {
-    node.files.erase(node.directory.path());
-    Files.writeString(node.directory.path(), "where the directory should be");
-    ActorRef<Command> replica = node.spawn(0);
-    replica.tell(
-        new PartitionReplica.BecomeReplica(
-            "t", Replicas.image(0, 0, Replicas.SELF, Replicas.SELF), DEFAULT, node.directory));
-    assertTrue(node.awaitHandle(0).isOffline());
-    assertEquals(
-        Errors.KAFKA_STORAGE_ERROR, node.append(replica, 1, node.batch("a")).await().error());
-    assertEquals(List.of(node.directory), node.failed);
-
-    ActorRef<Command> neighbour = node.spawn(1);
-    neighbour.tell(
-        new PartitionReplica.BecomeReplica(
-            "t", Replicas.image(0, 0, Replicas.SELF, Replicas.SELF), DEFAULT, node.directory));
-    assertTrue("The replica came after the failure", node.awaitHandle(1).isOffline());
-    assertFalse(node.stop(neighbour, true).safe());
-    assertFalse(node.stop(replica, true).safe());
-  }
-
-  @Test
-  public void aFailingListenerAffectsNoOtherAppend() throws IOException {
-    ActorRef<Command> leader = node.leader(0, DEFAULT);
-    Answer broken =
-        new Answer() {
-          @Override
-          public void completed(AppendResult completed) {
-            super.completed(completed);
-            throw new IllegalStateException("a listener that fails, on purpose");
-          }
-        };
-    leader.tell(
-        new PartitionReplica.Append(
-            node.batch("a"), (short) 1, AppendOrigin.CLIENT, -1, 0, broken));
-    assertEquals(1, node.append(leader, 1, node.batch("b")).await().baseOffset());
-    assertEquals(List.of("released", "completed"), broken.calls());
-  }
-
-  @Test
-  public void anUnexpectedErrorLosesNoAcknowledgedRecords() throws IOException {
-    ActorRef<Command> leader = node.leader(0, DEFAULT);
-    node.append(leader, 1, node.batch("a")).await();
-    leader.tell(new Reconfigure(null));
-    AppendResult next;
-    do { // appends are refused until the log is open again
-      next = node.append(leader, 1, node.batch("b")).await();
-    } while (next.error() == Errors.NOT_LEADER_OR_FOLLOWER);
-    assertEquals(Errors.NONE, next.error());
-    assertEquals(List.of("a", "b"), values(node.view(0), 0));
-  }
-
-  @Test
-  public void settingsThatChangeWhileTheLogIsClosedCountWhenItOpens() {
-    ActorRef<Command> leader = node.leader(0, DEFAULT);
-    node.failByItself(leader);
-    leader.tell(new Reconfigure(TestSettings.topic(Map.of("max.message.bytes", 100))));
-    leader.tell(Tick.REOPEN);
-    assertEquals(
-        Errors.MESSAGE_TOO_LARGE,
-        node.append(leader, 1, node.batch("x".repeat(200))).await().error());
-  }
-
-  @Test
-  public void aReplicaThatKeepsFailingGoesOffline() throws IOException {
-    ActorRef<Command> leader = node.leader(0, DEFAULT);
-    node.append(leader, 1, node.batch("a")).await();
-    node.failByItself(leader);
-    leader.tell(become(Replicas.image(1, 1, Replicas.SELF, Replicas.SELF), DEFAULT));
-    assertEquals(
-        "nor does news from the controller wake it",
-        Errors.KAFKA_STORAGE_ERROR,
-        node.append(leader, 1, node.batch("b")).await().error());
-    assertEquals("the directory is online", List.of(), node.failed);
-    leader.tell(PartitionReplica.Tick.REOPEN);
-    assertEquals(Errors.NONE, node.append(leader, 1, node.batch("c")).await().error());
-    assertEquals("a", values(node.view(0), 0).get(0));
-  }
-
   @Test
   public void agreesWithAListUnderRandomOperations() throws IOException {
     Random random = seeds.random();
@@ -703,31 +445,5 @@ public class PartitionReplicaTest extends JUnitSuite {
       assertEquals(expected.size(), node.view(0).highWatermark());
       assertEquals(expected, values(node.view(0), 0));
     }
-  }
-
-  private BecomeReplica become(milena.metadata.PartitionImage image, LogConfig config) {
-    return new BecomeReplica("t", image, config, node.directory);
-  }
-
-  private static List<String> values(PartitionView view, long from) throws IOException {
-    List<String> values = new ArrayList<>();
-    long next = from;
-    try (RecordCursor records = new RecordCursor()) {
-      while (next < view.highWatermark()) {
-        try (LogSlice slice = view.log().read(next, view.highWatermark(), 1 << 20, true)) {
-          ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
-          slice.channel().read(bytes, slice.position());
-          RecordBatches batches = new RecordBatches().wrap(bytes.flip());
-          while (batches.next()) {
-            records.start(batches.batch());
-            while (records.next()) {
-              values.add(new String(org.apache.kafka.common.utils.Utils.toArray(records.value())));
-            }
-            next = batches.batch().nextOffset();
-          }
-        }
-      }
-    }
-    return values;
   }
 }

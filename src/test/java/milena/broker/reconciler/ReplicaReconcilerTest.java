@@ -21,7 +21,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.Command;
@@ -40,7 +39,6 @@ import milena.log.disk.LogDirectory;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
-import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
@@ -62,7 +60,7 @@ public class ReplicaReconcilerTest extends JUnitSuite {
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
-  private final Images images = new Images();
+  private final PublishedImages images = new PublishedImages();
   private Replicas node;
   private Map<TopicIdPartition, ActorRef<Command>> actors;
 
@@ -484,28 +482,5 @@ public class ReplicaReconcilerTest extends JUnitSuite {
 
   private static ClusterImage without(ClusterImage image, int id) {
     return image.apply(new TopicEvent.TopicDeleted(new Uuid(id, id)));
-  }
-
-  private static final class Images implements ImageSource {
-    private ClusterImage current = ClusterImage.EMPTY;
-    private final List<Listener> listeners = new ArrayList<>();
-
-    synchronized void change(UnaryOperator<ClusterImage> change) {
-      ClusterImage old = current;
-      current = change.apply(old);
-      listeners.forEach(listener -> listener.onChange(old, current));
-    }
-
-    @Override
-    public synchronized ClusterImage current() {
-      return current;
-    }
-
-    @Override
-    public synchronized Subscription subscribe(Listener listener) {
-      listeners.add(listener);
-      listener.onChange(ClusterImage.EMPTY, current);
-      return () -> listeners.remove(listener);
-    }
   }
 }

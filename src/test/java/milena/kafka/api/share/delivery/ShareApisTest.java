@@ -5,270 +5,35 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
-import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import milena.broker.partition.FilePartition;
-import milena.broker.partition.PartitionView;
-import milena.broker.partition.TestReplica;
-import milena.broker.reading.ReadAhead;
-import milena.broker.reading.TieredReplica;
 import milena.broker.share.delivery.ShareGauges;
 import milena.broker.share.delivery.ShareHandle;
-import milena.broker.share.delivery.ShareLeaders;
 import milena.common.FirstOffset;
 import milena.common.config.ThrottleConfig.Windows;
-import milena.it.fixture.Await;
-import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
-import milena.kafka.api.data.LocalTopics;
-import milena.kafka.api.group.GroupProtocols;
-import milena.log.KeyedLog;
 import milena.quota.ClientQuotas;
 import milena.quota.Quotas;
 import milena.quota.RequestQuota;
-import milena.record.BatchBuilder;
-import milena.record.ControlRecord;
-import milena.record.Keys;
 import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.Acknowledgement.Type;
-import milena.share.delivery.ShareSettings;
 import milena.share.state.SharePartitionKey;
 import milena.testing.LogLines;
 import milena.testing.ShownMetrics;
-import milena.tier.SegmentChain;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
-import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatch;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.utils.Time;
-import org.junit.After;
-import org.junit.AfterClass;
-import org.junit.Assert;
-import org.junit.Before;
-import org.junit.BeforeClass;
-import org.junit.Rule;
 import org.junit.Test;
-import org.junit.function.ThrowingRunnable;
-import org.junit.rules.TemporaryFolder;
-import org.scalatestplus.junit.JUnitSuite;
 
-/** ShareFetch and ShareAcknowledge, with real leaders on partitions in files. */
-public class ShareApisTest extends JUnitSuite {
-  private static final int WAIT_MS = 20_000;
-  private static ActorTestKit kit;
-
-  @Rule public final TemporaryFolder folder = new TemporaryFolder();
-
-  private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
-  private final LocalTopics topics = new LocalTopics();
-  private final StoredStates states = new StoredStates();
-  private final List<ShareFetchAnswer> answers = new ArrayList<>();
-  private volatile ShareSettings settings = settings(30_000, 2000);
-  private ShareFetchHandler fetches;
-  private ShareAcknowledgeHandler acknowledgements;
-  private ShareLeaders leaders;
-  private ShareCounters counters;
-  private FilePartition partition;
-  private long logEnd;
-
-  @BeforeClass
-  public static void startActors() {
-    kit =
-        ActorTestKit.create(
-            ConfigFactory.parseString("akka.actor.provider = local")
-                .withFallback(ConfigFactory.load())
-                .resolve());
-  }
-
-  @AfterClass
-  public static void stopActors() {
-    kit.shutdownTestKit();
-  }
-
-  @Before
-  public void hostAPartition() {
-    topics.topic("t", 1);
-    partition = topics.host("t", 0);
-    leaders =
-        new ShareLeaders(
-            kit.system(),
-            new ShareLeaders.Setup(
-                states,
-                group -> settings,
-                null,
-                new ReadAhead(loop, System::nanoTime),
-                Time.SYSTEM));
-    ShareSessions sessions = new ShareSessions(3, leaders);
-    counters = new ShareCounters(sessions);
-    GroupProtocols protocols = topics.groupProtocols();
-    acknowledgements =
-        new ShareAcknowledgeHandler(protocols, leaders, topics.partitions(), sessions, counters);
-    fetches =
-        new ShareFetchHandler(
-            protocols, leaders, topics.partitions(), sessions, acknowledgements, 1 << 20);
-  }
-
-  @After
-  public void nothingStaysOpen() {
-    answers.forEach(ShareFetchAnswer::close);
-    assertEquals(0, partition.openSlices.get());
-    topics.close();
-    loop.shutdownNow();
-  }
-
-  private static ShareSettings begin(FirstOffset firstOffset, boolean committedOnly) {
-    return new ShareSettings(30_000, 5, 2000, committedOnly, true, firstOffset, false);
-  }
-
-  private static ShareSettings settings(int lockMs, int locks) {
-    return new ShareSettings(lockMs, 5, locks, false, true, FirstOffset.Edge.EARLIEST, false);
-  }
-
-  private void append(int records) {
-    append(records, new BatchBuilder(Compression.NONE));
-  }
-
-  private void append(int records, BatchBuilder batch) {
-    for (int i = 0; i < records; i++) {
-      batch.append(1, null, new byte[] {1});
-    }
-    partition.write(batch.build());
-    logEnd += records;
-    partition.publish(logEnd, logEnd);
-  }
-
-  /** A share consumer as far as this API goes. */
-  private final class Consumer {
-    private final String member;
-    private RequestContext context = RequestContexts.version(2, loop);
-    private RequestQuota quota = RequestQuota.NONE;
-    private int epoch;
-
-    Consumer(String member) {
-      this.member = member;
-    }
-
-    CompletableFuture<ShareFetchAnswer> ask(int waitMs, AcknowledgementBatch... batches) {
-      return send(request(waitMs, batches), topic -> true);
-    }
-
-    ShareFetchRequestData request(int waitMs, AcknowledgementBatch... batches) {
-      FetchPartition fetched = new FetchPartition().setPartitionIndex(0);
-      fetched.setAcknowledgementBatches(List.of(batches));
-      FetchTopic topic = new FetchTopic().setTopicId(topics.id("t"));
-      topic.partitions().add(fetched);
-      ShareFetchRequestData request =
-          new ShareFetchRequestData()
-              .setGroupId("g")
-              .setMemberId(member)
-              .setShareSessionEpoch(epoch)
-              .setMaxWaitMs(waitMs)
-              .setMinBytes(1)
-              .setMaxRecords(500)
-              .setBatchSize(500);
-      request.topics().add(topic);
-      return request;
-    }
-
-    CompletableFuture<ShareFetchAnswer> send(
-        ShareFetchRequestData request, Predicate<String> mayRead) {
-      context = RequestContexts.next(context);
-      CompletableFuture<ShareFetchAnswer> answer =
-          fetches
-              .handle(RequestContexts.withQuota(context, quota), request, mayRead)
-              .thenApply(response -> (ShareFetchAnswer) response)
-              .toCompletableFuture();
-      epoch++;
-      return answer;
-    }
-
-    /** What it gets: "first-last x deliveries". */
-    List<String> fetch(AcknowledgementBatch... batches) throws Exception {
-      return acquired(ask(WAIT_MS, batches));
-    }
-
-    Errors acknowledge(long first, long last, int... types) throws Exception {
-      ShareAcknowledgeRequestData.AcknowledgePartition acknowledged =
-          new ShareAcknowledgeRequestData.AcknowledgePartition()
-              .setPartitionIndex(0)
-              .setAcknowledgementBatches(
-                  List.of(
-                      new ShareAcknowledgeRequestData.AcknowledgementBatch()
-                          .setFirstOffset(first)
-                          .setLastOffset(last)
-                          .setAcknowledgeTypes(bytes(types))));
-      ShareAcknowledgeRequestData.AcknowledgeTopic topic =
-          new ShareAcknowledgeRequestData.AcknowledgeTopic().setTopicId(topics.id("t"));
-      topic.partitions().add(acknowledged);
-      ShareAcknowledgeRequestData request =
-          new ShareAcknowledgeRequestData()
-              .setGroupId("g")
-              .setMemberId(member)
-              .setShareSessionEpoch(epoch++);
-      request.topics().add(topic);
-      context = RequestContexts.next(context);
-      return Errors.forCode(
-          acknowledgements
-              .handle(context, request, any -> true)
-              .toCompletableFuture()
-              .get(WAIT_MS, TimeUnit.MILLISECONDS)
-              .responses()
-              .iterator()
-              .next()
-              .partitions()
-              .get(0)
-              .errorCode());
-    }
-  }
-
-  private static List<Byte> bytes(int... types) {
-    return Arrays.stream(types).mapToObj(type -> (byte) type).toList();
-  }
-
-  private static AcknowledgementBatch accept(long first, long last) {
-    return new AcknowledgementBatch()
-        .setFirstOffset(first)
-        .setLastOffset(last)
-        .setAcknowledgeTypes(bytes(Type.ACCEPT));
-  }
-
-  private PartitionData data(CompletableFuture<ShareFetchAnswer> answer) throws Exception {
-    ShareFetchAnswer got = answer.get(WAIT_MS, TimeUnit.MILLISECONDS);
-    answers.add(got);
-    assertEquals(Errors.NONE.code(), got.errorCode());
-    return got.responses().isEmpty()
-        ? new PartitionData()
-        : got.responses().iterator().next().partitions().get(0);
-  }
-
-  private List<String> acquired(CompletableFuture<ShareFetchAnswer> answer) throws Exception {
-    PartitionData data = data(answer);
-    assertEquals(Errors.NONE, Errors.forCode(data.errorCode()));
-    List<String> all = new ArrayList<>();
-    for (AcquiredRecords each : data.acquiredRecords()) {
-      all.add(each.firstOffset() + "-" + each.lastOffset() + " x " + each.deliveryCount());
-    }
-    return all;
-  }
-
+/** Tests delivery, acknowledgement and sessions in ShareFetch and ShareAcknowledge. */
+public class ShareApisTest extends ShareFixture {
   @Test
   public void aStorageErrorIsAnsweredAfterTheWaitSinceClientsRetryAtOnce() throws Exception {
     append(1);
@@ -379,15 +144,6 @@ public class ShareApisTest extends JUnitSuite {
     await(() -> assertNull(leaders.find(key)));
   }
 
-  private static void await(Runnable assertion) {
-    kit.createTestProbe()
-        .awaitAssert(
-            () -> {
-              assertion.run();
-              return null;
-            });
-  }
-
   @Test
   public void theNextLeaderDeliversWhatWasNeverAnswered() throws Exception {
     append(10);
@@ -420,138 +176,6 @@ public class ShareApisTest extends JUnitSuite {
     assertEquals(Errors.COORDINATOR_NOT_AVAILABLE, a.acknowledge(0, 9, Type.ACCEPT));
     states.refusal = null;
     assertEquals(Errors.NONE, a.acknowledge(0, 9, Type.ACCEPT));
-  }
-
-  @Test
-  public void decryptedRecordsCountAsUnsentBeforeTheyAreWritten() throws Exception {
-    try (KeyedLog log = new KeyedLog(folder.getRoot().toPath(), topics.id("t"))) {
-      log.put("k=first");
-      log.put("k=second");
-      host(log);
-      Consumer a = new Consumer("a");
-      RequestContexts.setUnsentBytesOfNode(a.context, (64 << 20) - 1);
-
-      assertEquals(List.of("0-1 x 1"), a.fetch());
-      a.acknowledge(0, 1, Type.RELEASE);
-      assertEquals("one batch", List.of("0-0 x 2"), a.fetch());
-      Await.until("the bytes are released", () -> RequestContexts.heldBytes(a.context) == 0);
-    }
-  }
-
-  @Test
-  public void aFetchThatWaitsHoldsNoBytesForRecordsThatItPassedOver() throws Exception {
-    try (KeyedLog log = new KeyedLog(folder.getRoot().toPath(), topics.id("t"))) {
-      log.put("k=first");
-      log.put("k=second");
-      log.keys = new Keys(Map.of(), Map.of("shop-1", KeyedLog.SHOP_1.id()));
-      host(log);
-      Consumer a = new Consumer("a");
-      CompletableFuture<ShareFetchAnswer> waiting = a.ask(Integer.MAX_VALUE);
-      Await.until("bytes were counted", () -> a.context.connection().unsentBytesOfNode() > 0);
-      Await.until("the bytes are released", () -> RequestContexts.heldBytes(a.context) == 0);
-      assertFalse(waiting.isDone());
-    }
-  }
-
-  @Test
-  public void aGroupReadsTheStoreFromATimeOnAndPassesABridge() throws Exception {
-    partition.leave(topics.registry());
-    try (TieredReplica tiered =
-        new TieredReplica(folder.getRoot().toPath(), topics.id("t"), 100, 10)) {
-      for (int i = 0; i < 243; i++) { // the leap in time begins a segment
-        tiered.keyed.append(tiered.batch(i < 42 ? 0 : Long.MAX_VALUE).build());
-      }
-      tiered.copy().bridge(1_000_000_000).write(1).start(topics.registry());
-      settings = begin(FirstOffset.parse("by_duration:PT1H"), true);
-      loop.scheduleWithFixedDelay(tiered::load, 0, 5, TimeUnit.MILLISECONDS);
-
-      Consumer a = new Consumer("a");
-      assertEquals(List.of("42-141 x 1"), a.fetch());
-      assertEquals(List.of("142-241 x 1"), a.fetch(accept(42, 141)));
-      assertEquals(List.of("1000000242-1000000242 x 1"), a.fetch(accept(142, 241)));
-    }
-  }
-
-  /** Replaces the partition with a log of two records. */
-  private void host(KeyedLog log) {
-    partition.leave(topics.registry());
-    PartitionView view =
-        new PartitionView(
-            partition.id(),
-            partition.view().name(),
-            true,
-            0,
-            3,
-            0,
-            2,
-            2,
-            log.log.view(),
-            SegmentChain.UNLISTED,
-            true,
-            false);
-    new TestReplica(view, null).enter(topics.registry());
-  }
-
-  @Test
-  public void oldRecordsAreLoadedBeforeTheyAreRead() throws Exception {
-    append(10);
-    partition.recentFrom(10);
-    assertEquals(List.of("0-9 x 1"), new Consumer("a").fetch());
-    assertEquals(1, partition.loads.get());
-  }
-
-  @Test
-  public void oldRecordsAreLoadedOnceForManyFetches() throws Exception {
-    append(500);
-    append(500);
-    partition.recentFrom(Long.MAX_VALUE);
-    Consumer a = new Consumer("a");
-    assertEquals(List.of("0-499 x 1"), a.fetch());
-    append(500);
-    assertEquals(List.of("500-999 x 1"), a.fetch());
-    assertEquals(1, partition.loads.get());
-    assertEquals(List.of("1000-1499 x 1"), a.fetch());
-    assertEquals(2, partition.loads.get());
-  }
-
-  @Test
-  public void aFetchGoesOnBehindLoadedRecordsThatAreGone() throws Exception {
-    append(500);
-    append(500);
-    partition.recentFrom(Long.MAX_VALUE);
-    Consumer a = new Consumer("a");
-    assertEquals(List.of("0-499 x 1"), a.fetch());
-    append(500);
-    partition.startsAt(1000);
-    assertEquals(List.of("1000-1499 x 1"), acquired(a.ask(0)));
-  }
-
-  @Test
-  public void aNewGroupBeginsWhereItsSettingsSay() throws Exception {
-    append(5);
-    settings = begin(FirstOffset.Edge.LATEST, false);
-    CompletableFuture<ShareFetchAnswer> waiting = new Consumer("a").ask(WAIT_MS);
-    SharePartitionKey key = new SharePartitionKey("g", partition.id());
-    await(() -> assertEquals("It has begun", 5, leaders.find(key).view().nextOffset()));
-    append(1);
-    assertEquals(List.of("5-5 x 1"), acquired(waiting));
-  }
-
-  @Test
-  public void abortedRecordsAreHiddenUnderReadCommitted() throws Exception {
-    settings = begin(FirstOffset.Edge.EARLIEST, true);
-    append(2, ofTransaction(7));
-    append(3, ofTransaction(8));
-    partition.write(new ControlRecord(false, 0).toBatch(7, (short) 0, 1)).abort(7, 0, 5);
-    partition.publish(6, 2); // the other transaction is open
-    CompletableFuture<ShareFetchAnswer> waiting = new Consumer("a").ask(WAIT_MS);
-    assertEquals(List.of(), acquired(new Consumer("b").ask(100)));
-    partition.write(new ControlRecord(true, 0).toBatch(8, (short) 0, 1)).publish(7, 7);
-    assertEquals(List.of("2-4 x 1"), acquired(waiting));
-  }
-
-  private static BatchBuilder ofTransaction(long producer) {
-    return new BatchBuilder(Compression.NONE).producer(producer, (short) 0, 0).transactional(true);
   }
 
   @Test
@@ -597,10 +221,6 @@ public class ShareApisTest extends JUnitSuite {
     for (String none : new String[] {null, ""}) {
       assertFails(Errors.INVALID_REQUEST, () -> fetches.groupId(request.setGroupId(none)));
     }
-  }
-
-  private static void assertFails(Errors error, ThrowingRunnable call) {
-    assertEquals(error, Errors.forException(Assert.assertThrows(ApiException.class, call)));
   }
 
   @Test

@@ -1,0 +1,112 @@
+package milena.broker.partition;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import akka.actor.typed.ActorRef;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import milena.broker.partition.PartitionReplica.AppendResult;
+import milena.broker.partition.PartitionReplica.Command;
+import milena.broker.partition.PartitionReplica.DeleteRecords;
+import milena.broker.partition.PartitionReplica.RecordsDeleted;
+import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.Test;
+
+/** Tests DeleteRecords, retention and compaction at a replica. */
+public class ReplicaCleanupTest extends ReplicaFixture {
+  @Test
+  public void recordsAreDeletedUpToTheHighWatermarkAtMost() {
+    ActorRef<Command> leader = node.leader(0, DEFAULT);
+    node.append(leader, 1, node.batch("a", "b", "c")).await();
+    var probe = node.kit.<RecordsDeleted>createTestProbe();
+    leader.tell(new DeleteRecords(2, Long.MAX_VALUE, probe.getRef()));
+    assertEquals(new RecordsDeleted(Errors.NONE.code(), 2), probe.receiveMessage());
+    assertEquals(2, node.view(0).log().logStartOffset());
+    leader.tell(new DeleteRecords(4, Long.MAX_VALUE, probe.getRef()));
+    assertEquals(Errors.OFFSET_OUT_OF_RANGE.code(), probe.receiveMessage().errorCode());
+    leader.tell(new DeleteRecords(-1, Long.MAX_VALUE, probe.getRef()));
+    assertEquals(new RecordsDeleted(Errors.NONE.code(), 3), probe.receiveMessage());
+  }
+
+  @Test
+  public void retentionDeletesOldSegments() {
+    LogConfig brief =
+        TestSettings.topic(
+            Map.of(
+                "internal.segment.bytes", 1024, "retention.ms", 1000, "file.delete.delay.ms", 0));
+    ActorRef<Command> leader = node.leader(0, brief);
+    for (int i = 0; i < 20; i++) {
+      node.append(leader, 1, node.batch("x".repeat(400))).await();
+    }
+    node.nowMs.addAndGet(2000);
+    node.append(leader, 1, node.batch("new")).await();
+    leader.tell(PartitionReplica.Tick.RETENTION);
+    AppendResult last = node.append(leader, 1, node.batch("newer")).await();
+    assertEquals(21, last.baseOffset());
+    assertTrue(last.logStartOffset() > 15);
+    assertEquals(last.logStartOffset(), node.view(0).log().logStartOffset());
+  }
+
+  @Test
+  public void compactionKeepsTheLastValueOfEachKeyWhileAppendsGoOn() throws IOException {
+    LogConfig compacted =
+        TestSettings.topic(
+            Map.of(
+                "cleanup.policy",
+                "compact",
+                "internal.segment.bytes",
+                4096,
+                "file.delete.delay.ms",
+                0));
+    ActorRef<Command> leader = node.leader(0, compacted);
+    Random random = seeds.random();
+    int[] last = new int[10];
+    for (int i = 0; i < 600; i++) {
+      int key = random.nextInt(10);
+      last[key] = i;
+      append(leader, "k" + key, i);
+      if (i % 100 == 50) {
+        node.host.compactions().ask(leader);
+      }
+    }
+    var probe = node.kit.createTestProbe();
+    probe.awaitAssert(
+        () -> {
+          node.host.compactions().ask(leader);
+          assertTrue(node.view(0).log().sizeInBytes() < 3 * 4096);
+          return null;
+        });
+    List<String> values = values(node.view(0), 0);
+    for (int key = 0; key < 10; key++) {
+      assertTrue(values.contains("k" + key + "=" + last[key]));
+    }
+    append(leader, "k0", 600);
+    assertEquals(601, node.view(0).highWatermark());
+  }
+
+  @Test
+  public void replicasTakeTurnsAtCompaction() {
+    var first = node.kit.<Command>createTestProbe();
+    var second = node.kit.<Command>createTestProbe();
+    CompactionTurns turns = new CompactionTurns(() -> 1);
+    turns.ask(first.getRef());
+    turns.ask(second.getRef());
+    turns.ask(second.getRef());
+    first.expectMessage(PartitionReplica.Tick.COMPACT);
+    second.expectNoMessage(Duration.ofMillis(10));
+    turns.done(second.getRef()); // not its turn
+    turns.withdraw(first.getRef(), true);
+    second.expectNoMessage(Duration.ofMillis(10));
+    turns.done(first.getRef());
+    second.expectMessage(PartitionReplica.Tick.COMPACT);
+    turns.ask(first.getRef());
+    turns.withdraw(second.getRef(), false);
+    first.expectMessage(PartitionReplica.Tick.COMPACT);
+  }
+}
