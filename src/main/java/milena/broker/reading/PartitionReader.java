@@ -54,7 +54,7 @@ public record PartitionReader(
 
   /** Returns whether only remote storage has the record at this offset. */
   public boolean isRemote(long offset) {
-    return WholeLog.isStored(view, offset);
+    return UnifiedLog.isStored(view, offset);
   }
 
   /** Returns the error for an offset that this replica can't serve to this client, or NONE. */
@@ -125,13 +125,13 @@ public record PartitionReader(
     if (!(first instanceof Loading)) {
       return CompletableFuture.completedFuture(first);
     }
-    PatientRead.Attempt<ReadResult> retry =
+    RetryingRead.Attempt<ReadResult> retry =
         log -> {
           PartitionReader newest = new PartitionReader(replica, log.view(), isolation, end);
           ReadResult result = newest.readBlocking(offset, maxBytes);
           return result instanceof Loading ? result.orThrow() : result;
         };
-    return PatientRead.start(replica, retry, timeoutMs, blocking)
+    return RetryingRead.start(replica, retry, timeoutMs, blocking)
         .exceptionally(
             failure ->
                 failure instanceof IOException cause
@@ -185,8 +185,8 @@ public record PartitionReader(
         .anyMatch(each -> each.producerId() == batch.producerId());
   }
 
-  private WholeLog log() {
-    return new WholeLog(replica, view);
+  private UnifiedLog log() {
+    return new UnifiedLog(replica, view);
   }
 
   private boolean needsDecryption(LogSlice slice) {

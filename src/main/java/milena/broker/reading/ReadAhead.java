@@ -120,7 +120,7 @@ public final class ReadAhead {
    * cache.
    */
   static boolean isCold(PartitionView view, long offset) {
-    return !WholeLog.isStored(view, offset)
+    return !UnifiedLog.isStored(view, offset)
         && !view.log().isRecent(offset, System.currentTimeMillis());
   }
 

@@ -16,7 +16,7 @@ import milena.tier.StoredSegment;
  * names and their trailers lead to a single MiB. An attempt goes on where the last one had to wait,
  * so no piece is needed twice. Attempts block, and must not overlap.
  */
-public final class TimeSearch implements PatientRead.Attempt<Optional<TimestampAndOffset>> {
+public final class TimeSearch implements RetryingRead.Attempt<Optional<TimestampAndOffset>> {
   private final long timestampMs;
 
   /** No record before this offset is the wanted one. */
@@ -36,7 +36,7 @@ public final class TimeSearch implements PatientRead.Attempt<Optional<TimestampA
    * As {@link LogView#offsetOfMaxTimestamp}. It asks the store only if a segment there is known to
    * be as new as the disk's records, as after a long pause of the producers.
    */
-  public static Optional<TimestampAndOffset> newest(WholeLog log) throws IOException {
+  public static Optional<TimestampAndOffset> newest(UnifiedLog log) throws IOException {
     LogView local = log.view().log();
     Optional<TimestampAndOffset> newest = local.offsetOfMaxTimestamp();
     long storedMs =
@@ -52,9 +52,9 @@ public final class TimeSearch implements PatientRead.Attempt<Optional<TimestampA
   }
 
   @Override
-  public Optional<TimestampAndOffset> read(WholeLog log) throws IOException {
+  public Optional<TimestampAndOffset> read(UnifiedLog log) throws IOException {
     from = Math.max(from, log.view().log().logStartOffset());
-    while (WholeLog.isStored(log.view(), from)) {
+    while (UnifiedLog.isStored(log.view(), from)) {
       Link link = log.holding(from);
       if (link.segment().logBytes() > 0 && link.segment().newestMs() >= timestampMs) {
         Optional<TimestampAndOffset> found = search(log, link);
@@ -72,7 +72,7 @@ public final class TimeSearch implements PatientRead.Attempt<Optional<TimestampA
     }
   }
 
-  private Optional<TimestampAndOffset> search(WholeLog log, Link link) throws IOException {
+  private Optional<TimestampAndOffset> search(UnifiedLog log, Link link) throws IOException {
     List<Mark> marks = log.cache().trailer(log.stored(), link, 0).marks();
     if (!link.segment().equals(segment)) {
       segment = link.segment();

@@ -13,7 +13,7 @@ import milena.common.Keyed;
 import milena.kafka.api.Answers;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.admin.cluster.EncryptionQuestion;
-import milena.kafka.api.share.group.LostLetters;
+import milena.kafka.api.share.group.LostDeadLetters;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupSurvey;
 import milena.metadata.BrokerImage;
@@ -115,7 +115,7 @@ final class Asking {
 
   /** How many dead letters of a share group the brokers that answer have given up. */
   static long lostLetters(ClusterAccess cluster, String group) {
-    return one(LostLetters.of(group, live(cluster.image()), impatient(cluster)));
+    return one(LostDeadLetters.of(group, live(cluster.image()), impatient(cluster)));
   }
 
   static RequestSender impatient(ClusterAccess cluster) {

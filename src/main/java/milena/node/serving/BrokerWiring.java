@@ -27,13 +27,13 @@ import milena.kafka.api.group.CoordinatorTopic;
 import milena.kafka.api.group.FindCoordinatorHandler;
 import milena.kafka.api.group.GroupProtocols;
 import milena.kafka.api.group.GroupWiring;
+import milena.kafka.api.share.deadletter.DeadLetterCounters;
+import milena.kafka.api.share.deadletter.DeadLetterProblems;
+import milena.kafka.api.share.deadletter.DeadLetterSender;
+import milena.kafka.api.share.deadletter.DeadLetterTopics;
 import milena.kafka.api.share.delivery.ShareWiring;
 import milena.kafka.api.share.group.GroupStates;
 import milena.kafka.api.share.group.ShareGroupWiring;
-import milena.kafka.api.share.letters.DeadLetterSender;
-import milena.kafka.api.share.letters.LetterCounters;
-import milena.kafka.api.share.letters.LetterProblems;
-import milena.kafka.api.share.letters.LetterTopics;
 import milena.kafka.api.share.state.ShareStateClient;
 import milena.kafka.api.share.state.ShareStateWiring;
 import milena.kafka.api.streams.StreamsWiring;
@@ -135,12 +135,12 @@ public final class BrokerWiring {
             coordinators.shareStates(),
             Stream.generate(this::brokers).limit(SHARE_STATE_CONNECTIONS).toList());
     GroupStates groupStates = new GroupStates(groups, states);
-    LetterCounters letterCounts = new LetterCounters(Time.SYSTEM::hiResClockMs);
+    DeadLetterCounters letterCounts = new DeadLetterCounters(Time.SYSTEM::hiResClockMs);
     core.metrics().add(letterCounts);
-    LetterTopics letterTopics =
-        new LetterTopics(parts.nodeId(), parts.images(), parts.settings(), forLetters(self));
-    LetterProblems letterProblems =
-        new LetterProblems(
+    DeadLetterTopics letterTopics =
+        new DeadLetterTopics(parts.nodeId(), parts.images(), parts.settings(), forLetters(self));
+    DeadLetterProblems letterProblems =
+        new DeadLetterProblems(
             letterTopics,
             core.problems(),
             (delay, task) ->

@@ -142,7 +142,7 @@ public class CachedReadsTest extends JUnitSuite {
     if (from == replica.log().logEndOffset()) {
       return CompletableFuture.completedFuture(null);
     }
-    PatientRead.Attempt<Long> step =
+    RetryingRead.Attempt<Long> step =
         log -> {
           try (LogSlice slice = log.read(from, Long.MAX_VALUE, 5 * VALUE_BYTES, true)) {
             assertEquals(
@@ -151,7 +151,7 @@ public class CachedReadsTest extends JUnitSuite {
             return slice.nextOffset();
           }
         };
-    return PatientRead.start(replica.handle, step, 60_000, threads)
+    return RetryingRead.start(replica.handle, step, 60_000, threads)
         .thenComposeAsync(next -> readOn(next, threads), threads);
   }
 

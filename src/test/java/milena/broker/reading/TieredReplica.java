@@ -225,8 +225,8 @@ public final class TieredReplica implements AutoCloseable {
         false);
   }
 
-  public WholeLog whole() {
-    return new WholeLog(handle, handle.view());
+  public UnifiedLog whole() {
+    return new UnifiedLog(handle, handle.view());
   }
 
   /** Runs the loads that wait, and those that follow from them. */
@@ -247,7 +247,7 @@ public final class TieredReplica implements AutoCloseable {
   }
 
   /** Repeats a read while it begins loads, and runs them. */
-  public <T> T await(PatientRead.Attempt<T> attempt) throws IOException {
+  public <T> T await(RetryingRead.Attempt<T> attempt) throws IOException {
     for (int tries = 0; ; tries++) {
       try {
         return attempt.read(whole());

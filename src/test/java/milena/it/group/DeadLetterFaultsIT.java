@@ -20,7 +20,7 @@ import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
-import milena.kafka.api.share.letters.DeadLetterSender;
+import milena.kafka.api.share.deadletter.DeadLetterSender;
 import milena.testing.LogLines;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;

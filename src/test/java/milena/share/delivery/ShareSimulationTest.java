@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import milena.common.FirstOffset;
+import milena.share.deadletter.DeadLetterResult;
+import milena.share.deadletter.DeadLetterWrite;
+import milena.share.deadletter.Outbox;
 import milena.share.delivery.Acknowledgement.Type;
-import milena.share.letters.Outbox;
-import milena.share.letters.Parcel;
-import milena.share.letters.Receipt;
 import milena.share.state.DeliveryState;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
@@ -76,7 +76,7 @@ public class ShareSimulationTest extends JUnitSuite {
 
     private final boolean hasDeadLetters;
     private Outbox outbox;
-    private Parcel parcel;
+    private DeadLetterWrite parcel;
 
     World(Random random, boolean hasDeadLetters) {
       this.hasDeadLetters = hasDeadLetters;
@@ -247,7 +247,7 @@ public class ShareSimulationTest extends JUnitSuite {
         record.letters += succeeds || isWrittenAnyway ? 1 : 0;
       }
       Errors error = succeeds ? Errors.NONE : Errors.REQUEST_TIMED_OUT;
-      Receipt receipt = new Receipt(error, "", last, sent.size(), 7);
+      DeadLetterResult receipt = new DeadLetterResult(error, "", last, sent.size(), 7);
       assertEquals(List.of(), outbox.answered(receipt, nowMs).lost());
       parcel = null;
     }

@@ -2,9 +2,9 @@ package milena.broker.share.delivery;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import milena.share.deadletter.DeadLetterResult;
+import milena.share.deadletter.DeadLetterWrite;
 import milena.share.delivery.DeadRecords;
-import milena.share.letters.Parcel;
-import milena.share.letters.Receipt;
 import org.apache.kafka.common.TopicPartition;
 
 /** Takes the dead letters of share groups to their topics. Thread-safe; no call blocks. */
@@ -15,7 +15,7 @@ public interface DeadLetters {
    *
    * @param source has their records
    */
-  CompletionStage<Receipt> send(String group, ShareLog source, Parcel parcel);
+  CompletionStage<DeadLetterResult> send(String group, ShareLog source, DeadLetterWrite parcel);
 
   /** Tells the operator that a partition's letters have been failing for a while. */
   void late(String group, TopicPartition source, String reason);

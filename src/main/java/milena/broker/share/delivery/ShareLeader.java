@@ -21,13 +21,13 @@ import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
 import milena.broker.reading.ReadAhead;
 import milena.common.ClientText;
+import milena.share.deadletter.DeadLetterResult;
+import milena.share.deadletter.DeadLetterWrite;
+import milena.share.deadletter.Outbox;
 import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.Demand;
 import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
-import milena.share.letters.Outbox;
-import milena.share.letters.Parcel;
-import milena.share.letters.Receipt;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
@@ -75,7 +75,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   private record Written(ShareStateResponse answer) implements Command {}
 
-  private record Sent(Receipt receipt) implements Command {}
+  private record Sent(DeadLetterResult receipt) implements Command {}
 
   /** The coordinator's answer to the question whether the stored state is still this leader's. */
   private record Checked(ShareStateResponse summary) implements Command {}
@@ -366,7 +366,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   // Dead letters ----------------------------------------------------------------------------
 
   private void sendLetters() {
-    Parcel parcel = isPausing ? null : outbox.next();
+    DeadLetterWrite parcel = isPausing ? null : outbox.next();
     if (parcel != null) {
       setup.letters().send(key.groupId(), log, parcel).thenAccept(end -> self.tell(new Sent(end)));
     }

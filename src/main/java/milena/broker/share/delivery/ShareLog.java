@@ -10,9 +10,9 @@ import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
-import milena.broker.reading.PatientRead;
 import milena.broker.reading.ReadRecords;
 import milena.broker.reading.ReadResult;
+import milena.broker.reading.RetryingRead;
 import milena.broker.reading.TimeSearch;
 import milena.common.FirstOffset;
 import milena.log.LogSlice;
@@ -20,11 +20,11 @@ import milena.log.LogView.TimestampAndOffset;
 import milena.log.segment.DamagedLogException;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
+import milena.share.deadletter.DeadLetterBatch;
+import milena.share.deadletter.DeadLetterWrite;
 import milena.share.delivery.Acquired;
 import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
-import milena.share.letters.LetterBatch;
-import milena.share.letters.Parcel;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
 import org.apache.kafka.common.TopicPartition;
@@ -60,7 +60,7 @@ public record ShareLog(PartitionHandle replica, Time time) {
     }
     if (settings.firstOffset() instanceof FirstOffset.Ago ago) {
       TimeSearch search = new TimeSearch(time.milliseconds() - ago.duration().toMillis());
-      return PatientRead.start(replica, search, SEARCH_MS, disk)
+      return RetryingRead.start(replica, search, SEARCH_MS, disk)
           .thenApply(found -> found.map(TimestampAndOffset::offset).orElse(view.highWatermark()));
     }
     return completedFuture(
@@ -130,9 +130,10 @@ public record ShareLog(PartitionHandle replica, Time time) {
    * @throws IOException if the records can't be read now, as without their key or before the store
    *     has delivered them
    */
-  public LetterBatch letters(Parcel parcel, LetterBatch.Format format) throws IOException {
+  public DeadLetterBatch letters(DeadLetterWrite parcel, DeadLetterBatch.Format format)
+      throws IOException {
     PartitionView view = replica.view();
-    LetterBatch letters = new LetterBatch(parcel, format, time.milliseconds());
+    DeadLetterBatch letters = new DeadLetterBatch(parcel, format, time.milliseconds());
     letters.addBareUntil(view.log().logStartOffset());
     while (!letters.isComplete()) {
       long from = letters.nextOffset();
@@ -147,7 +148,7 @@ public record ShareLog(PartitionHandle replica, Time time) {
     return letters;
   }
 
-  private void readInto(LetterBatch letters, PartitionView view, boolean copies)
+  private void readInto(DeadLetterBatch letters, PartitionView view, boolean copies)
       throws IOException {
     long from = letters.nextOffset();
     PartitionReader reader = new PartitionReader(replica, view, FetchIsolation.READ_UNCOMMITTED);

@@ -11,7 +11,7 @@ import milena.cli.client.Configs;
 import milena.cli.client.Topics;
 import milena.common.config.GroupDefaults;
 import milena.common.config.LogConfig;
-import milena.share.letters.LetterTopic;
+import milena.share.deadletter.DeadLetterTopic;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -63,7 +63,7 @@ final class DeadLetterAdvice {
     Config topic =
         all.contains(name) ? Configs.of(admin, Configs.topic(name)) : new Config(List.of());
     boolean isCompacted = value(topic, "cleanup.policy").contains("compact");
-    new LetterTopic(
+    new DeadLetterTopic(
             name,
             all.contains(name),
             Boolean.parseBoolean(value(topic, PREFIX + "group.enable")),

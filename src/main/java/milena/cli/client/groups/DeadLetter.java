@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import milena.share.letters.LetterBatch;
+import milena.share.deadletter.DeadLetterBatch;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -55,7 +55,7 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> letter, TopicPartition source, 
 
   /** Whether the broker has noted that the record's transaction was not committed at the time. */
   boolean isCopyUncommitted() {
-    return letter.headers().lastHeader(LetterBatch.UNCOMMITTED_HEADER) != null;
+    return letter.headers().lastHeader(DeadLetterBatch.UNCOMMITTED_HEADER) != null;
   }
 
   boolean hasCopy() {

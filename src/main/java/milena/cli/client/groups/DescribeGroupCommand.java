@@ -14,7 +14,7 @@ import milena.cli.client.ResultTable;
 import milena.cli.client.Results;
 import milena.cli.client.Topics;
 import milena.kafka.api.data.ReaderQuestion;
-import milena.kafka.api.share.group.LostLetters;
+import milena.kafka.api.share.group.LostDeadLetters;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupDescription;
 import milena.lag.GroupDescription.Member;
@@ -66,7 +66,7 @@ final class DescribeGroupCommand extends ClientCommand {
     }
     Collection<Node> all = Results.await(admin().describeCluster().nodes());
     List<Integer> ids = all.stream().map(Node::id).toList();
-    return LostLetters.of(group, ids, brokers.to(all)).toCompletableFuture().join();
+    return LostDeadLetters.of(group, ids, brokers.to(all)).toCompletableFuture().join();
   }
 
   /** The first question makes the leaders measure, and the second gets the result. */

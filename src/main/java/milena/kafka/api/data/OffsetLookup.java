@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import milena.broker.partition.PartitionView;
 import milena.broker.reading.PartitionReader;
-import milena.broker.reading.PatientRead;
 import milena.broker.reading.RemoteGaps;
+import milena.broker.reading.RetryingRead;
 import milena.broker.reading.TimeSearch;
 import milena.broker.tier.cache.NotLoadedException;
 import milena.log.LogView.TimestampAndOffset;
@@ -66,7 +66,7 @@ record OffsetLookup(
    * @param blocking goes on when the store has delivered
    */
   CompletableFuture<Void> run(int timeoutMs, Executor blocking) {
-    PatientRead.Attempt<Optional<TimestampAndOffset>> search =
+    RetryingRead.Attempt<Optional<TimestampAndOffset>> search =
         timestamp == ListOffsetsRequest.MAX_TIMESTAMP
             ? TimeSearch::newest
             : new TimeSearch(timestamp);
@@ -74,7 +74,7 @@ record OffsetLookup(
         timeoutMs > 0
             ? timeoutMs
             : reader.replica().cache().map(cache -> cache.limits().searchTimeoutMs()).orElse(0L);
-    return PatientRead.start(reader.replica(), search, limitMs, blocking).handle(this::searched);
+    return RetryingRead.start(reader.replica(), search, limitMs, blocking).handle(this::searched);
   }
 
   private Void searched(Optional<TimestampAndOffset> found, Throwable failure) {

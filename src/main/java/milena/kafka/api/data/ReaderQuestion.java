@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import milena.broker.partition.PartitionView;
-import milena.broker.reading.WholeLog;
+import milena.broker.reading.UnifiedLog;
 import milena.common.TaggedField;
 import milena.log.LogView.TimestampAndOffset;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -50,7 +50,7 @@ public record ReaderQuestion(long position, String clientId, String host) {
    *
    * @param end of the records that the consumer may read
    */
-  ReaderPace answer(WholeLog log, long end, ReaderMeters readers) {
+  ReaderPace answer(UnifiedLog log, long end, ReaderMeters readers) {
     PartitionView view = log.view();
     long nowMs = FetchPass.nowMs();
     ReaderMeter meter =
@@ -68,7 +68,7 @@ public record ReaderQuestion(long position, String clientId, String host) {
             nowMs);
   }
 
-  private long recordMs(WholeLog log, long end) {
+  private long recordMs(UnifiedLog log, long end) {
     try {
       return log.estimateFirstFrom(position)
           .filter(record -> record.offset() < end)

@@ -8,9 +8,9 @@ import java.util.List;
 import milena.broker.partition.FilePartition;
 import milena.broker.reading.TieredReplica;
 import milena.common.TopicIdPartition;
+import milena.share.deadletter.DeadLetterBatch;
+import milena.share.deadletter.DeadLetterWrite;
 import milena.share.delivery.DeadRecords;
-import milena.share.letters.LetterBatch;
-import milena.share.letters.Parcel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Time;
@@ -42,10 +42,10 @@ public class ShareLogTest extends JUnitSuite {
 
   private static List<Integer> letters(ShareLog log, long first, long last) throws IOException {
     var dead = List.of(new DeadRecords(first, last, 1, true));
-    LetterBatch batch =
+    DeadLetterBatch batch =
         log.letters(
-            new Parcel(dead, Parcel.Form.MANY, 7, (short) 0, 0),
-            new LetterBatch.Format("workers", log.partition(), true, false, 10_000));
+            new DeadLetterWrite(dead, DeadLetterWrite.Form.MANY, 7, (short) 0, 0),
+            new DeadLetterBatch.Format("workers", log.partition(), true, false, 10_000));
     List<Integer> sizes = new ArrayList<>();
     MemoryRecords.readableRecords(batch.build())
         .records()

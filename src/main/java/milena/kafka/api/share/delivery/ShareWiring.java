@@ -12,7 +12,7 @@ import milena.common.config.GroupDefaults;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.group.GroupProtocols;
-import milena.kafka.api.share.letters.LetterTopics;
+import milena.kafka.api.share.deadletter.DeadLetterTopics;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.metadata.ClusterImage;
@@ -76,6 +76,6 @@ public final class ShareWiring {
         "read_committed".equals(own.get("share.isolation.level")),
         !"false".equals(own.get("share.renew.acknowledge.enable")),
         FirstOffset.parse(own.getOrDefault("share.auto.offset.reset", "latest")),
-        !LetterTopics.nameOf(image, group).isEmpty());
+        !DeadLetterTopics.nameOf(image, group).isEmpty());
   }
 }

@@ -43,7 +43,7 @@ public final class ShareGroupWiring {
             ShareGroupPermissions::describe),
         Api.of(
             ApiSpec.DESCRIBE_SHARE_GROUP_OFFSETS,
-            new LostLetters(
+            new LostDeadLetters(
                 new DescribeShareGroupOffsetsHandler(groups, protocols, states, images, ends),
                 lostLetters),
             ShareGroupPermissions::describeOffsets),

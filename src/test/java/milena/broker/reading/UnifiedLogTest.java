@@ -41,7 +41,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Readers get from the store what they would have got from the disk. */
-public class WholeLogTest extends JUnitSuite {
+public class UnifiedLogTest extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   private TieredReplica replica;
@@ -243,7 +243,7 @@ public class WholeLogTest extends JUnitSuite {
 
   @Test
   public void aSegmentThatLeavesTheDiskUnderAViewIsNotOutOfRange() throws IOException {
-    WholeLog old = open(100, 10).write(250).copy().start().whole();
+    UnifiedLog old = open(100, 10).write(250).copy().start().whole();
     replica.removeBelow(100);
     Assert.assertThrows(NotLoadedException.class, () -> old.read(5, 250, MIB, true));
     Assert.assertThrows(NotLoadedException.class, () -> new TimeSearch(NOW + 5).read(old));

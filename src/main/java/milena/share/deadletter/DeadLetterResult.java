@@ -1,4 +1,4 @@
-package milena.share.letters;
+package milena.share.deadletter;
 
 import org.apache.kafka.common.protocol.Errors;
 
@@ -10,4 +10,5 @@ import org.apache.kafka.common.protocol.Errors;
  * @param letters how many letters the batch had
  * @param producerId under which it was sent; negative if there was none to get
  */
-public record Receipt(Errors error, String reason, long lastOffset, int letters, long producerId) {}
+public record DeadLetterResult(
+    Errors error, String reason, long lastOffset, int letters, long producerId) {}

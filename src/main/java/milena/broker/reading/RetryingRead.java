@@ -15,7 +15,7 @@ import milena.log.segment.LogClosedException;
  *
  * @param <T> what is read
  */
-public final class PatientRead<T> implements PartitionHandle.Watcher {
+public final class RetryingRead<T> implements PartitionHandle.Watcher {
   /** Nothing wakes a read whose load has failed, or could not begin. */
   private static final long RETRY_MS = 500;
 
@@ -25,7 +25,7 @@ public final class PatientRead<T> implements PartitionHandle.Watcher {
   /** One try, with the newest view. */
   @FunctionalInterface
   public interface Attempt<T> {
-    T read(WholeLog log) throws IOException;
+    T read(UnifiedLog log) throws IOException;
   }
 
   private final PartitionHandle replica;
@@ -36,7 +36,7 @@ public final class PatientRead<T> implements PartitionHandle.Watcher {
   private volatile CompletableFuture<Void> due = new CompletableFuture<>();
   private volatile PartitionView tried;
 
-  private PatientRead(
+  private RetryingRead(
       PartitionHandle replica, Attempt<T> attempt, long timeoutMs, Executor blocking) {
     this.replica = replica;
     this.attempt = attempt;
@@ -55,7 +55,7 @@ public final class PatientRead<T> implements PartitionHandle.Watcher {
    */
   public static <T> CompletableFuture<T> start(
       PartitionHandle replica, Attempt<T> attempt, long timeoutMs, Executor blocking) {
-    PatientRead<T> read = new PatientRead<>(replica, attempt, timeoutMs, blocking);
+    RetryingRead<T> read = new RetryingRead<>(replica, attempt, timeoutMs, blocking);
     replica.watch(read);
     read.result.whenComplete((value, failure) -> replica.unwatch(read));
     read.attempt();
@@ -71,7 +71,7 @@ public final class PatientRead<T> implements PartitionHandle.Watcher {
       if (!view.leading()) {
         throw new LogClosedException("This broker no longer leads " + view.name());
       }
-      T value = attempt.read(new WholeLog(replica, view));
+      T value = attempt.read(new UnifiedLog(replica, view));
       if (!result.complete(value) && value instanceof ReadRecords records) {
         records.close(); // the replica has stopped meanwhile
       }

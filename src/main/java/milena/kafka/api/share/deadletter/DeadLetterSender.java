@@ -1,4 +1,4 @@
-package milena.kafka.api.share.letters;
+package milena.kafka.api.share.deadletter;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,11 +20,11 @@ import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.RateLimitedLog;
 import milena.kafka.api.RequestSender;
-import milena.kafka.api.share.letters.LetterTopics.Target;
+import milena.kafka.api.share.deadletter.DeadLetterTopics.Target;
+import milena.share.deadletter.DeadLetterBatch;
+import milena.share.deadletter.DeadLetterResult;
+import milena.share.deadletter.DeadLetterWrite;
 import milena.share.delivery.DeadRecords;
-import milena.share.letters.LetterBatch;
-import milena.share.letters.Parcel;
-import milena.share.letters.Receipt;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -50,22 +50,25 @@ public final class DeadLetterSender implements DeadLetters {
   private static final int REQUEST_BYTES = 4 << 20;
 
   private record Job(
-      Target target, ShareLog source, Parcel parcel, CompletableFuture<Receipt> receipt) {
+      Target target,
+      ShareLog source,
+      DeadLetterWrite parcel,
+      CompletableFuture<DeadLetterResult> receipt) {
     String group() {
       return target.format().group();
     }
   }
 
-  private record Sent(Job job, LetterBatch letters) {}
+  private record Sent(Job job, DeadLetterBatch letters) {}
 
   private final RateLimitedLog log =
       new RateLimitedLog(LoggerFactory.getLogger(DeadLetterSender.class));
-  private final LetterTopics topics;
+  private final DeadLetterTopics topics;
   private final RequestSender brokers;
   private final Supplier<CompletionStage<Long>> producerIds;
   private final Executor disk;
-  private final LetterCounters counters;
-  private final LetterProblems problems;
+  private final DeadLetterCounters counters;
+  private final DeadLetterProblems problems;
 
   /** What waits for each broker that has a request under way. Guarded by this object. */
   private final Map<Integer, Queue<Job>> waiting = new HashMap<>();
@@ -75,12 +78,12 @@ public final class DeadLetterSender implements DeadLetters {
    * @param disk runs blocking reads
    */
   public DeadLetterSender(
-      LetterTopics topics,
+      DeadLetterTopics topics,
       RequestSender brokers,
       Supplier<CompletionStage<Long>> producerIds,
       Executor disk,
-      LetterCounters counters,
-      LetterProblems problems) {
+      DeadLetterCounters counters,
+      DeadLetterProblems problems) {
     this.topics = topics;
     this.brokers = brokers;
     this.producerIds = producerIds;
@@ -90,7 +93,8 @@ public final class DeadLetterSender implements DeadLetters {
   }
 
   @Override
-  public CompletionStage<Receipt> send(String group, ShareLog source, Parcel parcel) {
+  public CompletionStage<DeadLetterResult> send(
+      String group, ShareLog source, DeadLetterWrite parcel) {
     return CompletableFuture.completedFuture(source.partition())
         .thenCompose(partition -> topics.ensure(group, partition))
         .thenApply(exists -> topics.find(group, source.partition()))
@@ -128,18 +132,18 @@ public final class DeadLetterSender implements DeadLetters {
         ClientText.escaped(reason));
   }
 
-  private CompletionStage<Parcel> withProducerId(Parcel parcel) {
+  private CompletionStage<DeadLetterWrite> withProducerId(DeadLetterWrite parcel) {
     return parcel.producerId() >= 0
         ? CompletableFuture.completedFuture(parcel)
         : producerIds.get().thenApply(parcel::withProducerId);
   }
 
-  private static Receipt unsent(Parcel parcel, Throwable failure) {
+  private static DeadLetterResult unsent(DeadLetterWrite parcel, Throwable failure) {
     Throwable cause = Errors.maybeUnwrapException(failure);
     return parcel.unsent(Errors.forException(cause), String.valueOf(cause.getMessage()));
   }
 
-  private CompletionStage<Receipt> enqueue(Job job) {
+  private CompletionStage<DeadLetterResult> enqueue(Job job) {
     int broker = job.target().leader();
     boolean isIdle;
     synchronized (this) {
@@ -159,7 +163,7 @@ public final class DeadLetterSender implements DeadLetters {
         new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
     long bytes = 0;
     for (Job job; bytes < REQUEST_BYTES && (job = take(broker, sent)) != null; ) {
-      LetterBatch letters = write(job);
+      DeadLetterBatch letters = write(job);
       if (letters != null) {
         bytes += add(request, job.target().partition(), letters.build());
         sent.put(job.target().partition(), new Sent(job, letters));
@@ -195,12 +199,12 @@ public final class DeadLetterSender implements DeadLetters {
   }
 
   /** Makes a job's letters; null if there is nothing to send, and the job has its receipt. */
-  private LetterBatch write(Job job) {
+  private DeadLetterBatch write(Job job) {
     try {
       if (!topics.find(job.group(), job.source().partition()).equals(job.target())) {
         throw new NotLeaderOrFollowerException("their topic has changed");
       }
-      LetterBatch letters = job.source().letters(job.parcel(), job.target().format());
+      DeadLetterBatch letters = job.source().letters(job.parcel(), job.target().format());
       if (letters.letters() > 0) {
         return letters;
       }
@@ -241,7 +245,7 @@ public final class DeadLetterSender implements DeadLetters {
     job.receipt().complete(sent.letters().receipt(error, reason));
   }
 
-  private void reportMissingContent(Job job, LetterBatch letters) {
+  private void reportMissingContent(Job job, DeadLetterBatch letters) {
     if (letters.withoutContent() == 0) {
       return;
     }

@@ -1,4 +1,4 @@
-package milena.share.letters;
+package milena.share.deadletter;
 
 import java.util.List;
 import milena.share.delivery.DeadRecords;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param producerId negative if the sender must get a new one
  * @param sequence of the first letter
  */
-public record Parcel(
+public record DeadLetterWrite(
     List<DeadRecords> records, Form form, long producerId, short producerEpoch, int sequence) {
 
   /** How much is sent. A batch that the topic refuses is tried again in the next form. */
@@ -29,12 +29,12 @@ public record Parcel(
     return records.get(records.size() - 1).last();
   }
 
-  public Parcel withProducerId(long id) {
-    return new Parcel(records, form, id, producerEpoch, sequence);
+  public DeadLetterWrite withProducerId(long id) {
+    return new DeadLetterWrite(records, form, id, producerEpoch, sequence);
   }
 
   /** The receipt if no batch was sent. */
-  public Receipt unsent(Errors error, String reason) {
-    return new Receipt(error, reason, lastOffset(), 0, producerId);
+  public DeadLetterResult unsent(Errors error, String reason) {
+    return new DeadLetterResult(error, reason, lastOffset(), 0, producerId);
   }
 }

@@ -1,4 +1,4 @@
-package milena.share.letters;
+package milena.share.deadletter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.Assert.assertEquals;
@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
+import milena.share.deadletter.DeadLetterWrite.Form;
 import milena.share.delivery.DeadRecords;
-import milena.share.letters.Parcel.Form;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
@@ -23,14 +23,15 @@ import org.apache.kafka.common.record.internal.Record;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-public class LetterBatchTest extends JUnitSuite {
+public class DeadLetterBatchTest extends JUnitSuite {
   private static final int BYTES_MAX = 2_000;
   private static final Header[] OWN = {new RecordHeader("__dlq.errors.offset", new byte[] {'x'})};
 
-  private static LetterBatch letters(Form form, boolean copies, long first, long last) {
-    return new LetterBatch(
-        new Parcel(List.of(new DeadRecords(first, last, 3, true)), form, 7, (short) 1, 20),
-        new LetterBatch.Format("workers", new TopicPartition("jobs", 5), copies, false, BYTES_MAX),
+  private static DeadLetterBatch letters(Form form, boolean copies, long first, long last) {
+    return new DeadLetterBatch(
+        new DeadLetterWrite(List.of(new DeadRecords(first, last, 3, true)), form, 7, (short) 1, 20),
+        new DeadLetterBatch.Format(
+            "workers", new TopicPartition("jobs", 5), copies, false, BYTES_MAX),
         1234);
   }
 
@@ -45,7 +46,7 @@ public class LetterBatchTest extends JUnitSuite {
     return RecordBatch.at(batch.lastOffset(baseOffset + sizes.length - 1).build(), 0);
   }
 
-  private static List<Record> read(LetterBatch letters) {
+  private static List<Record> read(DeadLetterBatch letters) {
     assertTrue(letters.isComplete());
     ByteBuffer bytes = letters.build();
     assertTrue(bytes.remaining() <= BYTES_MAX);
@@ -55,7 +56,7 @@ public class LetterBatchTest extends JUnitSuite {
   }
 
   /** Each letter as its source's offset and the size of its value. */
-  private static String summary(LetterBatch letters) {
+  private static String summary(DeadLetterBatch letters) {
     return read(letters).stream()
         .map(each -> offset(each) + ":" + each.valueSize())
         .toList()
@@ -69,7 +70,7 @@ public class LetterBatchTest extends JUnitSuite {
 
   @Test
   public void aCopyHasTheRecordsHeadersFirstAndATimeOfItsOwn() {
-    LetterBatch letters = letters(Form.MANY, true, 11, 11);
+    DeadLetterBatch letters = letters(Form.MANY, true, 11, 11);
     letters.take(source(Compression.NONE, 10, 1, 2, 3), false);
     Record letter = read(letters).get(0);
     assertEquals(
@@ -88,7 +89,7 @@ public class LetterBatchTest extends JUnitSuite {
 
   @Test
   public void onlyOffsetsWithRecordsGetLetters() {
-    LetterBatch letters = letters(Form.MANY, false, 0, 9);
+    DeadLetterBatch letters = letters(Form.MANY, false, 0, 9);
     letters.take(source(Compression.NONE, 1, 5, -1, 5, -1), false);
     BatchBuilder marker = new BatchBuilder(Compression.NONE).baseOffset(5).control(true);
     letters.take(RecordBatch.at(marker.append(1, new byte[4], new byte[6]).build(), 0), false);
@@ -99,24 +100,24 @@ public class LetterBatchTest extends JUnitSuite {
 
   @Test
   public void aRecordThatDoesntFitWithItsNewHeadersLosesOnlyItsOwnContent() {
-    LetterBatch letters = letters(Form.MANY, true, 0, 3);
+    DeadLetterBatch letters = letters(Form.MANY, true, 0, 3);
     letters.take(source(Compression.gzip().build(), 0, 10, 1_000_000, BYTES_MAX - 150, 20), false);
     assertEquals("[0:10, 1:-1, 2:-1, 3:20]", summary(letters));
   }
 
   @Test
   public void lettersThatDontFitWaitForTheNextBatch() {
-    LetterBatch letters = letters(Form.MANY, true, 0, 9);
+    DeadLetterBatch letters = letters(Form.MANY, true, 0, 9);
     letters.take(source(Compression.NONE, 0, 600, 600, 600, 1), false);
     letters.take(source(Compression.NONE, 4, 1), false);
     assertEquals("[0:600, 1:600]", summary(letters));
-    assertEquals(new Receipt(Errors.NONE, "", 1, 2, 7), letters.receipt(Errors.NONE, ""));
+    assertEquals(new DeadLetterResult(Errors.NONE, "", 1, 2, 7), letters.receipt(Errors.NONE, ""));
   }
 
   @Test
   public void afterARefusalLettersComeAloneAndThenWithoutContent() {
     for (Form form : List.of(Form.ONE, Form.BARE)) {
-      LetterBatch letters = letters(form, true, 0, 1);
+      DeadLetterBatch letters = letters(form, true, 0, 1);
       letters.take(source(Compression.NONE, 0, 5, 5), false);
       assertEquals(form == Form.ONE ? "[0:5]" : "[0:-1]", summary(letters));
     }
@@ -124,7 +125,7 @@ public class LetterBatchTest extends JUnitSuite {
 
   @Test
   public void encryptedRecordsArentCopiedToAPlainTopic() {
-    LetterBatch letters = letters(Form.MANY, true, 0, 2);
+    DeadLetterBatch letters = letters(Form.MANY, true, 0, 2);
     letters.take(source(Compression.NONE, 0, 5), false);
     letters.take(source(Compression.NONE, 1, -1, 5), true);
     assertEquals("[0:5, 2:-1]", summary(letters));
@@ -132,7 +133,7 @@ public class LetterBatchTest extends JUnitSuite {
 
   @Test
   public void deletedAndDamagedRecordsGetLettersWithoutContent() {
-    LetterBatch letters = letters(Form.MANY, true, 0, 3);
+    DeadLetterBatch letters = letters(Form.MANY, true, 0, 3);
     letters.addBareUntil(1);
     RecordBatch damaged = source(Compression.NONE, 1, 50, 50);
     damaged.buffer().put(RecordBatch.HEADER_SIZE + 20, (byte) 1);

@@ -1,4 +1,4 @@
-package milena.share.letters;
+package milena.share.deadletter;
 
 import java.util.Optional;
 
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param mayCreate the cluster's {@code errors.deadletterqueue.auto.create.topics.enable}
  * @param prefix the cluster's {@code errors.deadletterqueue.topic.name.prefix}
  */
-public record LetterTopic(
+public record DeadLetterTopic(
     String name, boolean exists, boolean isEnabled, boolean mayCreate, String prefix) {
 
   /** Why the topic gets no letters about records of this source topic; empty if it does. */

@@ -1,4 +1,4 @@
-package milena.share.letters;
+package milena.share.deadletter;
 
 import static milena.share.state.DeliveryState.ARCHIVED;
 import static milena.share.state.DeliveryState.ARCHIVING;
@@ -11,6 +11,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.List;
 import java.util.Map;
 import milena.common.FirstOffset;
+import milena.share.deadletter.DeadLetterWrite.Form;
 import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.Acknowledgement.Type;
 import milena.share.delivery.Acquired;
@@ -19,7 +20,6 @@ import milena.share.delivery.Demand;
 import milena.share.delivery.LogBatch;
 import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
-import milena.share.letters.Parcel.Form;
 import milena.share.state.DeliveryState;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
@@ -82,13 +82,13 @@ public class OutboxTest extends JUnitSuite {
   }
 
   /** The topic's answer to a batch with the next parcel's letters up to an offset. */
-  private Outbox.Outcome send(Parcel parcel, long last, Errors error) {
+  private Outbox.Outcome send(DeadLetterWrite parcel, long last, Errors error) {
     int letters = (int) (last - parcel.records().get(0).first() + 1);
-    return outbox.answered(new Receipt(error, "", last, letters, PRODUCER), nowMs);
+    return outbox.answered(new DeadLetterResult(error, "", last, letters, PRODUCER), nowMs);
   }
 
   private Outbox.Outcome send(Errors error) {
-    Parcel parcel = outbox.next();
+    DeadLetterWrite parcel = outbox.next();
     return send(parcel, parcel.lastOffset(), error);
   }
 
@@ -103,7 +103,7 @@ public class OutboxTest extends JUnitSuite {
     assertEquals(List.of(batch(1, 1, ARCHIVING, 1)), partition.write().batches());
     assertNull(outbox.next());
     partition.written(true);
-    Parcel parcel = outbox.next();
+    DeadLetterWrite parcel = outbox.next();
     assertEquals(rejected(1, 1), parcel.records());
     assertNull("One at a time", outbox.next());
     assertNull(partition.write());
@@ -215,8 +215,8 @@ public class OutboxTest extends JUnitSuite {
             Errors.THROTTLING_QUOTA_EXCEEDED,
             Errors.UNKNOWN_SERVER_ERROR)) {
       nowMs += Outbox.PATIENCE_MS;
-      Parcel again = outbox.next();
-      assertEquals(new Parcel(rejected(0, 3), Form.MANY, PRODUCER, (short) 0, 0), again);
+      DeadLetterWrite again = outbox.next();
+      assertEquals(new DeadLetterWrite(rejected(0, 3), Form.MANY, PRODUCER, (short) 0, 0), again);
       Outbox.Outcome outcome = send(again, 3, error);
       assertEquals(List.of(), outcome.lost());
       assertTrue(outcome.pauseMs() > 0);
@@ -224,7 +224,7 @@ public class OutboxTest extends JUnitSuite {
     }
     assertEquals(0, partition.startOffset());
     assertEquals(0, send(Errors.NONE).pauseMs());
-    Parcel rest = outbox.next();
+    DeadLetterWrite rest = outbox.next();
     assertEquals(rejected(4, 9), rest.records().subList(0, 1));
     assertEquals(4, rest.sequence());
   }
@@ -246,10 +246,11 @@ public class OutboxTest extends JUnitSuite {
     send(Errors.REQUEST_TIMED_OUT);
     assertEquals(rejected(0, 2), send(Errors.TOPIC_AUTHORIZATION_FAILED).lost());
     reject(3);
-    Parcel next = outbox.next();
-    assertEquals(new Parcel(rejected(3, 5), Form.MANY, PRODUCER, (short) 1, 0), next);
+    DeadLetterWrite next = outbox.next();
+    assertEquals(new DeadLetterWrite(rejected(3, 5), Form.MANY, PRODUCER, (short) 1, 0), next);
     send(next, 5, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-    assertEquals(new Parcel(rejected(3, 5), Form.MANY, PRODUCER, (short) 2, 0), outbox.next());
+    assertEquals(
+        new DeadLetterWrite(rejected(3, 5), Form.MANY, PRODUCER, (short) 2, 0), outbox.next());
   }
 
   @Test
@@ -265,7 +266,7 @@ public class OutboxTest extends JUnitSuite {
   }
 
   private List<DeadRecords> sendOne(Form form, Errors error) {
-    Parcel parcel = outbox.next();
+    DeadLetterWrite parcel = outbox.next();
     assertEquals(form, parcel.form());
     return send(parcel, parcel.records().get(0).first(), error).lost();
   }

@@ -1,4 +1,4 @@
-package milena.kafka.api.share.letters;
+package milena.kafka.api.share.deadletter;
 
 import java.util.Map;
 import java.util.Optional;
@@ -15,8 +15,8 @@ import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.FeatureLevels;
 import milena.record.EncryptedBatch;
-import milena.share.letters.LetterBatch;
-import milena.share.letters.LetterTopic;
+import milena.share.deadletter.DeadLetterBatch;
+import milena.share.deadletter.DeadLetterTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -31,13 +31,14 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicRe
 import org.apache.kafka.common.protocol.Errors;
 
 /** Finds where a group's dead letters go, and creates their topic. Thread-safe. */
-public final class LetterTopics {
+public final class DeadLetterTopics {
   private static final String ENABLED = "errors.deadletterqueue.group.enable";
   private static final short CREATE_VERSION = 7;
   private static final int CREATE_TIMEOUT_MS = 10_000;
 
   /** The partition for the letters of one source partition, and how they are written there. */
-  record Target(TopicIdPartition partition, String topic, int leader, LetterBatch.Format format) {}
+  record Target(
+      TopicIdPartition partition, String topic, int leader, DeadLetterBatch.Format format) {}
 
   private final int nodeId;
   private final ImageSource images;
@@ -50,7 +51,7 @@ public final class LetterTopics {
   /**
    * @param creator reaches this node as the broker's user
    */
-  public LetterTopics(
+  public DeadLetterTopics(
       int nodeId, ImageSource images, EffectiveSettings settings, RequestSender creator) {
     this.nodeId = nodeId;
     this.images = images;
@@ -111,7 +112,7 @@ public final class LetterTopics {
         new TopicIdPartition(topic.id(), index),
         name,
         topic.partition(index).leader(),
-        new LetterBatch.Format(
+        new DeadLetterBatch.Format(
             group,
             source,
             isOn(ofGroup(image, group), GroupDefaults.DEAD_LETTER_COPIES),
@@ -121,7 +122,7 @@ public final class LetterTopics {
 
   /** Why a group's topic gets none of its records; empty if it does, or if the group has none. */
   Optional<String> defect(ClusterImage image, String group) {
-    LetterTopic topic = describe(image, group);
+    DeadLetterTopic topic = describe(image, group);
     if (topic.name().isEmpty()) {
       return Optional.empty();
     }
@@ -130,10 +131,10 @@ public final class LetterTopics {
         isOn(ofGroup(image, group), GroupDefaults.DEAD_LETTER_COPIES));
   }
 
-  private LetterTopic describe(ClusterImage image, String group) {
+  private DeadLetterTopic describe(ClusterImage image, String group) {
     String name = nameOf(image, group);
     var cluster = settings.broker(image).groups().share();
-    return new LetterTopic(
+    return new DeadLetterTopic(
         name,
         image.topic(name) != null,
         isOn(image.config(new ConfigResource(ConfigResource.Type.TOPIC, name)), ENABLED),
@@ -141,8 +142,8 @@ public final class LetterTopics {
         cluster.deadLetterPrefix());
   }
 
-  private LetterTopic check(ClusterImage image, String group, TopicPartition source) {
-    LetterTopic topic = describe(image, group);
+  private DeadLetterTopic check(ClusterImage image, String group, TopicPartition source) {
+    DeadLetterTopic topic = describe(image, group);
     topic
         .refusal(source.topic())
         .ifPresent(
@@ -152,7 +153,7 @@ public final class LetterTopics {
     return topic;
   }
 
-  private CompletionStage<Void> createIfMissing(LetterTopic topic) {
+  private CompletionStage<Void> createIfMissing(DeadLetterTopic topic) {
     if (topic.exists()) {
       return CompletableFuture.completedFuture(null);
     }

@@ -1,4 +1,4 @@
-package milena.kafka.api.share.letters;
+package milena.kafka.api.share.deadletter;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Counts each group's dead letters since this node started, and warns of floods. Thread-safe. */
-public final class LetterCounters implements Metrics.Source {
-  private static final Logger LOG = LoggerFactory.getLogger(LetterCounters.class);
+public final class DeadLetterCounters implements Metrics.Source {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterCounters.class);
 
   /** Beyond, the group whose last letter is the oldest is forgotten. */
   static final int GROUPS_MAX = 10_000;
@@ -52,7 +52,7 @@ public final class LetterCounters implements Metrics.Source {
   /**
    * @param nowMs a monotonic clock
    */
-  public LetterCounters(LongSupplier nowMs) {
+  public DeadLetterCounters(LongSupplier nowMs) {
     this.nowMs = nowMs;
   }
 

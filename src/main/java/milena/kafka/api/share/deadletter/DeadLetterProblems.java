@@ -1,4 +1,4 @@
-package milena.kafka.api.share.letters;
+package milena.kafka.api.share.deadletter;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * Reports share groups whose dead-letter topic can't do its job: by their settings, before any
  * record is affected, and by what has recently happened to their records. Thread-safe.
  */
-public final class LetterProblems {
+public final class DeadLetterProblems {
   /** For each of the two causes, so that other problems keep their room. */
   private static final int GROUPS_MAX = 10;
 
@@ -26,7 +26,7 @@ public final class LetterProblems {
   private static final String SETTINGS_KEY = "dead-letter topic of ";
   private static final String LOSS_KEY = "dead-letter loss of ";
 
-  private final LetterTopics topics;
+  private final DeadLetterTopics topics;
   private final Problems problems;
   private final BiConsumer<Duration, Runnable> timer;
 
@@ -40,8 +40,8 @@ public final class LetterProblems {
   /**
    * @param timer runs a task after a delay
    */
-  public LetterProblems(
-      LetterTopics topics, Problems problems, BiConsumer<Duration, Runnable> timer) {
+  public DeadLetterProblems(
+      DeadLetterTopics topics, Problems problems, BiConsumer<Duration, Runnable> timer) {
     this.topics = topics;
     this.problems = problems;
     this.timer = timer;
@@ -109,7 +109,7 @@ public final class LetterProblems {
   }
 
   private synchronized void report(String group, String what) {
-    boolean isTurnedOff = LetterTopics.nameOf(image, group).isEmpty();
+    boolean isTurnedOff = DeadLetterTopics.nameOf(image, group).isEmpty();
     if (isTurnedOff || losses.size() >= GROUPS_MAX || losses.containsKey(group)) {
       return;
     }
@@ -128,7 +128,7 @@ public final class LetterProblems {
   }
 
   private Object settingsOf(String group) {
-    String topic = LetterTopics.nameOf(image, group);
+    String topic = DeadLetterTopics.nameOf(image, group);
     return List.of(
         image.config(new ConfigResource(ConfigResource.Type.GROUP, group)),
         image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic)));

@@ -1,19 +1,19 @@
-package milena.share.letters;
+package milena.share.deadletter;
 
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import milena.common.Backoff;
 import milena.record.RecordBatch;
+import milena.share.deadletter.DeadLetterWrite.Form;
 import milena.share.delivery.DeadRecords;
 import milena.share.delivery.SharePartition;
-import milena.share.letters.Parcel.Form;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Works off the dead letters of one {@link SharePartition}, one {@link Parcel} at a time, and
- * archives their records.
+ * Works off the dead letters of one {@link SharePartition}, one {@link DeadLetterWrite} at a time,
+ * and archives their records.
  *
  * <p>After an error that passes, the same offsets are sent again under the same sequence numbers,
  * so that the topic drops a batch that it already has. Those numbers never stand for other letters:
@@ -73,7 +73,7 @@ public final class Outbox {
   }
 
   /** What to send now; null for nothing, or while the last parcel has no receipt. */
-  public Parcel next() {
+  public DeadLetterWrite next() {
     if (isSending) {
       return null;
     }
@@ -82,7 +82,9 @@ public final class Outbox {
       form = Form.MANY;
     }
     isSending = !pending.isEmpty();
-    return isSending ? new Parcel(pending, form, producerId, producerEpoch, sequence) : null;
+    return isSending
+        ? new DeadLetterWrite(pending, form, producerId, producerEpoch, sequence)
+        : null;
   }
 
   /**
@@ -90,7 +92,7 @@ public final class Outbox {
    *
    * @param nowMs of a monotonic clock
    */
-  public Outcome answered(Receipt receipt, long nowMs) {
+  public Outcome answered(DeadLetterResult receipt, long nowMs) {
     isSending = false;
     producerId = receipt.producerId();
     Errors error = receipt.error();

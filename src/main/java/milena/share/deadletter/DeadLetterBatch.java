@@ -1,4 +1,4 @@
-package milena.share.letters;
+package milena.share.deadletter;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
+import milena.share.deadletter.DeadLetterWrite.Form;
 import milena.share.delivery.DeadRecords;
-import milena.share.letters.Parcel.Form;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -19,10 +19,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 
 /**
- * Makes one batch of letters from the first records of a {@link Parcel}. Until it {@link
+ * Makes one batch of letters from the first records of a {@link DeadLetterWrite}. Until it {@link
  * #isComplete}, the caller tells it what the log has at {@link #nextOffset}.
  */
-public final class LetterBatch {
+public final class DeadLetterBatch {
   /** On a copy whose transaction was "aborted", or "undecided" when the copy was made. */
   public static final String UNCOMMITTED_HEADER = "__milena.dlq.transaction";
 
@@ -42,7 +42,7 @@ public final class LetterBatch {
   public record Format(
       String group, TopicPartition source, boolean copies, boolean encrypts, int bytesMax) {}
 
-  private final Parcel parcel;
+  private final DeadLetterWrite parcel;
   private final Format format;
   private final long nowMs;
   private final Deque<DeadRecords> left;
@@ -58,7 +58,7 @@ public final class LetterBatch {
   /**
    * @param nowMs the letters' time, in milliseconds since 1970
    */
-  public LetterBatch(Parcel parcel, Format format, long nowMs) {
+  public DeadLetterBatch(DeadLetterWrite parcel, Format format, long nowMs) {
     this.parcel = parcel;
     this.format = format;
     this.nowMs = nowMs;
@@ -212,7 +212,7 @@ public final class LetterBatch {
   }
 
   /** The receipt for the complete batch. */
-  public Receipt receipt(Errors error, String reason) {
-    return new Receipt(error, reason, nextOffset - 1, letters(), parcel.producerId());
+  public DeadLetterResult receipt(Errors error, String reason) {
+    return new DeadLetterResult(error, reason, nextOffset - 1, letters(), parcel.producerId());
   }
 }

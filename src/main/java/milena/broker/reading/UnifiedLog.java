@@ -23,7 +23,7 @@ import milena.tier.TieredPartition;
  * of {@link LogView}. Each may throw {@link NotLoadedException} below the local start: while a
  * piece is on its way, and while the store is unlisted, fails or has a gap there.
  */
-public record WholeLog(PartitionHandle replica, PartitionView view) {
+public record UnifiedLog(PartitionHandle replica, PartitionView view) {
 
   /** Whether the record at this offset has left the replica's disk for the store. */
   static boolean isStored(PartitionView view, long offset) {

@@ -1,4 +1,4 @@
-package milena.kafka.api.share.letters;
+package milena.kafka.api.share.deadletter;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
@@ -14,12 +14,12 @@ import milena.testing.ShownMetrics;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-public class LetterCountersTest extends JUnitSuite {
+public class DeadLetterCountersTest extends JUnitSuite {
   private static final String NAME =
       "kafka_server_sharegroupmetrics_deadletterqueue%s{group=\"g\"}";
 
   private long nowMs;
-  private final LetterCounters counters = new LetterCounters(() -> nowMs);
+  private final DeadLetterCounters counters = new DeadLetterCounters(() -> nowMs);
 
   @Test
   public void lettersAndTriesAreShownByGroup() {
@@ -50,12 +50,12 @@ public class LetterCountersTest extends JUnitSuite {
 
   @Test
   public void aFloodIsToldOnceAMinute() {
-    try (LogLines log = new LogLines(LetterCounters.class)) {
+    try (LogLines log = new LogLines(DeadLetterCounters.class)) {
       for (int minute = 0; minute < 2; minute++, nowMs += 60_000) {
-        counters.written("g", LetterCounters.FLOOD_LETTERS - 1);
+        counters.written("g", DeadLetterCounters.FLOOD_LETTERS - 1);
         assertEquals(minute, log.all().size());
         counters.written("g", 1);
-        counters.written("g", LetterCounters.FLOOD_LETTERS);
+        counters.written("g", DeadLetterCounters.FLOOD_LETTERS);
         assertEquals(minute + 1, log.containing("within a minute").size());
       }
     }
@@ -63,7 +63,7 @@ public class LetterCountersTest extends JUnitSuite {
 
   @Test
   public void theGroupWithTheOldestLetterMakesRoom() {
-    for (int group = 0; group < LetterCounters.GROUPS_MAX; group++) {
+    for (int group = 0; group < DeadLetterCounters.GROUPS_MAX; group++) {
       counters.lost("g" + group, 1);
     }
     counters.lost("g0", 1);

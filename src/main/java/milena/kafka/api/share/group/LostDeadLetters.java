@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * @param offsets serves the requests without the tag
  * @param lost this broker's number for a group
  */
-public record LostLetters(
+public record LostDeadLetters(
     ApiHandler<DescribeShareGroupOffsetsRequestData> offsets, ToLongFunction<String> lost)
     implements ApiHandler<DescribeShareGroupOffsetsRequestData> {
 
