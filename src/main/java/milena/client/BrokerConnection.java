@@ -20,7 +20,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import milena.broker.fetcher.FetcherConnection;
 import milena.broker.partition.ResponseMemory;
-import milena.kafka.authentication.ClientSecurity;
+import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.authentication.SecurityValues;
 import milena.kafka.server.wire.FrameReceiveAllocator;
 import milena.metadata.BrokerImage.Endpoint;
@@ -66,7 +66,7 @@ final class BrokerConnection implements FetcherConnection {
       Endpoint endpoint,
       String clientId,
       int timeoutMs,
-      ClientSecurity security,
+      InterBrokerSecurity security,
       Executor blocking) {
     this.clientId = clientId;
     this.timeoutMs = timeoutMs;

@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import milena.broker.fetcher.FetcherConnection;
-import milena.kafka.authentication.ClientSecurity;
+import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.server.EventLoops;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.threads.Threads;
@@ -29,7 +29,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
   private final int connectTimeoutMs;
   private final int timeoutMs;
   private final int receiveBufferBytes;
-  private final Supplier<ClientSecurity> security;
+  private final Supplier<InterBrokerSecurity> security;
   private final ThreadPoolExecutor logins;
   private final Set<Endpoint> unanswered = ConcurrentHashMap.newKeySet();
 
@@ -49,7 +49,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
       int connectTimeoutMs,
       int timeoutMs,
       int receiveBufferBytes,
-      Supplier<ClientSecurity> security) {
+      Supplier<InterBrokerSecurity> security) {
     this.security = security;
     this.clientId = "broker-" + brokerId;
     this.connectTimeoutMs = connectTimeoutMs;

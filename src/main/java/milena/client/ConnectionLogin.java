@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import milena.kafka.authentication.BrokerLogin;
-import milena.kafka.authentication.ClientSecurity;
+import milena.kafka.authentication.InterBrokerSecurity;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -32,7 +32,7 @@ final class ConnectionLogin {
     CompletionStage<ApiMessage> send(ApiMessage request, short version);
   }
 
-  private final ClientSecurity security;
+  private final InterBrokerSecurity security;
   private final String host;
   private final Executor blocking;
   private final Sender sender;
@@ -45,7 +45,11 @@ final class ConnectionLogin {
   private long sinceNanos;
 
   ConnectionLogin(
-      ClientSecurity security, String host, Executor blocking, Sender sender, LongSupplier nanos) {
+      InterBrokerSecurity security,
+      String host,
+      Executor blocking,
+      Sender sender,
+      LongSupplier nanos) {
     this.security = security;
     this.host = host;
     this.blocking = blocking;

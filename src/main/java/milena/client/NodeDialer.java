@@ -28,7 +28,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import milena.common.config.QuorumConfig.Address;
-import milena.kafka.authentication.ClientSecurity;
+import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.server.NodeConnections;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -46,7 +46,8 @@ import org.apache.kafka.common.requests.ResponseHeader;
  * @param security null without TLS and SASL
  * @param blocking resolves names, computes keys and asks login services
  */
-public record NodeDialer(EventLoop loop, ClientSecurity security, Trust trust, Executor blocking) {
+public record NodeDialer(
+    EventLoop loop, InterBrokerSecurity security, Trust trust, Executor blocking) {
   private static final AttributeKey<SSLSession> SESSION =
       AttributeKey.valueOf(NodeDialer.class, "session");
   private static final int CONNECT_TIMEOUT_MS = 5_000;

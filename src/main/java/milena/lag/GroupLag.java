@@ -125,15 +125,15 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
   }
 
   /** The members that are slow, and why, in the order of their partitions. */
-  public Map<Member, Standing> slowMembers(long nowMs) {
+  public Map<Member, LagDiagnosis> slowMembers(long nowMs) {
     Map<Member, List<ReaderPace>> paces = new LinkedHashMap<>();
     for (PartitionLag each : partitions) {
       if (each.pace() != null && reader(each) != null) {
         paces.computeIfAbsent(reader(each), any -> new ArrayList<>()).add(each.pace());
       }
     }
-    Map<Member, Standing> slow = new LinkedHashMap<>();
-    paces.forEach((member, its) -> slow.put(member, Standing.of(its, nowMs)));
+    Map<Member, LagDiagnosis> slow = new LinkedHashMap<>();
+    paces.forEach((member, its) -> slow.put(member, LagDiagnosis.of(its, nowMs)));
     slow.values().removeIf(standing -> !standing.isSlow());
     return slow;
   }

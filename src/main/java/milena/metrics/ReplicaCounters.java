@@ -18,7 +18,7 @@ public final class ReplicaCounters implements Metrics.Source {
           "kafka.log", "LogFlushStats", "LogFlushRateAndTimeMs", "Time to flush (fsync) a log.");
 
   private final Distribution flushes = new Distribution();
-  private final Recent recentFlushes = new Recent(1000, flushes);
+  private final RecentQuantiles recentFlushes = new RecentQuantiles(1000, flushes);
   private final Map<String, Topic> topics = new TreeMap<>();
 
   /** The sums of topics that are gone. */

@@ -122,7 +122,7 @@ public final class RequestMeters implements Metrics.Source {
     Part of(RequestMeter[] meters) {
       Distribution[] each = new Distribution[meters.length];
       Arrays.setAll(each, i -> values.apply(meters[i]));
-      return new Part(family, new Recent(unit, each));
+      return new Part(family, new RecentQuantiles(unit, each));
     }
   }
 
@@ -164,5 +164,5 @@ public final class RequestMeters implements Metrics.Source {
     }
   }
 
-  private record Part(Family family, Recent values) {}
+  private record Part(Family family, RecentQuantiles values) {}
 }

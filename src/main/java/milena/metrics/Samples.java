@@ -24,5 +24,5 @@ public interface Samples {
   }
 
   /** Adds the quantiles of one series. */
-  void add(Family family, Recent values, String... labels);
+  void add(Family family, RecentQuantiles values, String... labels);
 }

@@ -15,7 +15,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import milena.cli.client.BrokerQuestions;
 import milena.it.fixture.Await;
-import milena.kafka.api.admin.cluster.KeysQuestion;
+import milena.kafka.api.admin.cluster.KeyStatusQuery;
 import milena.metadata.keys.KeyStatus;
 import milena.node.MilenaNode;
 import milena.testing.Slow;
@@ -158,13 +158,13 @@ public class ReleasedDataIT extends JUnitSuite {
     Properties settings = new Properties();
     settings.put("bootstrap.servers", servers);
     try (BrokerQuestions brokers = new BrokerQuestions(settings)) {
-      var request = new DescribeLogDirsRequest.Builder(KeysQuestion.request());
+      var request = new DescribeLogDirsRequest.Builder(KeyStatusQuery.request());
       Await.until(
           "the cluster knows which keys it needs",
           () -> {
             var response = brokers.ask(brokers.first(), request, brokers.timeoutMs()).data();
             KeyStatus status =
-                KeysQuestion.in((DescribeLogDirsResponseData) response).orElseThrow();
+                KeyStatusQuery.in((DescribeLogDirsResponseData) response).orElseThrow();
             return status.gaps().isEmpty()
                 && status.keys().stream()
                     .anyMatch(

@@ -7,7 +7,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.metrics.Family;
 import milena.metrics.Metrics;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import milena.metrics.Samples;
 
 /**
@@ -62,8 +62,8 @@ public final class ControllerGauges implements Metrics.Source {
   private final int nodeId;
   private final MetadataLog log;
   private final ControllerCounts counts;
-  private final Recent queueTimes;
-  private final Recent handlingTimes;
+  private final RecentQuantiles queueTimes;
+  private final RecentQuantiles handlingTimes;
 
   /** The sums of the last image, since a cluster may have many partitions and change rarely. */
   private volatile Partitions partitions = new Partitions(ClusterImage.EMPTY, 0, 0, 0);
@@ -88,8 +88,8 @@ public final class ControllerGauges implements Metrics.Source {
     this.nodeId = nodeId;
     this.log = log;
     this.counts = counts;
-    this.queueTimes = new Recent(MICROS_PER_MS, counts.queueMicros);
-    this.handlingTimes = new Recent(MICROS_PER_MS, counts.handlingMicros);
+    this.queueTimes = new RecentQuantiles(MICROS_PER_MS, counts.queueMicros);
+    this.handlingTimes = new RecentQuantiles(MICROS_PER_MS, counts.handlingMicros);
   }
 
   private static Family gauge(String name, String help) {

@@ -6,7 +6,7 @@ import milena.metrics.Distribution;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import milena.metrics.RecentRate;
 import milena.metrics.Samples;
 
@@ -41,13 +41,13 @@ public final class QuorumGauges implements Metrics.Source {
   private final MetadataLog log;
   private final LongSupplier clockMs;
   private final RecentRate events;
-  private final Recent commitTimes;
+  private final RecentQuantiles commitTimes;
 
   /**
    * @param commitTimes of this node's controllers, in microseconds
    */
   public QuorumGauges(int nodeId, MetadataLog log, LongSupplier clockMs, Distribution commitTimes) {
-    this.commitTimes = new Recent(MICROS_PER_MS, commitTimes);
+    this.commitTimes = new RecentQuantiles(MICROS_PER_MS, commitTimes);
     this.nodeId = nodeId;
     this.log = log;
     this.clockMs = clockMs;

@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import milena.lag.OffsetReset;
+import milena.lag.OffsetResetPlan;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -18,12 +18,12 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class Positions {
   private Positions() {}
 
-  public static Map<TopicPartition, OffsetReset.Range> ranges(
+  public static Map<TopicPartition, OffsetResetPlan.Range> ranges(
       Admin admin, Collection<TopicPartition> partitions) {
     Map<TopicPartition, Long> starts = list(admin, partitions, OffsetSpec.earliest());
     Map<TopicPartition, Long> ends = ends(admin, partitions);
-    Map<TopicPartition, OffsetReset.Range> ranges = new HashMap<>();
-    starts.forEach((p, start) -> ranges.put(p, new OffsetReset.Range(start, ends.get(p))));
+    Map<TopicPartition, OffsetResetPlan.Range> ranges = new HashMap<>();
+    starts.forEach((p, start) -> ranges.put(p, new OffsetResetPlan.Range(start, ends.get(p))));
     return ranges;
   }
 
@@ -33,7 +33,7 @@ public final class Positions {
 
   /** The offset of the starting point in each partition, within its log. */
   public static Map<TopicPartition, Long> resolve(
-      Admin admin, StartingPoint point, Map<TopicPartition, OffsetReset.Range> ranges) {
+      Admin admin, StartingPoint point, Map<TopicPartition, OffsetResetPlan.Range> ranges) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     Map<TopicPartition, Long> atTime =
         point instanceof StartingPoint.Time time
@@ -44,7 +44,7 @@ public final class Positions {
     return offsets;
   }
 
-  private static long within(StartingPoint point, OffsetReset.Range range, Long atTime) {
+  private static long within(StartingPoint point, OffsetResetPlan.Range range, Long atTime) {
     if (point instanceof StartingPoint.Beginning) {
       return range.start();
     }

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import milena.common.Problem;
-import milena.kafka.api.admin.cluster.EncryptionQuestion;
+import milena.kafka.api.admin.cluster.DiskEncryptionQuery;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -64,7 +64,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
     }
     Map<Integer, DescribeLogDirsResponseData> answers =
         TopicList.seesDisks(cluster)
-            ? Asking.directories(cluster, Asking.live(image), List.of())
+            ? BrokerQueries.directories(cluster, BrokerQueries.live(image), List.of())
             : Map.of();
     List<Row> rows = new ArrayList<>();
     for (BrokerImage broker : new TreeMap<>(image.brokers()).values()) {
@@ -116,7 +116,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
                         : "This directory has failed. Repair the disk and restart the broker.",
                     disk.totalBytes(),
                     disk.usableBytes(),
-                    EncryptionQuestion.in(disk).toString()))
+                    DiskEncryptionQuery.in(disk).toString()))
         .toList();
   }
 
@@ -124,10 +124,10 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
     if (cluster.problems().stream().anyMatch(each -> each.kind() == Problem.Kind.NO_MAJORITY)) {
       return new BrokerList(null, List.of(), rows);
     }
-    List<Integer> live = Asking.live(cluster.image());
+    List<Integer> live = BrokerQueries.live(cluster.image());
     Map<Integer, List<Integer>> asked = live.isEmpty() ? Map.of() : Map.of(live.get(0), List.of(0));
     for (DescribeQuorumResponseData answer :
-        Asking.followers(cluster, Topic.CLUSTER_METADATA_TOPIC_NAME, asked)) {
+        BrokerQueries.followers(cluster, Topic.CLUSTER_METADATA_TOPIC_NAME, asked)) {
       if (answer.errorCode() == Errors.NONE.code() && !answer.topics().isEmpty()) {
         var quorum = answer.topics().get(0).partitions().get(0);
         long end =

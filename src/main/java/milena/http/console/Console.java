@@ -245,8 +245,8 @@ public final class Console implements HttpHandler {
     Supplier<Object> cluster = new LastSummary(() -> access.apply(user(request)));
     return HttpAnswer.events(
         stream -> {
-          LiveAnswers live =
-              new LiveAnswers(
+          LiveUpdates live =
+              new LiveUpdates(
                   page,
                   cluster,
                   stream,

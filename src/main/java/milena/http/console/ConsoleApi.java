@@ -83,12 +83,12 @@ final class ConsoleApi {
     String name = query.text("name", "");
     JsonNode asked = json(body);
     return switch (question) {
-      case "topics" -> TopicChanges.create(cluster, self, asked);
-      case "topic/records" -> RecordChanges.send(cluster, name, asked, clockMs.getAsLong());
+      case "topics" -> TopicActions.create(cluster, self, asked);
+      case "topic/records" -> RecordActions.send(cluster, name, asked, clockMs.getAsLong());
       case "topic/settings" ->
-          TopicChanges.configure(cluster, self, ConfigResource.Type.TOPIC, name, asked);
+          TopicActions.configure(cluster, self, ConfigResource.Type.TOPIC, name, asked);
       case "broker/settings" ->
-          TopicChanges.configure(
+          TopicActions.configure(
               cluster, broker(cluster, query), ConfigResource.Type.BROKER, name, asked);
       case "group/plan" -> GroupReset.plan(cluster, name, asked);
       case "group/reset" -> GroupReset.execute(cluster, name, asked);
@@ -98,7 +98,7 @@ final class ConsoleApi {
 
   private static int broker(ClusterAccess cluster, Query query) {
     int id = (int) query.number("name", PartitionImage.NO_LEADER, 0, Integer.MAX_VALUE);
-    if (!Asking.live(cluster.image()).contains(id)) {
+    if (!BrokerQueries.live(cluster.image()).contains(id)) {
       throw new HttpFailure(503, "Broker " + id + " is down.");
     }
     return id;

@@ -49,6 +49,7 @@ final class DiskUse {
 
   private Map<String, Long> read() {
     return Replicas.byTopic(
-        Replicas.sizes(Asking.directories(cluster, Asking.live(cluster.image()), null)));
+        Replicas.sizes(
+            BrokerQueries.directories(cluster, BrokerQueries.live(cluster.image()), null)));
   }
 }

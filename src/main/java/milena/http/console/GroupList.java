@@ -42,18 +42,19 @@ final class GroupList {
   /** The groups of all coordinators that answer. */
   static List<GroupListing> all(ClusterAccess cluster) {
     Map<Integer, List<GroupListing>> answers =
-        Asking.each(Asking.live(cluster.image()), Asking.groups(cluster)::list);
+        BrokerQueries.each(
+            BrokerQueries.live(cluster.image()), BrokerQueries.groups(cluster)::list);
     return answers.values().stream().flatMap(List::stream).toList();
   }
 
-  static Rows<Row> list(ClusterAccess cluster, Query query) {
+  static PagedRows<Row> list(ClusterAccess cluster, Query query) {
     Predicate<String> filter = query.filter();
     List<GroupListing> all =
         all(cluster).stream().filter(group -> filter.test(group.name())).toList();
     String topic = query.text("topic", "");
     if (all.size() <= LAG_MAX) {
       List<Row> known = rows(cluster, all);
-      return Rows.of(
+      return PagedRows.of(
           topic.isEmpty()
               ? known
               : known.stream().filter(row -> row.topics().contains(topic)).toList(),
@@ -69,13 +70,13 @@ final class GroupList {
     }
     Map<Row, GroupListing> plain = new HashMap<>();
     all.forEach(group -> plain.put(row(group, null, null), group));
-    Rows<Row> page = Rows.of(List.copyOf(plain.keySet()), query, COLUMNS, "name");
+    PagedRows<Row> page = PagedRows.of(List.copyOf(plain.keySet()), query, COLUMNS, "name");
     return page.with(rows(cluster, page.rows().stream().map(plain::get).toList()));
   }
 
   private static List<Row> rows(ClusterAccess cluster, List<GroupListing> groups) {
-    Map<String, Integer> members = Asking.one(Asking.groups(cluster).sizes(groups));
-    Map<String, GroupLag> lags = Asking.one(Asking.groups(cluster).lags(groups));
+    Map<String, Integer> members = BrokerQueries.one(BrokerQueries.groups(cluster).sizes(groups));
+    Map<String, GroupLag> lags = BrokerQueries.one(BrokerQueries.groups(cluster).lags(groups));
     return groups.stream()
         .map(group -> row(group, members.get(group.name()), lags.get(group.name())))
         .toList();

@@ -42,7 +42,7 @@ record GroupPage(
     List<Member> members,
     List<Slow> slow,
     List<Step> topology,
-    Rows<Row> rows) {
+    PagedRows<Row> rows) {
 
   private static final Map<String, Comparator<PartitionLag>> COLUMNS =
       Map.of(
@@ -101,8 +101,8 @@ record GroupPage(
 
   static GroupPage of(ClusterAccess cluster, String name, Query query, long nowMs) {
     int coordinator = coordinator(cluster.image(), name);
-    GroupSurvey survey = Asking.groups(cluster);
-    Optional<GroupDescription> found = Asking.one(survey.find(coordinator, name));
+    GroupSurvey survey = BrokerQueries.groups(cluster);
+    Optional<GroupDescription> found = BrokerQueries.one(survey.find(coordinator, name));
     if (found.isEmpty()) {
       throw new HttpFailure(
           503, "Broker " + coordinator + ", which coordinates the group, doesn't respond.");
@@ -111,15 +111,16 @@ record GroupPage(
     if (!group.isUnknown()) {
       HttpFailure.check(group.error().error().code(), null);
     }
-    GroupLag lag = Asking.one(survey.lag(group));
+    GroupLag lag = BrokerQueries.one(survey.lag(group));
     if (group.isUnknown() && lag.partitions().isEmpty()) {
       throw HttpFailure.notFound("The group " + name);
     }
-    Rows<PartitionLag> page = Rows.of(lag.partitions(), query, COLUMNS, "partition");
-    GroupLag shown = Asking.one(survey.measure(new GroupLag(lag.group(), page.rows())));
+    PagedRows<PartitionLag> page = PagedRows.of(lag.partitions(), query, COLUMNS, "partition");
+    GroupLag shown = BrokerQueries.one(survey.measure(new GroupLag(lag.group(), page.rows())));
     Map<TopicPartition, Long> starts =
-        Asking.one(
-            Asking.offsets(cluster).starts(page.rows().stream().map(PartitionLag::name).toList()));
+        BrokerQueries.one(
+            BrokerQueries.offsets(cluster)
+                .starts(page.rows().stream().map(PartitionLag::name).toList()));
     List<Slow> slow = new ArrayList<>();
     shown
         .slowMembers(nowMs)
@@ -134,7 +135,7 @@ record GroupPage(
         coordinator,
         nowMs,
         lag.records(),
-        lag.group().isShared() ? Asking.lostLetters(cluster, name) : 0,
+        lag.group().isShared() ? BrokerQueries.lostLetters(cluster, name) : 0,
         group.members().stream().map(GroupPage::member).toList(),
         slow,
         topology(cluster, coordinator, lag.group()),

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import milena.lag.ClusterOffsets;
-import milena.lag.OffsetReset;
+import milena.lag.OffsetResetPlan;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -29,7 +29,7 @@ record GroupReset(boolean executed, List<Move> moves) {
    * @param from null if the group had no position
    */
   record Move(String topic, int partition, Long from, long to) {
-    Move(OffsetReset.Move move) {
+    Move(OffsetResetPlan.Move move) {
       this(move.partition().topic(), move.partition().partition(), move.from(), move.to());
     }
   }
@@ -45,31 +45,31 @@ record GroupReset(boolean executed, List<Move> moves) {
       throw HttpFailure.of(Errors.GROUP_AUTHORIZATION_FAILED, null);
     }
     int coordinator = GroupPage.coordinator(cluster.image(), group);
-    ClusterOffsets offsets = Asking.offsets(cluster);
+    ClusterOffsets offsets = BrokerQueries.offsets(cluster);
     Map<String, Map<TopicPartition, Long>> committed =
-        Asking.one(offsets.committed(coordinator, List.of(group)));
+        BrokerQueries.one(offsets.committed(coordinator, List.of(group)));
     Map<TopicPartition, Long> positions = committed.getOrDefault(group, Map.of());
     String only = body.path("topic").asText("");
     Collection<TopicPartition> partitions =
         only.isEmpty() ? positions.keySet() : TopicList.partitions(TopicList.find(cluster, only));
-    Map<TopicPartition, Long> starts = Asking.one(offsets.starts(partitions));
-    Map<TopicPartition, Long> ends = Asking.one(offsets.ends(partitions));
+    Map<TopicPartition, Long> starts = BrokerQueries.one(offsets.starts(partitions));
+    Map<TopicPartition, Long> ends = BrokerQueries.one(offsets.ends(partitions));
     Map<TopicPartition, Long> wanted =
         switch (body.path("to").asText()) {
           case "earliest" -> starts;
           case "latest" -> ends;
-          case "time" -> Asking.one(offsets.since(time(body), ends));
+          case "time" -> BrokerQueries.one(offsets.since(time(body), ends));
           default -> throw HttpFailure.invalid("Choose the target: earliest, latest or time.");
         };
-    Map<TopicPartition, OffsetReset.Range> ranges = new HashMap<>();
+    Map<TopicPartition, OffsetResetPlan.Range> ranges = new HashMap<>();
     for (TopicPartition each : partitions) {
       if (!starts.containsKey(each) || !ends.containsKey(each)) {
         throw new HttpFailure(
             503, "The leader of " + each + " doesn't respond. Nothing was changed.");
       }
-      ranges.put(each, new OffsetReset.Range(starts.get(each), ends.get(each)));
+      ranges.put(each, new OffsetResetPlan.Range(starts.get(each), ends.get(each)));
     }
-    List<OffsetReset.Move> moves = OffsetReset.plan(positions, ranges, wanted, 0).moves();
+    List<OffsetResetPlan.Move> moves = OffsetResetPlan.plan(positions, ranges, wanted, 0).moves();
     return new GroupReset(false, moves.stream().map(Move::new).toList());
   }
 
@@ -105,7 +105,7 @@ record GroupReset(boolean executed, List<Move> moves) {
                   .setCommittedOffset(move.to()));
     }
     OffsetCommitResponseData answer =
-        Asking.one(
+        BrokerQueries.one(
             cluster.ask(
                 GroupPage.coordinator(cluster.image(), group),
                 new OffsetCommitRequestData()

@@ -133,7 +133,7 @@ final class PartitionScan {
    * @return the offset after it
    */
   private long read(long from, long to) {
-    Chunk chunk = Asking.one(cluster.read(leader, id, from, CHUNK_BYTES));
+    Chunk chunk = BrokerQueries.one(cluster.read(leader, id, from, CHUNK_BYTES));
     if (chunk.error() == Errors.OFFSET_OUT_OF_RANGE) {
       return to; // deleted meanwhile
     } else if (chunk.error() == Errors.REQUEST_TIMED_OUT) {

@@ -164,9 +164,9 @@ final class RecordSearch {
     }
     List<TopicPartition> partitions =
         only < 0 ? TopicList.partitions(topic) : List.of(new TopicPartition(topic.name(), only));
-    ClusterOffsets offsets = Asking.offsets(cluster);
-    Map<TopicPartition, Long> starts = Asking.one(offsets.starts(partitions));
-    Map<TopicPartition, Long> ends = Asking.one(offsets.ends(partitions));
+    ClusterOffsets offsets = BrokerQueries.offsets(cluster);
+    Map<TopicPartition, Long> starts = BrokerQueries.one(offsets.starts(partitions));
+    Map<TopicPartition, Long> ends = BrokerQueries.one(offsets.ends(partitions));
     Map<Integer, Long> positions = positions(query.text("next", ""));
     Map<TopicPartition, Long> begin =
         !positions.isEmpty() || from.equals("newest")
@@ -220,7 +220,7 @@ final class RecordSearch {
       if (kind[0].equals("offset") && number >= 0) {
         return partitions.stream().collect(Collectors.toMap(each -> each, each -> number));
       } else if (kind[0].equals("time") && number >= 0) {
-        return Asking.one(offsets.since(number, ends));
+        return BrokerQueries.one(offsets.since(number, ends));
       }
     } catch (NumberFormatException e) {
       // answered below

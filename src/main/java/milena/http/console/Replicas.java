@@ -102,8 +102,8 @@ final class Replicas {
   static Map<TopicPartition, Map<Integer, Long>> sizes(ClusterAccess cluster, TopicImage topic) {
     TreeSet<Integer> brokers = new TreeSet<>();
     topic.partitions().forEach(partition -> brokers.addAll(partition.replicas()));
-    brokers.retainAll(Asking.live(cluster.image()));
-    return sizes(Asking.directories(cluster, brokers, List.of(topic)));
+    brokers.retainAll(BrokerQueries.live(cluster.image()));
+    return sizes(BrokerQueries.directories(cluster, brokers, List.of(topic)));
   }
 
   /** The same of all replicas in the brokers' answers. A copy to another disk doesn't count. */
@@ -147,7 +147,8 @@ final class Replicas {
     }
 
     Map<Integer, Map<Integer, Distance>> distances = new HashMap<>();
-    for (DescribeQuorumResponseData answer : Asking.followers(cluster, topic.name(), byLeader)) {
+    for (DescribeQuorumResponseData answer :
+        BrokerQueries.followers(cluster, topic.name(), byLeader)) {
       answer.topics().stream()
           .flatMap(each -> each.partitions().stream())
           .filter(partition -> partition.errorCode() == Errors.NONE.code())

@@ -33,7 +33,7 @@ record SettingsPage(List<Row> settings) {
    */
   static SettingsPage of(ClusterAccess cluster, int broker, ConfigResource.Type type, String name) {
     DescribeConfigsResponseData answer =
-        Asking.one(
+        BrokerQueries.one(
             cluster.ask(
                 broker,
                 new DescribeConfigsRequestData()

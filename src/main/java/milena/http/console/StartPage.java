@@ -75,10 +75,11 @@ record StartPage(
   }
 
   private static List<Behind> behind(ClusterAccess cluster, List<GroupListing> groups, long nowMs) {
-    GroupSurvey survey = Asking.groups(cluster);
+    GroupSurvey survey = BrokerQueries.groups(cluster);
     Comparator<GroupListing> byName = Comparator.comparing(GroupListing::name);
     Map<String, GroupLag> lags =
-        Asking.one(survey.lags(groups.stream().sorted(byName).limit(GroupList.LAG_MAX).toList()));
+        BrokerQueries.one(
+            survey.lags(groups.stream().sorted(byName).limit(GroupList.LAG_MAX).toList()));
     Map<GroupListing, Long> records =
         lags.values().stream().collect(Collectors.toMap(GroupLag::group, GroupLag::records));
     Comparator<GroupListing> mostFirst = descending(records::get);
@@ -88,7 +89,7 @@ record StartPage(
             .limit(TIMED_MAX)
             .map(group -> survey.measure(lags.get(group.name())))
             .toList();
-    List<GroupLag> timed = Asking.one(Answers.all(asked));
+    List<GroupLag> timed = BrokerQueries.one(Answers.all(asked));
     // A group whose time is unknown comes before those that have read everything.
     return timed.stream()
         .map(lag -> new Behind(lag.group().name(), lag.records(), lag.behindMs(nowMs)))

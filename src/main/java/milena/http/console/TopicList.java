@@ -44,7 +44,7 @@ record TopicList(DiskUse disks) {
           "size", Comparator.comparing(Row::size, Comparator.nullsFirst(Comparator.naturalOrder())),
           "health", Comparator.comparing(Row::health));
 
-  Rows<Row> list(ClusterAccess cluster, Query query) {
+  PagedRows<Row> list(ClusterAccess cluster, Query query) {
     ClusterImage image = cluster.image();
     boolean withInternal = query.flag("internal");
     Predicate<String> filter = query.filter();
@@ -60,7 +60,7 @@ record TopicList(DiskUse disks) {
             .filter(topic -> visible.contains(topic.name()))
             .map(topic -> row(cluster, topic, sizes.get(topic.name())))
             .toList();
-    Rows<Row> page = Rows.of(rows, query, COLUMNS, "name");
+    PagedRows<Row> page = PagedRows.of(rows, query, COLUMNS, "name");
     return page.with(
         page.rows().stream()
             .map(

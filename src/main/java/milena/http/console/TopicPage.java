@@ -45,7 +45,7 @@ record TopicPage(
     Tiered tiered,
     List<String> unwritable,
     boolean mayRead,
-    Rows<Row> rows) {
+    PagedRows<Row> rows) {
 
   /**
    * @param leader -1 for none
@@ -78,17 +78,17 @@ record TopicPage(
     LogConfig settings = cluster.settingsOf(name);
     int count = topic.partitions().size();
     List<TopicPartition> all = TopicList.partitions(topic);
-    ClusterOffsets offsets = Asking.offsets(cluster);
-    Map<TopicPartition, Long> starts = Asking.one(offsets.starts(all));
-    Map<TopicPartition, Long> ends = Asking.one(offsets.ends(all));
+    ClusterOffsets offsets = BrokerQueries.offsets(cluster);
+    Map<TopicPartition, Long> starts = BrokerQueries.one(offsets.starts(all));
+    Map<TopicPartition, Long> ends = BrokerQueries.one(offsets.ends(all));
     boolean isTiered = settings.tiering().enabled();
     Map<TopicPartition, TieredOffsets> tiered =
-        isTiered ? Asking.one(offsets.tiered(starts, ends)) : Map.of();
+        isTiered ? BrokerQueries.one(offsets.tiered(starts, ends)) : Map.of();
     boolean seesSettings = TopicList.seesSettings(cluster, name);
     boolean seesDisks = TopicList.seesDisks(cluster);
     Map<TopicPartition, Map<Integer, Long>> sizes =
         seesDisks ? Replicas.sizes(cluster, topic) : Map.of();
-    Rows<Integer> page = shown(cluster, topic, query);
+    PagedRows<Integer> page = shown(cluster, topic, query);
     Map<Integer, Map<Integer, Distance>> distances =
         seesDisks ? Replicas.distances(cluster, topic, page.rows()) : Map.of();
     List<Row> rows = new ArrayList<>();
@@ -131,14 +131,14 @@ record TopicPage(
   }
 
   /** The partitions on the page that the query asks for. */
-  private static Rows<Integer> shown(ClusterAccess cluster, TopicImage topic, Query query) {
+  private static PagedRows<Integer> shown(ClusterAccess cluster, TopicImage topic, Query query) {
     boolean onlyProblems = query.flag("problems");
     List<Integer> shown =
         IntStream.range(0, topic.partitions().size())
             .filter(index -> !onlyProblems || health(cluster, topic, index) != PartitionHealth.FINE)
             .boxed()
             .toList();
-    return Rows.of(shown, query, Map.of("partition", Integer::compare), "partition");
+    return PagedRows.of(shown, query, Map.of("partition", Integer::compare), "partition");
   }
 
   private static PartitionHealth health(ClusterAccess cluster, TopicImage topic, int index) {
@@ -162,7 +162,7 @@ record TopicPage(
     if (!leaderless.isEmpty()) {
       TreeSet<Integer> saviours = new TreeSet<>();
       leaderless.forEach(index -> saviours.addAll(mayLead(topic.partition(index))));
-      List<Integer> live = Asking.live(cluster.image());
+      List<Integer> live = BrokerQueries.live(cluster.image());
       if (!live.containsAll(saviours)) {
         live.forEach(saviours::remove);
       }

@@ -26,9 +26,9 @@ final class TopologySteps {
         new StreamsGroupDescribeRequestData()
             .setGroupIds(List.of(group))
             .setIncludeTopologyDescription(true);
-    return Asking.each(
+    return BrokerQueries.each(
             List.of(coordinator),
-            broker -> Asking.impatient(cluster).send(broker, request, DESCRIBE_VERSION))
+            broker -> BrokerQueries.impatient(cluster).send(broker, request, DESCRIBE_VERSION))
         .values()
         .stream()
         .flatMap(answer -> ((StreamsGroupDescribeResponseData) answer).groups().stream())

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 import milena.metrics.Family;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import milena.metrics.Samples;
 
 /**
@@ -53,9 +53,9 @@ final class CollectedMetrics implements Samples {
   }
 
   @Override
-  public void add(Family family, Recent recent, String... labels) {
+  public void add(Family family, RecentQuantiles recent, String... labels) {
     Series series = of(family);
-    Recent.Values values = recent.read(nowMs);
+    RecentQuantiles.Values values = recent.read(nowMs);
     for (int i = 0; i < QUANTILES.length && !values.isEmpty(); i++) {
       series.add(values.quantile(QUANTILES[i]), (byte) (Series.PLAIN + 1 + i), labels);
     }

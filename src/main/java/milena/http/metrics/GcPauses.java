@@ -11,7 +11,7 @@ import milena.metrics.Distribution;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import milena.metrics.Samples;
 
 /** Shows the pauses of the garbage collectors by Micrometer's names. */
@@ -24,7 +24,7 @@ final class GcPauses implements Metrics.Source {
   /** Listens from the first page on, once for all nodes of the JVM. */
   static final GcPauses OF_THIS_JVM = new GcPauses();
 
-  private record Collector(GarbageCollectorMXBean bean, Recent pauses) {}
+  private record Collector(GarbageCollectorMXBean bean, RecentQuantiles pauses) {}
 
   private final List<Collector> collectors = new ArrayList<>();
 
@@ -41,7 +41,7 @@ final class GcPauses implements Metrics.Source {
                         .getDuration()),
             null,
             null);
-        collectors.add(new Collector(bean, new Recent(1000, pausesMs)));
+        collectors.add(new Collector(bean, new RecentQuantiles(1000, pausesMs)));
       }
     }
   }

@@ -46,12 +46,13 @@ public final class ApiRegistry {
   public ApiRegistry withApiVersions(Supplier<ServedFeatures> features) {
     ApiRegistry all = new ApiRegistry(handlers);
     all.handlers.put(
-        ApiKeys.API_VERSIONS, new ApiVersionsHandler(handlers.keySet(), features, Addressee.ANY));
+        ApiKeys.API_VERSIONS,
+        new ApiVersionsHandler(handlers.keySet(), features, NodeIdentityCheck.ANY));
     return all;
   }
 
   /** Lets ApiVersions refuse the clients that mean another node. */
-  public ApiRegistry as(Addressee addressee) {
+  public ApiRegistry as(NodeIdentityCheck addressee) {
     ApiRegistry all = new ApiRegistry(handlers);
     all.handlers.put(ApiKeys.API_VERSIONS, versions().as(addressee));
     return all;

@@ -29,7 +29,7 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
  * @param addressee checks the clients that say which node they mean
  */
 public record ApiVersionsHandler(
-    Set<ApiKeys> others, Supplier<ServedFeatures> features, Addressee addressee)
+    Set<ApiKeys> others, Supplier<ServedFeatures> features, NodeIdentityCheck addressee)
     implements ApiHandler<ApiVersionsRequestData> {
   /** The first version that names the client's software, and lists features. */
   private static final short WITH_FEATURES = 3;
@@ -58,7 +58,7 @@ public record ApiVersionsHandler(
   @SinceKafka("4.4")
   private CompletionStage<ApiVersionsResponseData> checkAddressee(
       ApiVersionsRequestData request, short version) {
-    return (request.clusterId() == null ? Addressee.ANY : addressee)
+    return (request.clusterId() == null ? NodeIdentityCheck.ANY : addressee)
         .is(request.clusterId(), request.nodeId())
         .thenApply(
             isMeant ->
@@ -69,7 +69,7 @@ public record ApiVersionsHandler(
   }
 
   /** The same handler for another addressee. */
-  public ApiVersionsHandler as(Addressee other) {
+  public ApiVersionsHandler as(NodeIdentityCheck other) {
     return new ApiVersionsHandler(others, features, other);
   }
 

@@ -83,7 +83,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
    *
    * @throws SettingsException when no rule names the subject of its certificate
    */
-  Optional<KafkaPrincipal> ofBroker(ClientSecurity self) {
+  Optional<KafkaPrincipal> ofBroker(InterBrokerSecurity self) {
     if (builder.getClass() != DefaultKafkaPrincipalBuilder.class) {
       return Optional.empty();
     } else if (settings.usesSasl()) {

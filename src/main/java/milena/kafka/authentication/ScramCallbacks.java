@@ -23,8 +23,9 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
 
 /**
- * Looks up SCRAM users. An unknown user gets {@link MadeUpKeys}, so that a login fails as late as
- * with a wrong password. Delegation tokens log in by the same exchange, with their id as the user.
+ * Looks up SCRAM users. An unknown user gets {@link DecoyScramKeys}, so that a login fails as late
+ * as with a wrong password. Delegation tokens log in by the same exchange, with their id as the
+ * user.
  */
 final class ScramCallbacks implements AuthenticateCallbackHandler {
   private final CompletableFuture<ImageSource> images;
@@ -76,14 +77,14 @@ final class ScramCallbacks implements AuthenticateCallbackHandler {
     try {
       String password = Base64.getEncoder().encodeToString(tokens.get().of(id));
       credential.scramCredential(
-          new ScramFormatter(mechanism).generateCredential(password, MadeUpKeys.ITERATIONS));
+          new ScramFormatter(mechanism).generateCredential(password, DecoyScramKeys.ITERATIONS));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }
   }
 
   private ScramCredential madeUp(String user) {
-    return MadeUpKeys.of(images.join().current(), mechanism, user);
+    return DecoyScramKeys.of(images.join().current(), mechanism, user);
   }
 
   @Override

@@ -33,7 +33,7 @@ public final class SecureListener implements AutoCloseable {
   private final TlsEngines tls;
 
   /** Null unless brokers connect to this listener. */
-  private final ClientSecurity client;
+  private final InterBrokerSecurity client;
 
   /** The settings that were asked for last, with references to secrets. */
   private ListenerSecurity asked;
@@ -64,7 +64,7 @@ public final class SecureListener implements AutoCloseable {
     this.asked = asked;
     this.images = images;
     this.tls = settings.usesTls() ? TlsEngines.ofListener(settings, betweenBrokers) : null;
-    this.client = betweenBrokers ? new ClientSecurity(settings) : null;
+    this.client = betweenBrokers ? new InterBrokerSecurity(settings) : null;
     try {
       this.state = state(settings);
       if (betweenBrokers) {
@@ -151,7 +151,7 @@ public final class SecureListener implements AutoCloseable {
   }
 
   /** Secures this broker's connections to others; null unless they use this listener. */
-  public ClientSecurity client() {
+  public InterBrokerSecurity client() {
     return client;
   }
 

@@ -44,7 +44,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final AtomicBoolean signalled = new AtomicBoolean();
 
   private ChannelHandlerContext context;
-  private AnswerWriter answers;
+  private ResponseWriter answers;
 
   private boolean open;
   private boolean inReadPass;
@@ -102,7 +102,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
 
-    answers = new AnswerWriter(ctx, client, gate, idleness, encrypted, this::closeUnread);
+    answers = new ResponseWriter(ctx, client, gate, idleness, encrypted, this::closeUnread);
   }
 
   @Override

@@ -64,7 +64,7 @@ final class LoginHandler extends ByteToMessageDecoder {
     ChannelPipeline pipeline = channel.pipeline();
     listener
         .engine(client.requester().address().getHostAddress(), client.clientPort())
-        .ifPresent(engine -> ClientTls.on(pipeline, engine, server.logins().handshakes()));
+        .ifPresent(engine -> ListenerTls.on(pipeline, engine, server.logins().handshakes()));
     pipeline.addLast(new LoginHandler(listener, client));
   }
 

@@ -5,8 +5,8 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import milena.kafka.api.Addressee;
 import milena.kafka.api.ApiVersionsHandler;
+import milena.kafka.api.NodeIdentityCheck;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.kafka.authentication.SaslLogin.Answer;
@@ -89,7 +89,7 @@ final class SaslDialogue {
 
   /** Strangers don't learn the cluster's id by trying. Clients ask again after their login. */
   private ApiVersionsHandler versions() {
-    return server.registry().versions().as(Addressee.ANY);
+    return server.registry().versions().as(NodeIdentityCheck.ANY);
   }
 
   private void tellVersions(LoginRequest request, ApiVersionsRequestData asked) {

@@ -13,7 +13,7 @@ import javax.management.MBeanInfo;
 import javax.management.ObjectName;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import milena.metrics.RecentRate;
 
 /** One MBean, with the attributes that Kafka's has. */
@@ -89,7 +89,7 @@ final class MetricBean implements DynamicMBean {
     }
   }
 
-  void show(Recent.Values values) {
+  void show(RecentQuantiles.Values values) {
     show("Count", values.count());
     show("Mean", values.mean());
     show("StdDev", values.standardDeviation());

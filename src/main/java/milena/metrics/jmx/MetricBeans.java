@@ -15,7 +15,7 @@ import javax.management.ObjectName;
 import milena.metrics.Family;
 import milena.metrics.Family.Bean;
 import milena.metrics.Metrics;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import milena.metrics.Samples;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -187,7 +187,7 @@ public final class MetricBeans implements AutoCloseable {
     }
 
     @Override
-    public void add(Family family, Recent values, String... labels) {
+    public void add(Family family, RecentQuantiles values, String... labels) {
       if (shows(family)) {
         bean(family, labels).show(values.read(readMs));
       }

@@ -14,7 +14,7 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.QuorumConfig.Voter;
 import milena.common.config.SettingsException;
-import milena.kafka.authentication.ClientSecurity;
+import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.authentication.OwnAccountCallbacks;
 import milena.kafka.authentication.SecureListener;
 import milena.metadata.ClusterImage;
@@ -125,7 +125,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
   }
 
   /** Secures this node's connections to others; null if they are plain. */
-  ClientSecurity client() {
+  InterBrokerSecurity client() {
     return isSecure() ? listener.client() : null;
   }
 

@@ -21,11 +21,11 @@ import milena.client.LinkCheck;
 import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
-import milena.kafka.api.Addressee;
 import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.NodeIdentityCheck;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.wiring.ApiTable;
-import milena.kafka.authentication.ClientSecurity;
+import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.KafkaServer;
 import milena.lag.LagMetrics;
@@ -119,7 +119,7 @@ public final class BrokerNetwork {
   }
 
   /** Secures connections to other brokers; null if they need no security. */
-  private ClientSecurity clientSecurity() {
+  private InterBrokerSecurity clientSecurity() {
     SecureListener listener = server().security(config.listeners().interBroker());
     return listener == null ? null : listener.client();
   }
@@ -174,7 +174,8 @@ public final class BrokerNetwork {
     unchecked = apis.unchecked();
     wiring.startActors();
     ApiRegistry forClients =
-        filter.apply(apis.forClients().as(Addressee.broker(config.nodeId(), core.images())), parts);
+        filter.apply(
+            apis.forClients().as(NodeIdentityCheck.broker(config.nodeId(), core.images())), parts);
     quotas.start(server(), core.images());
     server().show(core.metrics());
     server().serve(forClients);

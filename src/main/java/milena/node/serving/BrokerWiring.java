@@ -37,19 +37,19 @@ import milena.kafka.api.share.group.ShareGroupWiring;
 import milena.kafka.api.share.state.ShareStateClient;
 import milena.kafka.api.share.state.ShareStateWiring;
 import milena.kafka.api.streams.StreamsWiring;
-import milena.kafka.api.transaction.CoordinatorVerifier;
-import milena.kafka.api.transaction.MarkerSender;
-import milena.kafka.api.transaction.ProducerIdStock;
-import milena.kafka.api.transaction.TransactionAccess;
-import milena.kafka.api.transaction.TransactionPartitions;
-import milena.kafka.api.transaction.TransactionSweeper;
-import milena.kafka.api.transaction.TransactionVerifier;
 import milena.kafka.api.transaction.TransactionWiring;
 import milena.kafka.api.transaction.WriteTxnMarkersHandler;
 import milena.kafka.api.user.UserWiring;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.server.LoginWiring;
+import milena.kafka.transaction.CoordinatorVerifier;
+import milena.kafka.transaction.MarkerSender;
+import milena.kafka.transaction.ProducerIdPool;
+import milena.kafka.transaction.TransactionAccess;
+import milena.kafka.transaction.TransactionPartitions;
+import milena.kafka.transaction.TransactionSweeper;
+import milena.kafka.transaction.TransactionVerifier;
 import milena.lag.ClusterOffsets;
 import milena.metadata.NewTopic;
 import milena.node.actors.BrokerParts;
@@ -57,7 +57,9 @@ import milena.node.actors.CoordinatorActors;
 import milena.node.actors.NodeCore;
 import milena.node.logging.LogbackLevels;
 import milena.node.plugins.NodeTelemetry;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.authorizer.Authorizer;
@@ -73,7 +75,7 @@ public final class BrokerWiring {
   private final NodeCore core;
   private final ApiParts parts;
   private final BrokerConnections connections;
-  private final ProducerIdStock ids;
+  private final ProducerIdPool ids;
   private final TransactionAccess transactions;
   private final WriteTxnMarkersHandler markers;
 
@@ -86,7 +88,7 @@ public final class BrokerWiring {
     this.connections = connections;
     this.parts = core.apiParts(node.registry(), authorizer, core.forRequests());
     this.ids =
-        new ProducerIdStock(
+        new ProducerIdPool(
             core.controller(), parts.scheduler(), parts.nodeId(), node.registration()::epoch);
     this.transactions = new TransactionAccess(node.coordinators().transactions(), ids::take);
     this.markers =
@@ -208,7 +210,7 @@ public final class BrokerWiring {
     BrokerConfig config = parts.config();
     start(
         "transaction-markers",
-        MarkerSender.create(parts.nodeId(), parts.images(), transactions, markers, brokers()));
+        MarkerSender.create(parts.nodeId(), parts.images(), transactions, forMarkers()));
     start(
         "transaction-sweeper",
         TransactionSweeper.create(transactions, config.transactions(), System::currentTimeMillis));
@@ -223,6 +225,15 @@ public final class BrokerWiring {
 
   private void start(String name, Behavior<?> behavior) {
     parts.system().systemActorOf(behavior, name, Props.empty());
+  }
+
+  /** Sends transaction markers to other brokers, and writes this broker's own directly. */
+  private RequestSender forMarkers() {
+    RequestSender others = brokers();
+    return (broker, request, version) ->
+        broker == parts.nodeId()
+            ? markers.write((WriteTxnMarkersRequestData) request).thenApply(ApiMessage.class::cast)
+            : others.send(broker, request, version);
   }
 
   private TransactionVerifier verifier() {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import milena.common.StartFailure;
-import milena.kafka.authentication.MadeUpKeys;
+import milena.kafka.authentication.DecoyScramKeys;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.SecurityImage;
@@ -44,7 +44,7 @@ public final class InitialUsers {
       users.add(user(mechanism, fields(parts.group(2))));
     }
     if (!users.isEmpty()) {
-      MadeUpKeys.random()
+      DecoyScramKeys.random()
           .forEach((each, keys) -> users.add(new ScramKeysSet(SecurityImage.NOBODY, each, keys)));
     }
     return users;

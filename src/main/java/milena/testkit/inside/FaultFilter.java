@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
-import milena.kafka.api.HandlerInFront;
+import milena.kafka.api.DelegatingHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.node.actors.BrokerParts;
@@ -37,7 +37,7 @@ record FaultFilter(
   }
 
   private record Filtered(FaultFilter filter, BrokerParts broker, ApiHandler<ApiMessage> handler)
-      implements HandlerInFront<ApiMessage> {
+      implements DelegatingHandler<ApiMessage> {
 
     @Override
     public CompletionStage<? extends ApiMessage> handle(

@@ -7,7 +7,7 @@ import milena.metrics.Distribution;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -70,7 +70,7 @@ public class PageWriterTest extends JUnitSuite {
   @Test
   public void quantilesAreThoseOfTheLastMinutes() {
     Distribution times = new Distribution();
-    Recent recent = new Recent(1000, times);
+    RecentQuantiles recent = new RecentQuantiles(1000, times);
     Family family = Family.summary("kafka.network", "RequestMetrics", "TotalTimeMs", "Time.", "r");
     metrics.add(samples -> samples.add(family, recent, "x"));
     for (int i = 0; i < 98; i++) {

@@ -22,15 +22,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import milena.broker.partition.FilePartition;
-import milena.kafka.api.Addressee;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ImageBox;
+import milena.kafka.api.NodeIdentityCheck;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.data.LocalTopics;
-import milena.kafka.server.wire.FilePieces;
+import milena.kafka.server.wire.ChunkedFileWriter;
 import milena.metadata.ClusterImage;
 import milena.quota.ConnectionRates;
 import milena.record.RecordBatch;
@@ -122,7 +122,7 @@ public class KafkaServerTest extends JUnitSuite {
     for (int i = 0; i < 3; i++) {
       partitions.add(topics.host("t", i));
     }
-    String large = "x".repeat(FilePieces.PIECE_BYTES);
+    String large = "x".repeat(ChunkedFileWriter.PIECE_BYTES);
     partitions.get(0).append("short");
     partitions.get(1).append(large).append(large);
     partitions.get(2).append(large + large);
@@ -257,7 +257,7 @@ public class KafkaServerTest extends JUnitSuite {
     open.complete(
         new ApiRegistry(Map.of())
             .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY))
-            .as(Addressee.broker(1, new ImageBox())));
+            .as(NodeIdentityCheck.broker(1, new ImageBox())));
     assertEquals(Errors.REBOOTSTRAP_REQUIRED.code(), answer.join().errorCode());
   }
 

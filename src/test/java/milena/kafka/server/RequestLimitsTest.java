@@ -36,7 +36,7 @@ import milena.kafka.api.ResponseLimit;
 import milena.kafka.server.ClientConnectionTest.Slice;
 import milena.kafka.server.limits.Logins;
 import milena.kafka.server.limits.LongLists;
-import milena.kafka.server.wire.FilePieces;
+import milena.kafka.server.wire.ChunkedFileWriter;
 import milena.kafka.server.wire.RequestReader;
 import milena.testing.FilledRequests;
 import milena.testing.FilledRequests.Filled;
@@ -389,7 +389,7 @@ public class RequestLimitsTest extends JUnitSuite {
   public void recordsThatWaitForClientsOverTlsCountAsUnread() throws IOException {
     Path path = Files.write(Files.createTempFile("records", null), new byte[1 << 20]);
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.DELETE_ON_CLOSE)) {
-      for (int i = 0; i <= server.unread().maxBytes() / FilePieces.PIECE_BYTES; i++) {
+      for (int i = 0; i <= server.unread().maxBytes() / ChunkedFileWriter.PIECE_BYTES; i++) {
         EmbeddedChannel client = deafChannel();
         client
             .pipeline()

@@ -36,18 +36,18 @@ import javax.security.sasl.SaslClient;
 import milena.broker.partition.FilePartition;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
-import milena.kafka.api.Addressee;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ImageBox;
+import milena.kafka.api.NodeIdentityCheck;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.data.LocalTopics;
+import milena.kafka.authentication.DecoyScramKeys;
 import milena.kafka.authentication.ListenerSettings;
-import milena.kafka.authentication.MadeUpKeys;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.limits.Logins;
-import milena.kafka.server.wire.FilePieces;
+import milena.kafka.server.wire.ChunkedFileWriter;
 import milena.metadata.ClusterImage;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent;
@@ -146,7 +146,7 @@ public class SecureServerTest extends JUnitSuite {
                     ApiKeys.SASL_AUTHENTICATE,
                     new SaslRenewalHandler()))
             .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(1)))
-            .as(Addressee.broker(1, users)));
+            .as(NodeIdentityCheck.broker(1, users)));
   }
 
   private InetSocketAddress address() {
@@ -244,7 +244,7 @@ public class SecureServerTest extends JUnitSuite {
     start("SSL");
     topics.topic("t", 1);
     FilePartition partition = topics.host("t", 0);
-    String value = "x".repeat(3 * FilePieces.PIECE_BYTES + 100);
+    String value = "x".repeat(3 * ChunkedFileWriter.PIECE_BYTES + 100);
     partition.append(value).append("last");
     FetchRequestData request = new FetchRequestData().setMaxWaitMs(0).setMinBytes(1);
     FetchTopic topic = new FetchTopic().setTopic("t");
@@ -578,7 +578,7 @@ public class SecureServerTest extends JUnitSuite {
 
   @Test
   public void anUnknownUserLooksTheSameAfterARestart() throws Exception {
-    MadeUpKeys.random()
+    DecoyScramKeys.random()
         .forEach(
             (mechanism, keys) ->
                 users.apply(new SecurityEvent.ScramKeysSet(SecurityImage.NOBODY, mechanism, keys)));

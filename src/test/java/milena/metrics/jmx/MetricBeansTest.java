@@ -13,7 +13,7 @@ import milena.metrics.Distribution;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -47,7 +47,7 @@ public class MetricBeansTest extends JUnitSuite {
   @Test
   public void eachKindHasTheAttributesOfKafkas() throws Exception {
     Distribution sizes = new Distribution();
-    Recent recent = new Recent(1, sizes);
+    RecentQuantiles recent = new RecentQuantiles(1, sizes);
     Family messages =
         Family.counter("kafka.server", "BrokerTopicMetrics", "MessagesInPerSec", "", "topic");
     Family bytes = Family.summary("kafka.network", "RequestMetrics", "RequestBytes", "", "request");

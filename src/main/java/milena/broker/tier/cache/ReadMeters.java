@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import milena.metrics.Distribution;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import milena.metrics.RecentRate;
 import milena.metrics.Samples;
 
@@ -57,9 +57,9 @@ public final class ReadMeters {
   private final LongAdder busyMicros = new LongAdder();
   private final RecentRate busy;
   private final Distribution loadMicros = new Distribution();
-  private final Recent loads = new Recent(1000, loadMicros);
+  private final RecentQuantiles loads = new RecentQuantiles(1000, loadMicros);
   private final Distribution throttleMs = new Distribution();
-  private final Recent throttles = new Recent(1, throttleMs);
+  private final RecentQuantiles throttles = new RecentQuantiles(1, throttleMs);
   private final LongAdder fetchesExpired = new LongAdder();
   private final LongAdder searchesExpired = new LongAdder();
 
@@ -112,7 +112,7 @@ public final class ReadMeters {
     long nowMs = clockMs.getAsLong();
     // A load counts when it ends, so those that hang would look like idleness.
     double busyThreads = Math.max(running.get(), busy.perSecond(busyMicros.sum(), nowMs) / 1e6);
-    Recent.Values throttled = throttles.read(nowMs);
+    RecentQuantiles.Values throttled = throttles.read(nowMs);
     samples.add(QUEUE, waiting.get());
     samples.add(IDLE, Math.max(0, 1 - busyThreads / threads));
     samples.add(LOADS, loads);

@@ -19,7 +19,7 @@ import milena.log.segment.LeaderEpochs;
 import milena.metrics.Distribution;
 import milena.metrics.Family;
 import milena.metrics.Metrics;
-import milena.metrics.Recent;
+import milena.metrics.RecentQuantiles;
 import milena.metrics.Samples;
 import milena.store.Pace;
 import milena.store.SegmentStore;
@@ -57,7 +57,7 @@ public final class TierWork implements Metrics.Source {
   private final RateLimiter quota =
       new RateLimiter(() -> copyBytesPerSecond, System::nanoTime, LockSupport::parkNanos);
   private final Distribution throttledMs = new Distribution();
-  private final Recent recentlyThrottled = new Recent(1, throttledMs);
+  private final RecentQuantiles recentlyThrottled = new RecentQuantiles(1, throttledMs);
   private final TierTroubles.Boards boards;
 
   public TierWork(
@@ -241,7 +241,7 @@ public final class TierWork implements Metrics.Source {
   public void read(Samples samples) {
     samples.add(
         IDLE, Math.max(0, 1 - copiers.getActiveCount() / (double) copiers.getCorePoolSize()));
-    Recent.Values throttled = recentlyThrottled.read(System.currentTimeMillis());
+    RecentQuantiles.Values throttled = recentlyThrottled.read(System.currentTimeMillis());
     samples.add(THROTTLE_AVG, throttled.mean());
     samples.add(THROTTLE_MAX, throttled.quantile(1));
   }

@@ -16,7 +16,7 @@ import milena.cli.client.StartingPoint;
 import milena.cli.client.Terminal;
 import milena.cli.client.Topics;
 import milena.cli.client.admin.CleanupChange.Cleanup;
-import milena.lag.OffsetReset.Range;
+import milena.lag.OffsetResetPlan.Range;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;

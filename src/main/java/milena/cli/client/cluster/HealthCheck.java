@@ -18,7 +18,7 @@ import milena.cli.client.BrokerQuestions;
 import milena.common.ClientText;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
-import milena.kafka.api.admin.cluster.ProblemsQuestion;
+import milena.kafka.api.admin.cluster.ProblemsQuery;
 import milena.kafka.authentication.SecurityValues;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -83,8 +83,7 @@ final class HealthCheck {
     int operations = cluster.clusterAuthorizedOperations();
     boolean mayDescribe = operations < 0 || (operations & 1 << AclOperation.DESCRIBE.code()) != 0;
     if (mayDescribe) {
-      problems =
-          ProblemsQuestion.in(ask(new DescribeLogDirsRequest.Builder(ProblemsQuestion.request())));
+      problems = ProblemsQuery.in(ask(new DescribeLogDirsRequest.Builder(ProblemsQuery.request())));
     }
     nodes(cluster);
     MetadataResponseData metadata = ask(MetadataRequest.Builder.allTopics());

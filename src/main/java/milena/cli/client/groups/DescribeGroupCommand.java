@@ -20,8 +20,8 @@ import milena.lag.GroupDescription;
 import milena.lag.GroupDescription.Member;
 import milena.lag.GroupLag;
 import milena.lag.GroupListing;
+import milena.lag.LagDiagnosis;
 import milena.lag.PartitionLag;
-import milena.lag.Standing;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Node;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
 final class DescribeGroupCommand extends ClientCommand {
 
   /** Longer than the least time that leaders need, whatever a request takes. */
-  private static final long MEASURING_MS = Standing.MEASURED_MS_MIN + 500;
+  private static final long MEASURING_MS = LagDiagnosis.MEASURED_MS_MIN + 500;
 
   private static final Member NOBODY = new Member(null, null, null, null, List.of(), false);
 

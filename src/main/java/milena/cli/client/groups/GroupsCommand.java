@@ -22,7 +22,7 @@ import milena.cli.client.ResultTable;
 import milena.cli.client.StartingPoint;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
-import milena.lag.OffsetReset;
+import milena.lag.OffsetResetPlan;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -119,7 +119,7 @@ public final class GroupsCommand extends ClusterCommandGroup {
       Admin admin = admin();
       BrokerChecks.requireGroups(admin);
       Map<TopicPartition, Long> committed = committed(admin);
-      Map<TopicPartition, OffsetReset.Range> ranges =
+      Map<TopicPartition, OffsetResetPlan.Range> ranges =
           Positions.ranges(admin, partitions(admin, committed));
       Map<TopicPartition, Long> wanted =
           target.place == null
@@ -129,15 +129,16 @@ public final class GroupsCommand extends ClusterCommandGroup {
                   StartingPoint.parse(
                       target.place, System.currentTimeMillis(), ZoneId.systemDefault()),
                   ranges);
-      OffsetReset plan =
-          OffsetReset.plan(committed, ranges, wanted, target.records == null ? 0 : target.records);
+      OffsetResetPlan plan =
+          OffsetResetPlan.plan(
+              committed, ranges, wanted, target.records == null ? 0 : target.records);
       if (execute) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         plan.moves().forEach(m -> offsets.put(m.partition(), new OffsetAndMetadata(m.to())));
         await(admin.alterConsumerGroupOffsets(group, offsets).all());
       }
       ResultTable rows = new ResultTable("topic", "partition", "from", "to", "change");
-      for (OffsetReset.Move move : plan.moves()) {
+      for (OffsetResetPlan.Move move : plan.moves()) {
         rows.add(
             move.partition().topic(),
             move.partition().partition(),

@@ -9,7 +9,7 @@ import milena.cli.client.BrokerQuestions;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.ResultTable;
-import milena.kafka.api.admin.cluster.KeysQuestion;
+import milena.kafka.api.admin.cluster.KeyStatusQuery;
 import milena.metadata.keys.KeyStatus;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -74,12 +74,12 @@ final class StatusCommand extends ClientCommand {
 
   private KeyStatus ask() throws IOException {
     try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
-      var request = new DescribeLogDirsRequest.Builder(KeysQuestion.request());
+      var request = new DescribeLogDirsRequest.Builder(KeyStatusQuery.request());
       var response =
           (DescribeLogDirsResponseData)
               brokers.ask(brokers.first(), request, brokers.timeoutMs()).data();
       Errors.forCode(response.errorCode()).maybeThrow();
-      return KeysQuestion.in(response)
+      return KeyStatusQuery.in(response)
           .orElseThrow(
               () ->
                   new CommandFailure(

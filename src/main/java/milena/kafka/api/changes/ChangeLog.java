@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.ClientText;
 import milena.kafka.api.ApiHandler;
-import milena.kafka.api.HandlerInFront;
+import milena.kafka.api.DelegatingHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public record ChangeLog<Q extends ApiMessage, R>(
     ApiHandler<Q> handler, Changes.Reader<Q, R> reader, boolean isOnlyForTools)
-    implements HandlerInFront<Q> {
+    implements DelegatingHandler<Q> {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
 
   @Override

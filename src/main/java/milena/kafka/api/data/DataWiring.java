@@ -8,9 +8,9 @@ import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.changes.TopicChanges;
 import milena.kafka.api.permission.DataPermissions;
-import milena.kafka.api.transaction.TransactionVerifier;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
+import milena.kafka.transaction.TransactionVerifier;
 import org.apache.kafka.common.replica.ReplicaSelector;
 
 /** The APIs for the records of this broker's partitions. */

@@ -1,7 +1,7 @@
 package milena.kafka.api.data;
 
 import java.util.concurrent.CompletionStage;
-import milena.kafka.api.HandlerInFront;
+import milena.kafka.api.DelegatingHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.permission.Access;
 import org.apache.kafka.common.acl.AclOperation;
@@ -17,7 +17,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
  * what has changed, and rules may change while a request waits for records.
  */
 record FetchCheck(Authorizer authorizer, FetchHandler handler)
-    implements HandlerInFront<FetchRequestData> {
+    implements DelegatingHandler<FetchRequestData> {
   @Override
   public CompletionStage<? extends FetchResponseData> handle(
       RequestContext context, FetchRequestData request) {

@@ -9,7 +9,7 @@ import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.transaction.TransactionVerifier;
+import milena.kafka.transaction.TransactionVerifier;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import milena.record.AppendOrigin;

@@ -38,7 +38,7 @@ record GetTelemetrySubscriptionsHandler(PushingClients clients, int maxBytes, Lo
   }
 
   private GetTelemetrySubscriptionsResponseData response(
-      Uuid instanceId, Subscription subscription) {
+      Uuid instanceId, MetricsSubscription subscription) {
     return new GetTelemetrySubscriptionsResponseData()
         .setClientInstanceId(instanceId)
         .setSubscriptionId(subscription.id())

@@ -6,7 +6,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 
 /** A client with a subscription, and the rules for its requests (KIP-714). Thread-safe. */
 final class PushingClient {
-  private final Subscription subscription;
+  private final MetricsSubscription subscription;
   private final int maxBytes;
 
   /** When the client last asked for its subscription or pushed metrics. */
@@ -23,12 +23,12 @@ final class PushingClient {
   /**
    * @param maxBytes the largest push, as it is sent
    */
-  PushingClient(Subscription subscription, int maxBytes) {
+  PushingClient(MetricsSubscription subscription, int maxBytes) {
     this.subscription = subscription;
     this.maxBytes = maxBytes;
   }
 
-  Subscription subscription() {
+  MetricsSubscription subscription() {
     return subscription;
   }
 

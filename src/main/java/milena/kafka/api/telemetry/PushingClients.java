@@ -45,7 +45,8 @@ final class PushingClients {
 
   /** The sender of a request; anew if its subscription has changed. */
   synchronized PushingClient find(Uuid instanceId, RequestContext context, long nowMs) {
-    Subscription now = Subscription.of(instanceId, attributes(instanceId, context), all());
+    MetricsSubscription now =
+        MetricsSubscription.of(instanceId, attributes(instanceId, context), all());
     Entry known = entries.get(instanceId);
     PushingClient client =
         known != null && known.client().subscription().equals(now)

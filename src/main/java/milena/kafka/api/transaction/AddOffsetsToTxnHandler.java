@@ -8,6 +8,7 @@ import milena.broker.coordinator.Coordinators;
 import milena.common.ProducerIdAndEpoch;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.transaction.TransactionAccess;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import milena.transaction.message.TransactionRequest.AddPartitions;

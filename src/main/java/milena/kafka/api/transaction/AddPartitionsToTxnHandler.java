@@ -10,6 +10,8 @@ import milena.common.ProducerIdAndEpoch;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.transaction.TransactionAccess;
+import milena.kafka.transaction.TransactionPartitions;
 import milena.transaction.message.TransactionRequest.AddPartitions;
 import milena.transaction.message.TransactionRequest.VerifyPartitions;
 import org.apache.kafka.common.TopicPartition;

@@ -6,6 +6,7 @@ import milena.common.Keyed;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.transaction.TransactionAccess;
 import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionResponse;

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import milena.common.ProducerIdAndEpoch;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.transaction.TransactionAccess;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Identity;

@@ -8,6 +8,8 @@ import milena.kafka.api.permission.PermissionCheck;
 import milena.kafka.api.permission.TransactionPermissions;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
+import milena.kafka.transaction.TransactionAccess;
+import milena.kafka.transaction.TransactionPartitions;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.resource.ResourceType;
@@ -17,7 +19,7 @@ public final class TransactionWiring {
   private TransactionWiring() {}
 
   /**
-   * @param markers shared with the {@link MarkerSender}, for this broker's own partitions
+   * @param markers shared with the {@code MarkerSender}, for this broker's own partitions
    */
   public static List<Api<?>> apis(
       ApiParts parts, TransactionAccess access, WriteTxnMarkersHandler markers) {

@@ -54,7 +54,7 @@ public record WriteTxnMarkersHandler(
   }
 
   /** Writes the markers of a coordinator on this node. */
-  CompletionStage<WriteTxnMarkersResponseData> write(WriteTxnMarkersRequestData request) {
+  public CompletionStage<WriteTxnMarkersResponseData> write(WriteTxnMarkersRequestData request) {
     WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
     List<CompletionStage<Void>> writes = new ArrayList<>();
     for (WritableTxnMarker marker : request.markers()) {

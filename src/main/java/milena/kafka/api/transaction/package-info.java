@@ -1,7 +1,7 @@
 /**
  * APIs for transactions, and what brokers tell each other about them. {@link
- * milena.kafka.api.transaction.TransactionVerifier} asks a transaction's coordinator before records
- * or offsets enter the log. {@link milena.kafka.api.transaction.MarkerSender} has the end of a
- * transaction written to its partitions.
+ * milena.kafka.transaction.TransactionVerifier} asks a transaction's coordinator before records or
+ * offsets enter the log. {@link milena.kafka.transaction.MarkerSender} has the end of a transaction
+ * written to its partitions.
  */
 package milena.kafka.api.transaction;

@@ -15,7 +15,7 @@ import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.RequestContext;
-import milena.kafka.authentication.MadeUpKeys;
+import milena.kafka.authentication.DecoyScramKeys;
 import milena.metadata.ImageSource;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityImage;
@@ -61,7 +61,7 @@ record AlterUserScramCredentialsHandler(ImageSource images, ControllerClient con
     }
     List<UserChange> changes = new ArrayList<>(valid);
     if (images.current().security().scramKeys(SecurityImage.NOBODY).isEmpty()) {
-      changes.add(new UserChange(SecurityImage.NOBODY, MadeUpKeys.random(), Set.of()));
+      changes.add(new UserChange(SecurityImage.NOBODY, DecoyScramKeys.random(), Set.of()));
     }
     return controller
         .<Altered>ask(ControllerClient.TIMEOUT_MS, replyTo -> new AlterUsers(changes, replyTo))

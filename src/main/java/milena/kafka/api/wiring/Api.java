@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiSpec;
-import milena.kafka.api.HandlerInFront;
+import milena.kafka.api.DelegatingHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.changes.ChangeLog;
 import milena.kafka.api.changes.Changes;
@@ -110,7 +110,7 @@ public final class Api<Q extends ApiMessage> {
 
   private record Checked<Q extends ApiMessage, R extends ApiMessage>(
       Authorizer authorizer, PermissionCheck<Q, R> check, ApiHandler<Q> handler)
-      implements HandlerInFront<Q> {
+      implements DelegatingHandler<Q> {
     @Override
     @SuppressWarnings("unchecked") // Check and handler are of one API, which has one response.
     public CompletionStage<R> handle(RequestContext context, Q request) {

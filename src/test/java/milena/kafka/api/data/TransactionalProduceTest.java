@@ -19,7 +19,7 @@ import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
-import milena.kafka.api.transaction.TransactionVerifier.Mode;
+import milena.kafka.transaction.TransactionVerifier.Mode;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.VerificationGuard;

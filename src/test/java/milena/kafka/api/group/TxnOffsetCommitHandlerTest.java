@@ -18,7 +18,7 @@ import milena.group.GroupConfigs;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupResponse.OffsetsFetched;
-import milena.kafka.api.transaction.TransactionVerifier;
+import milena.kafka.transaction.TransactionVerifier;
 import milena.record.ControlRecord;
 import milena.record.VerificationGuard;
 import org.apache.kafka.common.TopicPartition;

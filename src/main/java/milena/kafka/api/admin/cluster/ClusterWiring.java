@@ -35,7 +35,7 @@ public final class ClusterWiring {
     ControllerClient controller = parts.controller();
     VoterHandlers voters = new VoterHandlers(controller, images);
     LongSupplier clockMs = System::currentTimeMillis;
-    FollowerPositions followers = new FollowerPositions(images, parts.replicas(), clockMs);
+    FollowerOffsets followers = new FollowerOffsets(images, parts.replicas(), clockMs);
     List<Api<?>> apis =
         new ArrayList<>(
             List.of(
@@ -95,8 +95,8 @@ public final class ClusterWiring {
     return List.of(
         Api.onCluster(
             ApiSpec.DESCRIBE_LOG_DIRS,
-            new KeysQuestion(
-                new ProblemsQuestion(
+            new KeyStatusQuery(
+                new ProblemsQuery(
                     new DescribeLogDirsHandler(parts.replicas(), directories, isCordoned),
                     problems),
                 parts.images()),

@@ -63,7 +63,7 @@ record DescribeLogDirsHandler(
       if (result.errorCode() == Errors.NONE.code()) {
         result.topics().addAll(topics.getOrDefault(directory, Map.of()).values());
         result.setIsCordoned(isCordoned.test(directory));
-        EncryptionQuestion.answer(request, directory.path(), result);
+        DiskEncryptionQuery.answer(request, directory.path(), result);
       }
       response.results().add(result);
     }

@@ -40,7 +40,7 @@ record DescribeQuorumHandler(
     ControllerClient controller,
     BrokerConfig config,
     ImageSource images,
-    FollowerPositions followers,
+    FollowerOffsets followers,
     LongSupplier clockMs)
     implements ApiHandler<DescribeQuorumRequestData> {
   private static final String METADATA_TOPIC = "__cluster_metadata";
@@ -80,7 +80,7 @@ record DescribeQuorumHandler(
             .add(
                 known
                     ? partition(described.state())
-                    : FollowerPositions.unknown(partition.partitionIndex()));
+                    : FollowerOffsets.unknown(partition.partitionIndex()));
       }
       response.topics().add(answered);
     }

@@ -12,7 +12,7 @@ import milena.common.Outcome;
 import milena.common.config.SettingsException;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
-import milena.kafka.api.Repeats;
+import milena.kafka.api.Duplicates;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigChange.Kind;
@@ -83,7 +83,7 @@ record IncrementalAlterConfigsHandler(
     List<AlterConfigsResourceResponse> results = new ArrayList<>();
     List<ConfigChange> forController = new ArrayList<>();
     List<AlterConfigsResourceResponse> open = new ArrayList<>();
-    Set<Object> repeated = Repeats.in(request.resources(), IncrementalAlterConfigsHandler::key);
+    Set<Object> repeated = Duplicates.in(request.resources(), IncrementalAlterConfigsHandler::key);
     for (AlterConfigsResource resource : request.resources()) {
       AlterConfigsResourceResponse result =
           new AlterConfigsResourceResponse()
@@ -155,7 +155,7 @@ record IncrementalAlterConfigsHandler(
   }
 
   private static void requireSound(AlterConfigsResource resource) {
-    if (!Repeats.in(resource.configs(), AlterableConfig::name).isEmpty()) {
+    if (!Duplicates.in(resource.configs(), AlterableConfig::name).isEmpty()) {
       throw new InvalidRequestException("Error due to duplicate config keys");
     }
     TreeSet<String> nulls = new TreeSet<>();

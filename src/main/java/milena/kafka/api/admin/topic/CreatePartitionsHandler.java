@@ -12,7 +12,7 @@ import milena.broker.controller.Controller;
 import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
-import milena.kafka.api.Repeats;
+import milena.kafka.api.Duplicates;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ImageSource;
 import milena.metadata.NewPartitions;
@@ -38,7 +38,7 @@ record CreatePartitionsHandler(
   public CompletionStage<CreatePartitionsResponseData> handle(
       RequestContext context, CreatePartitionsRequestData request) {
     CreatePartitionsResponseData response = new CreatePartitionsResponseData();
-    Set<String> repeated = Repeats.in(request.topics(), CreatePartitionsTopic::name);
+    Set<String> repeated = Duplicates.in(request.topics(), CreatePartitionsTopic::name);
     List<NewPartitions> wanted = new ArrayList<>();
     for (CreatePartitionsTopic topic : request.topics()) {
       if (!repeated.contains(topic.name())) {

@@ -12,8 +12,8 @@ import milena.common.Keyed;
 import milena.common.Outcome;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
+import milena.kafka.api.Duplicates;
 import milena.kafka.api.ImageWaits;
-import milena.kafka.api.Repeats;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
@@ -42,7 +42,7 @@ record DeleteTopicsHandler(
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
     Map<Uuid, String> doomed = new HashMap<>();
     List<DeleteTopicState> wanted = wanted(request);
-    Set<Object> repeated = Repeats.in(wanted, DeleteTopicsHandler::key);
+    Set<Object> repeated = Duplicates.in(wanted, DeleteTopicsHandler::key);
     for (DeleteTopicState topic : wanted) {
       Outcome outcome = check(context.apiVersion(), topic, repeated);
       TopicImage image = outcome.ok() ? find(images.current(), topic) : null;

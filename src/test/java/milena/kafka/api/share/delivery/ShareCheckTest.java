@@ -15,7 +15,7 @@ import milena.kafka.api.ImageBox;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
-import milena.kafka.api.user.AclAuthorizer;
+import milena.kafka.authorization.AclAuthorizer;
 import milena.metadata.SecurityEvent;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;

@@ -1,0 +1,22 @@
+package milena.kafka.api;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import milena.metadata.ImageSource;
+
+/** Tells whether a client has reached the node that it means (KIP-1242). */
+@FunctionalInterface
+public interface NodeIdentityCheck {
+  /** For controller listeners and for clients that haven't logged in, which Kafka doesn't check. */
+  NodeIdentityCheck ANY = (clusterId, nodeId) -> CompletableFuture.completedFuture(true);
+
+  /** Completes on any thread. */
+  CompletionStage<Boolean> is(String clusterId, int nodeId);
+
+  /** The broker with this id, in the cluster of these images. */
+  static NodeIdentityCheck broker(int self, ImageSource images) {
+    return (clusterId, nodeId) ->
+        CompletableFuture.completedFuture(
+            nodeId == self && images.current().clusterId().filter(clusterId::equals).isPresent());
+  }
+}

@@ -1,0 +1,164 @@
+package milena.kafka.transaction;
+
+import static milena.transaction.message.TransactionRequest.EPOCH_PER_TRANSACTION;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import milena.broker.coordinator.Coordinators;
+import milena.common.Keyed;
+import milena.common.ProducerIdAndEpoch;
+import milena.kafka.api.RequestSender;
+import milena.metadata.ImageSource;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicImage;
+import milena.transaction.message.TransactionRequest.AddPartitions;
+import milena.transaction.message.TransactionRequest.VerifyPartitions;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Asks coordinators on this node directly, and others with AddPartitionsToTxn. Each broker gets one
+ * request at a time; the next one carries all transactions that have gathered meanwhile.
+ */
+public final class CoordinatorVerifier implements TransactionVerifier {
+  private static final short VERSION = 5;
+
+  private final int nodeId;
+  private final ImageSource images;
+  private final TransactionPartitions local;
+  private final RequestSender brokers;
+  private final BooleanSupplier verifies;
+
+  /**
+   * The next request to each broker that has one under way, by transactional id. Guarded by this
+   * object.
+   */
+  private final Map<Integer, Map<String, PendingVerification>> waiting = new HashMap<>();
+
+  /**
+   * @param local the transactions that this node coordinates
+   * @param verifies whether {@link Mode#VERIFY} asks the coordinator, instead of agreeing at once
+   */
+  public CoordinatorVerifier(
+      int nodeId,
+      ImageSource images,
+      TransactionPartitions local,
+      RequestSender brokers,
+      BooleanSupplier verifies) {
+    this.nodeId = nodeId;
+    this.images = images;
+    this.local = local;
+    this.brokers = brokers;
+    this.verifies = verifies;
+  }
+
+  @Override
+  public CompletionStage<Map<TopicPartition, Errors>> verify(
+      String transactionalId,
+      ProducerIdAndEpoch producer,
+      Collection<TopicPartition> partitions,
+      Mode mode) {
+    Set<TopicPartition> all = Set.copyOf(partitions);
+    if (mode == Mode.VERIFY && !verifies.getAsBoolean()) {
+      return CompletableFuture.completedFuture(TransactionPartitions.all(all, Errors.NONE));
+    }
+    TopicImage states = images.current().topic(Topic.TRANSACTION_STATE_TOPIC_NAME);
+    int coordinator = Coordinators.brokerFor(transactionalId, states);
+    CompletionStage<Map<TopicPartition, Errors>> errors;
+    if (coordinator == PartitionImage.NO_LEADER) {
+      errors =
+          CompletableFuture.completedFuture(
+              TransactionPartitions.all(all, Errors.COORDINATOR_NOT_AVAILABLE));
+    } else if (coordinator != nodeId) {
+      PendingVerification asked =
+          new PendingVerification(transactionalId, producer, all, mode, new CompletableFuture<>());
+      ask(coordinator, asked);
+      errors = asked.answer();
+    } else if (mode == Mode.VERIFY) {
+      errors = local.verify(transactionalId, new VerifyPartitions(producer, all));
+    } else {
+      errors = local.add(transactionalId, new AddPartitions(producer, all, EPOCH_PER_TRANSACTION));
+    }
+    return errors.thenApply(each -> TransactionAccess.toClient(each, false));
+  }
+
+  private void ask(int broker, PendingVerification asked) {
+    PendingVerification outdated;
+    boolean isFree;
+    synchronized (this) {
+      isFree = waiting.putIfAbsent(broker, new LinkedHashMap<>()) == null;
+      outdated = isFree ? null : enqueue(waiting.get(broker), asked);
+    }
+    if (isFree) {
+      send(broker, Map.of(asked.id(), asked));
+    } else if (outdated != null) {
+      boolean isFenced = outdated == asked || outdated.epoch() < asked.epoch();
+      outdated.refused(isFenced ? Errors.PRODUCER_FENCED : Errors.NETWORK_EXCEPTION);
+    }
+  }
+
+  /**
+   * Keeps one of each transactional id.
+   *
+   * @return the one that is dropped, because its producer has begun anew or repeats its request;
+   *     null for none
+   */
+  private static PendingVerification enqueue(
+      Map<String, PendingVerification> queue, PendingVerification asked) {
+    PendingVerification other = queue.get(asked.id());
+    if (other != null && other.epoch() > asked.epoch()) {
+      return asked;
+    }
+    queue.put(asked.id(), asked);
+    return other;
+  }
+
+  private void send(int broker, Map<String, PendingVerification> asked) {
+    AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
+    asked.values().forEach(each -> Keyed.add(request.transactions(), each.toRequest()));
+    brokers
+        .send(broker, request, VERSION)
+        .whenComplete(
+            (response, failure) -> {
+              sendNext(broker);
+              answer(asked.values(), (AddPartitionsToTxnResponseData) response);
+            });
+  }
+
+  private void sendNext(int broker) {
+    Map<String, PendingVerification> next;
+    synchronized (this) {
+      next = waiting.remove(broker);
+      if (next.isEmpty()) {
+        return;
+      }
+      waiting.put(broker, new LinkedHashMap<>());
+    }
+    send(broker, next);
+  }
+
+  /**
+   * @param response null if the broker didn't answer
+   */
+  private static void answer(
+      Collection<PendingVerification> asked, AddPartitionsToTxnResponseData response) {
+    Errors error =
+        response == null ? Errors.NETWORK_EXCEPTION : Errors.forCode(response.errorCode());
+    for (PendingVerification each : asked) {
+      if (error == Errors.NONE) {
+        each.answered(response.resultsByTransaction().find(each.id()));
+      } else {
+        each.refused(error);
+      }
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package milena.metrics;
+
+import java.util.Arrays;
+
+/**
+ * The quantiles of what one or more {@link Distribution}s have counted in the last minutes. It
+ * remembers earlier counts when it is read, so counting needs no clock.
+ */
+public final class RecentQuantiles {
+  private static final long PERIOD_MS = 120_000;
+  private static final long[] NONE = new long[Distribution.BUCKETS];
+
+  private final double unit;
+  private final Distribution[] distributions;
+
+  /** The counts when the last period began. The values shown are those since the one before. */
+  private long[] last = NONE;
+
+  private long[] beforeLast = NONE;
+  private long lastMs = Long.MIN_VALUE;
+
+  /**
+   * @param unit the size of the unit in which values are shown: 1000 for milliseconds that are
+   *     counted as microseconds
+   */
+  public RecentQuantiles(double unit, Distribution... distributions) {
+    this.unit = unit;
+    this.distributions = distributions;
+  }
+
+  /** The values of the last two to four minutes, or since the last reading if that is longer. */
+  public synchronized Values read(long nowMs) {
+    long[] now = new long[Distribution.BUCKETS];
+    for (Distribution distribution : distributions) {
+      distribution.addTo(now);
+    }
+    long count = Arrays.stream(now).sum();
+    long[] recent = new long[now.length];
+    for (int i = 0; i < now.length; i++) {
+      recent[i] = now[i] - beforeLast[i];
+    }
+    if (lastMs == Long.MIN_VALUE) {
+      lastMs = nowMs;
+    } else if (nowMs - lastMs >= PERIOD_MS) {
+      beforeLast = last;
+      last = now;
+      lastMs = nowMs;
+    }
+    return new Values(count, recent, Arrays.stream(recent).sum(), unit);
+  }
+
+  /** What was counted until one moment. */
+  public static final class Values {
+    private final long count;
+    private final long[] recent;
+    private final long recentCount;
+    private final double unit;
+
+    private Values(long count, long[] recent, long recentCount, double unit) {
+      this.count = count;
+      this.recent = recent;
+      this.recentCount = recentCount;
+      this.unit = unit;
+    }
+
+    /** The number of all values ever counted. */
+    public long count() {
+      return count;
+    }
+
+    /** Whether nothing was counted lately, so that there are no quantiles. */
+    public boolean isEmpty() {
+      return recentCount == 0;
+    }
+
+    /** The value that this share of the recent values doesn't exceed; 0 if there are none. */
+    public double quantile(double share) {
+      long rank = Math.max(1, (long) Math.ceil(share * recentCount));
+      long seen = 0;
+      for (int i = 0; i < recent.length; i++) {
+        seen += recent[i];
+        if (seen >= rank) {
+          return Distribution.middleOf(i) / unit;
+        }
+      }
+      return 0;
+    }
+
+    public double mean() {
+      double sum = 0;
+      for (int i = 0; i < recent.length; i++) {
+        sum += recent[i] * Distribution.middleOf(i);
+      }
+      return recentCount == 0 ? 0 : sum / recentCount / unit;
+    }
+
+    public double standardDeviation() {
+      double mean = mean();
+      double sum = 0;
+      for (int i = 0; i < recent.length; i++) {
+        double distance = Distribution.middleOf(i) / unit - mean;
+        sum += recent[i] * distance * distance;
+      }
+      return recentCount < 2 ? 0 : Math.sqrt(sum / (recentCount - 1));
+    }
+  }
+}
