@@ -1,4 +1,4 @@
-# The log of Kafka Connect and MirrorMaker. For a file of your own:
+# Logging for Kafka Connect and MirrorMaker. To use another file, set:
 #   KAFKA_LOG4J_OPTS=-Dlog4j2.configurationFile=FILE
 Configuration:
   Appenders:
