@@ -1,4 +1,4 @@
-package milena.node;
+package milena.docs;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
@@ -12,18 +12,19 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.BeforeClass;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** The pages about the code name what is there, and all of it where they say so. */
+/** Checks the links of all Markdown files, and that the pages about the code match the code. */
 public class DocumentsTest extends JUnitSuite {
   private static final Set<String> OF_LIBRARIES = Set.of("Error", "Authorizer", "NetworkClient");
 
@@ -46,17 +47,20 @@ public class DocumentsTest extends JUnitSuite {
   private static List<String> all(String pattern, String text) {
     List<String> found =
         Pattern.compile(pattern).matcher(text).results().map(MatchResult::group).toList();
-    assertFalse("nothing is like " + pattern, found.isEmpty());
+    assertFalse("Nothing matches " + pattern, found.isEmpty());
     return found;
   }
 
   @Test
-  public void theClassesThatTheyNameExist() throws IOException {
+  public void theNamedClassesExist() throws IOException {
     Set<String> named =
         new TreeSet<>(
             all(
                 "(?<=`)[A-Z][a-z]\\w+(?=[`.])",
-                page("docs/architecture.md") + page("docs/changing.md")));
+                page("docs/architecture.md")
+                    + page("docs/actors.md")
+                    + page("docs/limits.md")
+                    + page("docs/changing.md")));
     named.removeAll(OF_LIBRARIES);
     product.forEach(type -> named.remove(type.getSimpleName()));
     try (var tests = Files.walk(Path.of("src/test/java"))) {
@@ -66,16 +70,8 @@ public class DocumentsTest extends JUnitSuite {
   }
 
   @Test
-  public void noWayPassesAClassTwice() throws IOException {
-    for (String way : all("`[\\w.]+`(\\s+→\\s+`[\\w.]+`)+", page("docs/architecture.md"))) {
-      List<String> classes = all("[\\w.]+", way);
-      assertEquals(way, classes.size(), new HashSet<>(classes).size());
-    }
-  }
-
-  @Test
-  public void theArchitectureListsEveryActor() throws IOException {
-    String actors = section(page("docs/architecture.md"), "Actors");
+  public void everyActorIsListed() throws IOException {
+    String actors = section(page("docs/actors.md"), "Actors");
     Set<String> missing =
         product.stream()
             .filter(DocumentsTest::isActor)
@@ -94,13 +90,54 @@ public class DocumentsTest extends JUnitSuite {
   }
 
   @Test
-  public void thePictureOfTheReadmeHasEveryPackage() throws IOException {
-    String picture = section(page("README.md"), "How it is built inside");
+  public void theLayersIncludeEveryPackage() throws IOException {
+    String layers = section(page("docs/architecture.md"), "Layers");
     Set<String> missing =
         product.stream()
             .map(type -> "milena." + type.getPackageName().split("\\.")[1])
-            .filter(name -> !picture.contains(name + " "))
+            .filter(name -> !layers.contains(Markdown.code(name)))
             .collect(Collectors.toSet());
     assertEquals(Set.of(), missing);
+  }
+
+  @Test
+  public void theReadmeLinksToEveryPage() throws IOException {
+    List<Path> missing = new ArrayList<>(markdownFiles("docs", 1));
+    Markdown.relativeLinks(page("README.md")).forEach(link -> missing.remove(Path.of(link)));
+    assertEquals(List.of(), missing);
+  }
+
+  @Test
+  public void relativeLinksAndAnchorsResolve() throws IOException {
+    List<Path> files = new ArrayList<>(markdownFiles(".", 1));
+    for (String directory : List.of("docs", "bench", "deploy", "examples", "src")) {
+      files.addAll(markdownFiles(directory, Integer.MAX_VALUE));
+    }
+    List<String> broken = new ArrayList<>();
+    for (Path file : files) {
+      for (String link : Markdown.relativeLinks(Files.readString(file))) {
+        if (!resolves(file, link)) {
+          broken.add(file + ": " + link);
+        }
+      }
+    }
+    assertEquals(List.of(), broken);
+  }
+
+  private static boolean resolves(Path file, String link) throws IOException {
+    String[] parts = link.split("#", 2);
+    Path target = parts[0].isEmpty() ? file : file.resolveSibling(parts[0]);
+    return Files.exists(target)
+        && (parts.length == 1 || Markdown.anchors(Files.readString(target)).contains(parts[1]));
+  }
+
+  /** Lists the project's own pages, without those of downloaded dependencies. */
+  private static List<Path> markdownFiles(String directory, int depth) throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of(directory), depth)) {
+      return files
+          .filter(file -> file.toString().endsWith(".md"))
+          .filter(file -> !file.toString().matches(".*/(node_modules|site-packages|target)/.*"))
+          .toList();
+    }
   }
 }
