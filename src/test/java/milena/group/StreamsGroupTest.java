@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import milena.common.config.GroupDefaults;
 import milena.group.message.GroupEvent;
@@ -29,185 +28,18 @@ import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent.TargetStored;
 import milena.group.record.GroupRecords;
 import milena.group.streams.EndpointPartitions;
-import milena.group.streams.GroupStatus;
-import milena.group.streams.StreamsMember.Endpoint;
-import milena.group.streams.StreamsRequest;
 import milena.group.streams.StreamsResponse.Described;
 import milena.group.streams.StreamsResponse.Heartbeat;
 import milena.group.streams.Task;
 import milena.group.streams.TaskOffsets;
-import milena.group.streams.Topology;
-import milena.group.streams.Topology.InternalTopic;
-import milena.group.streams.Topology.Subtopology;
 import milena.testing.Fuzzer;
-import milena.testing.SeedRule;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
-import org.junit.Before;
-import org.junit.Rule;
 import org.junit.Test;
-import org.scalatestplus.junit.JUnitSuite;
 
 /** Members of a streams group (KIP-1071), who count words in a store. */
-public class StreamsGroupTest extends JUnitSuite {
-  private static final Topology WORD_COUNT =
-      new Topology(
-          0,
-          List.of(
-              new Subtopology(
-                  "0",
-                  new TreeSet<>(Set.of("lines")),
-                  new TreeSet<>(Set.of("words")),
-                  List.of(),
-                  List.of(),
-                  Set.of()),
-              new Subtopology(
-                  "1",
-                  new TreeSet<>(),
-                  new TreeSet<>(),
-                  List.of(internal("words")),
-                  List.of(internal("counts")),
-                  Set.of(Set.of("words")))));
-
-  /** The same without a store. */
-  private static final Topology SHORTER = new Topology(0, WORD_COUNT.subtopologies().subList(0, 1));
-
-  private static InternalTopic internal(String name) {
-    return new InternalTopic(name, 0, (short) 0, new TreeMap<>());
-  }
-
-  @Rule public final SeedRule seeds = new SeedRule();
-
-  private final GroupDriver driver = GroupDriver.withoutDelay();
-
-  @Before
-  public void configure() {
-    driver.settings.put("streams.session.timeout.ms", 45_000);
-    driver.settings.put("streams.heartbeat.interval.ms", 5_000);
-    driver.settings.put("streams.assignment.interval.ms", 0);
-    driver.settings.put("streams.num.standby.replicas", 0);
-    driver.settings.put("streams.initial.rebalance.delay.ms", 0);
-  }
-
-  private void createTopics() {
-    driver.topics.with("lines", 2).with("words", 2).with("counts", 2);
-  }
-
-  /** An instance with one thread. */
-  private final class Instance {
-    final String id;
-    final String process;
-    int epoch;
-    Set<Task> tasks = Set.of();
-    int version = 1;
-    String instanceId;
-    String host = "/127.0.0.1";
-    String rackId;
-    Endpoint endpoint;
-    int endpointEpoch;
-    SortedMap<String, String> tags;
-    SortedMap<Task, Long> offsets;
-    SortedMap<Task, Long> endOffsets;
-
-    Instance(String id, String process) {
-      this.id = id;
-      this.process = process;
-      this.endpoint = new Endpoint(process, 80);
-    }
-
-    Heartbeat join() {
-      epoch = 0;
-      return take(joinAnyway());
-    }
-
-    GroupResponse joinAnyway() {
-      return ask(WORD_COUNT, Set.of(), false);
-    }
-
-    Heartbeat beat() {
-      return take(ask(null, null, false));
-    }
-
-    /** Says that it has done what the last answer asked for. */
-    Heartbeat acknowledge() {
-      return take(ask(null, tasks, false));
-    }
-
-    Heartbeat endApplication() {
-      return take(ask(null, null, true));
-    }
-
-    GroupResponse ask(Topology topology, Set<Task> owned, boolean ends) {
-      return answer(request(topology, owned, ends));
-    }
-
-    GroupRequest request(Topology topology, Set<Task> owned, boolean ends) {
-      return new StreamsRequest.Heartbeat(
-          version,
-          id,
-          epoch,
-          instanceId,
-          endpointEpoch,
-          rackId,
-          "client",
-          host,
-          topology == null ? -1 : 60_000,
-          topology,
-          owned,
-          new TaskOffsets(offsets, endOffsets),
-          topology == null ? null : process,
-          endpoint,
-          tags,
-          ends);
-    }
-
-    GroupResponse beatAt(int itsEpoch) {
-      int before = epoch;
-      epoch = itsEpoch;
-      GroupResponse response = ask(null, null, false);
-      epoch = before;
-      return response;
-    }
-
-    GroupResponse leave() {
-      return beatAt(StreamsRequest.Heartbeat.LEAVES);
-    }
-
-    GroupResponse leaveForAWhile() {
-      return beatAt(StreamsRequest.Heartbeat.LEAVES_FOR_A_WHILE);
-    }
-
-    private Heartbeat take(GroupResponse response) {
-      Heartbeat heartbeat = (Heartbeat) response;
-      epoch = heartbeat.epoch();
-      endpointEpoch = heartbeat.endpointEpoch();
-      tasks = heartbeat.assigned() == null ? tasks : heartbeat.assigned();
-      return heartbeat;
-    }
-  }
-
-  private GroupResponse answer(GroupRequest request) {
-    return driver.answer(driver.send(request), GroupResponse.class);
-  }
-
-  private Instance joined(String id, String process) {
-    Instance instance = new Instance(id, process);
-    instance.join();
-    return instance;
-  }
-
-  private static List<Status> statuses(Heartbeat heartbeat) {
-    return heartbeat.statuses().stream().map(GroupStatus::code).toList();
-  }
-
-  private static Set<Task> all() {
-    Set<Task> all = new HashSet<>();
-    IntStream.range(0, 2)
-        .forEach(i -> all.addAll(Set.of(Task.active("0", i), Task.active("1", i))));
-    return all;
-  }
-
+public class StreamsGroupTest extends StreamsGroupFixture {
   @Test
   public void tasksComeWhenTheirTopicsAreThere() {
     Instance one = new Instance("one", "p1");
@@ -347,10 +179,6 @@ public class StreamsGroupTest extends JUnitSuite {
     assertEquals("a member may always join again", all(), one.tasks);
   }
 
-  private static Errors refused(GroupResponse response) {
-    return ((Refused) response).error();
-  }
-
   private Errors commit(Instance member, int epoch) {
     OffsetToCommit offset = new OffsetToCommit(Uuid.ZERO_UUID, "lines", 0, 4, -1, "");
     CommitOffsets commit = new CommitOffsets(member.id, null, epoch, -1, List.of(offset), true);
@@ -394,10 +222,6 @@ public class StreamsGroupTest extends JUnitSuite {
   }
 
   // Task offsets ----------------------------------------------------------------------------
-
-  private Described describe() {
-    return (Described) answer(new Describe(GroupType.STREAMS));
-  }
 
   private static SortedMap<Task, Long> counted(int partition, long offset) {
     return new TreeMap<>(Map.of(Task.active("1", partition), offset));
@@ -459,91 +283,6 @@ public class StreamsGroupTest extends JUnitSuite {
       assertTrue(two.tasks.containsAll(two.offsets.keySet()));
       List.of(one, two).forEach(Instance::leave);
     }
-  }
-
-  // Static members --------------------------------------------------------------------------
-
-  private Instance named(String instanceId, String id, String process) {
-    Instance instance = new Instance(id, process);
-    instance.instanceId = instanceId;
-    return instance;
-  }
-
-  private void settle(Instance... all) {
-    for (int i = 0; i < 3; i++) {
-      List.of(all).forEach(Instance::acknowledge);
-    }
-  }
-
-  @Test
-  public void aStaticMemberReturnsToItsTasksWithoutARebalanceEvenToAFullGroup() {
-    createTopics();
-    driver.restart(GroupConfigs.with(Map.of("group.streams.max.size", "2")));
-    Instance one = named("first", "one", "p1");
-    one.join();
-    Instance two = joined("two", "p2");
-    settle(one, two);
-    int epoch = describe().description().epoch();
-    Instance next = named("first", "next", "p1");
-    next.host = "/127.0.0.2";
-    next.endpoint = null;
-    assertEquals(Errors.UNRELEASED_INSTANCE_ID, refused(next.joinAnyway()));
-
-    assertEquals(-2, ((Heartbeat) one.leaveForAWhile()).epoch());
-    driver.restart();
-    assertNull(two.beat().assigned());
-    assertEquals(Errors.GROUP_MAX_SIZE_REACHED, refused(named("x", "x", "p3").joinAnyway()));
-    assertEquals("it has no endpoint any more", 1, next.join().endpoints().size());
-    assertEquals(one.tasks, next.tasks);
-    assertEquals(epoch, describe().description().epoch());
-    assertEquals(Errors.FENCED_INSTANCE_ID, refused(one.beatAt(epoch)));
-    assertEquals(Errors.FENCED_INSTANCE_ID, refused(one.leaveForAWhile()));
-    assertEquals(Errors.UNKNOWN_MEMBER_ID, refused(named("x", "two", "p2").beatAt(epoch)));
-  }
-
-  @Test
-  public void aStaticMemberThatRunsElsewhereBeginsAGroupEpoch() {
-    createTopics();
-    Instance one = named("first", "one", "p1");
-    one.join();
-    List<Instance> later =
-        List.of(named("first", "a", "p2"), named("first", "b", "p2"), named("first", "c", "p2"));
-    later.get(1).rackId = "east";
-    later.get(2).tags = new TreeMap<>(Map.of("zone", "east"));
-    for (Instance next : later) {
-      one.leaveForAWhile();
-      next.join();
-      assertEquals(one.epoch + 1, next.epoch);
-      assertEquals(all(), next.tasks);
-      one = next;
-    }
-  }
-
-  @Test
-  public void aStaticMemberThatStaysAwayLosesItsTasks() {
-    createTopics();
-    Instance one = named("first", "one", "p1");
-    one.join();
-    Instance two = joined("two", "p2");
-    one.beat();
-    one.leaveForAWhile();
-    two.beat();
-    assertEquals("what was to be revoked is free", 2, two.tasks.size());
-    driver.pass(44_000);
-    two.beat();
-    driver.pass(2_000);
-    two.beat();
-    assertEquals(all(), two.tasks);
-  }
-
-  @Test
-  public void staticMembersThatHaveEndedTheirApplicationCanStartAgain() {
-    createTopics();
-    Instance one = named("first", "one", "p1");
-    one.join();
-    one.endApplication();
-    one.leaveForAWhile();
-    assertEquals(List.of(), statuses(named("first", "next", "p1").join()));
   }
 
   // Endpoints and tags ----------------------------------------------------------------------

@@ -8,22 +8,16 @@ import static org.junit.Assert.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.common.config.GroupsConfig.OffsetsConfig;
 import milena.group.GroupConfigs;
-import milena.group.consumer.ConsumerRequest;
 import milena.group.consumer.ConsumerResponse;
-import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupRequest.Describe;
-import milena.group.message.GroupRequest.FetchOffsets;
-import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
@@ -39,38 +33,10 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.After;
-import org.junit.Before;
 import org.junit.Test;
-import org.scalatestplus.junit.JUnitSuite;
 
 /** Loading, persisting, failures and leader changes of the groups on a node. */
-public class GroupCoordinatorsTest extends JUnitSuite {
-  private static final Refused ASK_AGAIN = new Refused(Errors.COORDINATOR_NOT_AVAILABLE);
-  private static final OffsetsCommitted COMMITTED =
-      new OffsetsCommitted(Errors.NONE, List.of(Errors.NONE));
-
-  private final CoordinatorWorld world =
-      new CoordinatorWorld(
-          GroupConfigs.of(
-              new ClassicConfig(0, 1_000, 100_000, 1_000, 300_000),
-              GroupConfigs.DEFAULTS.offsets()));
-
-  /**
-   * Most commits here name no topic id, as in old records of the log. A coordinator removes such
-   * offsets if it lacked their topic when it was loaded, so the topics come first.
-   */
-  @Before
-  public void makeTopics() {
-    world.makeTopic("t");
-    world.makeTopic("u");
-  }
-
-  @After
-  public void stop() {
-    world.close();
-  }
-
+public class GroupCoordinatorsTest extends GroupCoordinatorFixture {
   /** Also if the coordinator never moves. */
   @Test
   public void theOffsetsOfANewGroupExpire() {
@@ -253,41 +219,6 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   }
 
   @Test
-  public void aNewTopicOfTheSameNameKeepsItsOffsets() {
-    world.lead(1, 1);
-    Uuid old = world.topicId("t");
-    List<OffsetToCommit> two =
-        List.of(
-            new OffsetToCommit(old, "t", 0, 1, -1, ""), new OffsetToCommit(old, "t", 1, 1, -1, ""));
-    world.ask("g", new CommitOffsets("", null, -1, -1, two, true), OffsetsCommitted.class);
-    world.refusal = Errors.NOT_ENOUGH_REPLICAS;
-    int before = world.appends.size();
-    world.deleteTopic("t");
-    await(() -> world.appends.size() > before);
-    Uuid again = world.makeTopic("t");
-    world.refusal = Errors.NONE;
-
-    assertEquals(COMMITTED, world.ask("g", commitOf(again, "t", 2)));
-
-    FetchOffsets all = new FetchOffsets(null, false, null, -1);
-    await(() -> world.ask("g", all, OffsetsFetched.class).offsets().size() < 2);
-    assertEquals(2, fetch("g", "t"));
-  }
-
-  @Test
-  public void offsetsOfATopicThatWasMadeAgainUnderAnotherLeaderAreDeleted() {
-    world.lead(1, 1);
-    world.ask("g", commitOf(world.topicId("t"), "t", 1), OffsetsCommitted.class);
-    world.follow(2);
-    world.deleteTopic("t");
-    world.makeTopic("t");
-
-    world.lead(1, 3);
-
-    await(() -> fetch("g", "t") == -1);
-  }
-
-  @Test
   public void onlyGroupsWithMembersHaveActors() {
     world.lead(1, 1);
     assertEquals(Errors.NONE, commit("g", "t", 1));
@@ -305,29 +236,6 @@ public class GroupCoordinatorsTest extends JUnitSuite {
 
   private long actors() {
     return world.kit().system().printTree().lines().count();
-  }
-
-  /** Sends a request, and returns when its write is in the log, where it stays uncommitted. */
-  private CompletableFuture<GroupResponse> held(String group, GroupRequest request) {
-    await(() -> world.groups().list(0) != null);
-    world.holdWrites();
-    int before = world.appends.size();
-    CompletableFuture<GroupResponse> answer = send(group, request);
-    await(() -> world.appends.size() > before);
-    return answer;
-  }
-
-  private CompletableFuture<GroupResponse> send(String group, GroupRequest request) {
-    return world.groups().ask(group, request).toCompletableFuture();
-  }
-
-  private static GroupResponse get(CompletableFuture<GroupResponse> answer) throws Exception {
-    return answer.get(30, TimeUnit.SECONDS);
-  }
-
-  private static GroupRequest joinOf(String memberId) {
-    return new ConsumerRequest.Heartbeat(
-        memberId, 0, null, null, "c", "h", 60_000, List.of("t"), null, null, Set.of());
   }
 
   @Test
@@ -402,65 +310,6 @@ public class GroupCoordinatorsTest extends JUnitSuite {
   }
 
   @Test
-  public void offsetsAreDeletedWithTheirTopic() {
-    world.lead(1, 1);
-    assertEquals(Errors.NONE, commit("g", "t", 1));
-    assertEquals(Errors.NONE, commit("g", "u", 1));
-    world.deleteTopic("t");
-    await(() -> fetch("g", "t") == -1);
-    assertEquals(1, fetch("g", "u"));
-  }
-
-  @Test
-  public void offsetsAreDeletedWithATopicDeletedDuringLoading() {
-    leadsAgainOverOffsetsOf("t", "u");
-    long end = world.file(0).view().log().logEndOffset();
-    world.file(0).publish(0, 0);
-    world.lead(1, 3);
-    await(
-        () ->
-            world
-                .ask("g", new Describe())
-                .equals(new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
-    world.deleteTopic("t");
-    world.makeTopic("t"); // another one, in which the group has read nothing
-    world.file(0).publish(end, end);
-    await(() -> fetch("g", "t") == -1);
-    assertEquals(1, fetch("g", "u"));
-  }
-
-  @Test
-  public void offsetsAreDeletedWithATopicDeletedUnderAnotherLeader() {
-    leadsAgainOverOffsetsOf("t", "u");
-    world.deleteTopic("t"); // and the other one dies before it has written that down
-    world.lead(1, 3);
-    await(() -> fetch("g", "t") == -1);
-    assertEquals(1, fetch("g", "u"));
-  }
-
-  @Test
-  public void offsetsAreDeletedWithTheirTopicAfterAFailedWrite() {
-    world.lead(1, 1);
-    assertEquals(Errors.NONE, commit("g", "t", 1));
-    assertEquals(Errors.NONE, commit("g", "u", 1));
-    int before = world.appends.size();
-    world.refusal = Errors.NOT_ENOUGH_REPLICAS;
-    world.deleteTopic("t");
-    await(() -> world.appends.size() > before);
-    world.refusal = Errors.NONE;
-    await(() -> fetch("g", "t") == -1);
-    assertEquals(1, fetch("g", "u"));
-  }
-
-  private void leadsAgainOverOffsetsOf(String... topics) {
-    world.lead(1, 1);
-    for (String topic : topics) {
-      assertEquals(Errors.NONE, commit("g", topic, 1));
-    }
-    world.follow(2);
-  }
-
-  @Test
   public void loadingWaitsForTheHighWatermark() {
     world.lead(1, 1);
     assertEquals(Errors.NONE, commit("g", "t", 1));
@@ -474,29 +323,5 @@ public class GroupCoordinatorsTest extends JUnitSuite {
                 .equals(new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
     world.file(0).publish(1, 1);
     assertEquals(1, fetch("g", "t"));
-  }
-
-  // -----------------------------------------------------------------------------------------
-
-  private Errors commit(String group, String topic, long offset) {
-    OffsetsCommitted committed = world.ask(group, commitOf(topic, offset), OffsetsCommitted.class);
-    return committed.error() == Errors.NONE ? committed.partitions().get(0) : committed.error();
-  }
-
-  private static CommitOffsets commitOf(String topic, long offset) {
-    return commitOf(Uuid.ZERO_UUID, topic, offset);
-  }
-
-  private static CommitOffsets commitOf(Uuid topicId, String topic, long offset) {
-    return new CommitOffsets(
-        "", null, -1, -1, List.of(new OffsetToCommit(topicId, topic, 0, offset, -1, "")), true);
-  }
-
-  private long fetch(String group, String topic) {
-    return world.ask(group, fetchOf(topic), OffsetsFetched.class).offsets().get(0).offset();
-  }
-
-  private static FetchOffsets fetchOf(String topic) {
-    return new FetchOffsets(List.of(new OffsetQuery(Uuid.ZERO_UUID, topic, 0)), false, null, -1);
   }
 }
