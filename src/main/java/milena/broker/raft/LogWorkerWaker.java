@@ -43,7 +43,8 @@ record LogWorkerWaker(ThreadGroup group, CountDownLatch machineClosed) {
     }
   }
 
-  private Thread worker() {
+  /** The log worker's thread; null if it has exited. */
+  Thread worker() {
     Thread[] threads = new Thread[group.activeCount() + 16];
     group.enumerate(threads);
     return Arrays.stream(threads)

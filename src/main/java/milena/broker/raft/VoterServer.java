@@ -66,17 +66,21 @@ final class VoterServer {
 
   /** Whether Ratis has stored more than one voter. The settings may not name those added later. */
   private static boolean hasAddedVoters(RaftSettings settings) {
-    Path stored =
-        RaftSettings.groupDirectory(settings.metadataDirectory()).resolve("current/raft-meta.conf");
     try {
-      return Files.exists(stored)
-          && LogEntryProto.parseFrom(Files.readAllBytes(stored))
-                  .getConfigurationEntry()
-                  .getPeersCount()
-              > 1;
+      return storedVoters(settings.metadataDirectory()) > 1;
     } catch (IOException e) {
       return true; // the timeouts for several voters suit one, too
     }
+  }
+
+  /** The number of voters in Ratis's configuration file; 0 before the first start. */
+  static int storedVoters(Path metadataDirectory) throws IOException {
+    Path stored = RaftSettings.groupDirectory(metadataDirectory).resolve("current/raft-meta.conf");
+    return Files.exists(stored)
+        ? LogEntryProto.parseFrom(Files.readAllBytes(stored))
+            .getConfigurationEntry()
+            .getPeersCount()
+        : 0;
   }
 
   /** Runs a task on a thread of this group, which its new threads inherit. */

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -17,7 +18,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +33,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.TopicEvent.TopicCreated;
 import org.apache.kafka.common.Uuid;
+import org.apache.ratis.server.RaftServer;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Rule;
@@ -160,6 +164,40 @@ public class RatisMetadataLogTest extends JUnitSuite {
     assertStale(log, term, 3);
     assertEquals(1, log.image().lastSequence());
     append(log, term, 2, new ProducerIdsAllocated(1000));
+  }
+
+  @Test
+  public void theLogWorkerOfRatisIsFoundByItsName() throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    append(open(), term(), 1, new ClusterNamed("one"));
+    assertTrue(
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> !before.contains(thread))
+            .map(Thread::getThreadGroup)
+            .filter(group -> group != null && group.getName().equals("metadata-log-7"))
+            .anyMatch(group -> new LogWorkerWaker(group, new CountDownLatch(0)).worker() != null));
+  }
+
+  @Test
+  public void theVotersAreReadFromTheFileThatRatisWrites() throws Exception {
+    RatisMetadataLog log = open();
+    append(log, term(), 1, new ClusterNamed("one"));
+    log.close();
+    assertEquals(1, VoterServer.storedVoters(folder.getRoot().toPath()));
+  }
+
+  /** Ratis must read the setting after {@link RatisProperties#standAgainSoon} has changed it. */
+  @Test
+  public void aDeposedLeaderWaitsOnlyAnElectionTimeout() throws Exception {
+    RaftServer server = (RaftServer) field(open(), "server");
+    RaftServer.Division division = server.getDivision(RatisMetadataLog.GROUP);
+    assertEquals(division.properties().minRpcTimeout(), field(division, "leaderStepDownWaitTime"));
+  }
+
+  private static Object field(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
   }
 
   @Test
