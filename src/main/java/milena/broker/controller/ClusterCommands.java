@@ -6,15 +6,12 @@ import java.util.function.Consumer;
 import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
-import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.TieredTopics;
-import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.CordonDecisions;
 import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
-import milena.metadata.decision.Proposal;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -30,11 +27,6 @@ public final class ClusterCommands {
       implements DecidingCommand<GroupProtocolsChanged> {
     public ChangeGroupProtocols {
       levels = Map.copyOf(levels);
-    }
-
-    @Override
-    public Proposal<GroupProtocolsChanged> decide(ClusterImage image, Deciders deciders) {
-      return FeatureLevels.changeGroupProtocols(image, levels).map(GroupProtocolsChanged::new);
     }
 
     @Override
@@ -59,11 +51,6 @@ public final class ClusterCommands {
       implements DecidingCommand<KeysAnnounced> {
     public AnnounceKeys {
       ids = Map.copyOf(ids);
-    }
-
-    @Override
-    public Proposal<KeysAnnounced> decide(ClusterImage image, Deciders deciders) {
-      return KeyDecisions.announce(image, brokerId, ids, begins).map(KeysAnnounced::new);
     }
 
     @Override
@@ -92,12 +79,6 @@ public final class ClusterCommands {
     }
 
     @Override
-    public Proposal<LogDirsAnnounced> decide(ClusterImage image, Deciders deciders) {
-      return CordonDecisions.announce(image, brokerId, brokerEpoch, announcement)
-          .map(LogDirsAnnounced::new);
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new LogDirsAnnounced(outcome));
     }
@@ -115,13 +96,6 @@ public final class ClusterCommands {
   public record SealStore(String seal, ActorRef<StoreSealed> replyTo)
       implements DecidingCommand<StoreSealed> {
     @Override
-    public Proposal<StoreSealed> decide(ClusterImage image, Deciders deciders) {
-      return new Proposal<>(
-          TieredTopics.sealedWith(image, seal),
-          new StoreSealed(Outcome.SUCCESS, TieredTopics.seal(image).orElse(seal)));
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new StoreSealed(outcome, ""));
     }
@@ -138,17 +112,6 @@ public final class ClusterCommands {
   /** Ends the grace period of each {@link DeletedTopic} that was deleted up to this time. */
   public record EndGracePeriods(long deletedUpToMs, ActorRef<GracePeriodsEnded> replyTo)
       implements DecidingCommand<GracePeriodsEnded> {
-
-    @Override
-    public Proposal<GracePeriodsEnded> decide(ClusterImage image, Deciders deciders) {
-      return new Proposal<>(
-          DeletedTopic.all(image).stream()
-              .filter(topic -> topic.deletedMs() <= deletedUpToMs)
-              .map(DeletedTopic::removed)
-              .toList(),
-          new GracePeriodsEnded(Outcome.SUCCESS));
-    }
-
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new GracePeriodsEnded(outcome));
@@ -204,14 +167,6 @@ public final class ClusterCommands {
       } else {
         controller.accept(this);
       }
-    }
-
-    @Override
-    public Proposal<VoterChanged> decide(ClusterImage image, Deciders deciders) {
-      return (registered
-              ? ControllerRegistrations.register(image, nodeId)
-              : ControllerRegistrations.unregister(image, nodeId))
-          .map(VoterChanged::new);
     }
 
     @Override

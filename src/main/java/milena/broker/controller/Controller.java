@@ -1,7 +1,6 @@
 package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,9 +10,7 @@ import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.AlteredConfig;
 import milena.metadata.AssignedReplica;
-import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
-import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.DirectoryHistory;
@@ -24,35 +21,24 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
-import milena.metadata.decision.BrokerDecisions.Heartbeat;
-import milena.metadata.decision.BrokerDecisions.Standing;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
-import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
-import milena.metadata.decision.MembershipDecisions;
-import milena.metadata.decision.ProducerIds;
-import milena.metadata.decision.Proposal;
-import milena.quota.MutationQuotas.Admitted;
 import milena.quota.QuotaLimit;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Decides all changes of the cluster's metadata. Commands come from any node through its {@link
- * ControllerGateway}. A reply is sent when the events are committed, or at once if there are none.
- *
- * <p>This class has the messages between nodes. Each command carries its own behaviour, most as a
- * {@link DecidingCommand}. Nodes of different releases exchange the messages, so the names of their
- * classes and fields never change, and a new field may be missing.
+ * Defines the messages of the controller, which makes all changes to the cluster metadata. Any node
+ * sends commands through its {@link ControllerGateway}, and {@link CommandDecisions} handles them.
+ * The reply is sent after the events are committed. Nodes of different releases exchange these
+ * messages, so class and field names never change, and a new field may be missing.
  */
 public final class Controller {
-
   private Controller() {}
 
   /** A message to the controller. Methods named like getters would become fields on the wire. */
   public interface Command extends CborSerializable {
-
     /**
      * Called by the gateway of the controller's node. A command about the quorum is carried out
      * here; any other goes on to the controller.
@@ -95,46 +81,6 @@ public final class Controller {
       histories = histories == null ? List.of() : List.copyOf(histories);
     }
 
-    /** Of a broker whose directories don't say who last used them. */
-    public RegisterBroker(
-        int brokerId,
-        Uuid incarnation,
-        Optional<String> clusterId,
-        Map<String, Endpoint> listeners,
-        Optional<String> rack,
-        List<Uuid> directories,
-        PreviousStop previousStop,
-        ActorRef<Registered> replyTo) {
-      this(
-          brokerId,
-          incarnation,
-          clusterId,
-          listeners,
-          rack,
-          directories,
-          previousStop,
-          replyTo,
-          List.of());
-    }
-
-    @Override
-    public Proposal<Registered> decide(ClusterImage image, Deciders deciders) {
-      BrokerIdentity candidate =
-          new BrokerIdentity(
-              brokerId,
-              incarnation,
-              clusterId,
-              listeners,
-              rack,
-              directories,
-              previousStop,
-              histories);
-      return deciders
-          .liveness
-          .register(image, candidate)
-          .map(result -> new Registered(result.outcome(), result.epoch()));
-    }
-
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new Registered(outcome, -1));
@@ -172,14 +118,6 @@ public final class Controller {
     }
 
     @Override
-    public Proposal<HeartbeatReply> decide(ClusterImage image, Deciders deciders) {
-      Heartbeat beat =
-          new Heartbeat(
-              brokerId, brokerEpoch, appliedSequence, wantFence, wantShutDown, offlineDirectories);
-      return deciders.liveness.heartbeat(image, beat).map(now -> HeartbeatReply.of(now, image));
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0));
     }
@@ -192,12 +130,7 @@ public final class Controller {
    */
   public record HeartbeatReply(
       Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown, long sequence)
-      implements CborSerializable {
-    private static HeartbeatReply of(Standing now, ClusterImage image) {
-      return new HeartbeatReply(
-          now.outcome(), now.caughtUp(), now.fenced(), now.mayShutDown(), image.lastSequence());
-    }
-  }
+      implements CborSerializable {}
 
   /** Creates topics; one that fails doesn't affect the others. */
   public record CreateTopics(
@@ -205,15 +138,6 @@ public final class Controller {
       implements DecidingCommand<TopicsCreated> {
     public CreateTopics {
       topics = List.copyOf(topics);
-    }
-
-    @Override
-    public Proposal<TopicsCreated> decide(ClusterImage image, Deciders deciders) {
-      return deciders
-          .topics
-          .create(image, topics, deciders.random)
-          .unless(validateOnly)
-          .map(TopicsCreated::new);
     }
 
     @Override
@@ -225,10 +149,7 @@ public final class Controller {
 
     @Override
     public int since() {
-      return topics.stream()
-          .flatMap(topic -> topic.configs().entrySet().stream())
-          .mapToInt(setting -> KeyDecisions.knownSince(setting.getKey(), setting.getValue()))
-          .reduce(FormatVersion.OLDEST, Math::max);
+      return KeyDecisions.versionToCreate(topics);
     }
   }
 
@@ -244,14 +165,6 @@ public final class Controller {
       implements DecidingCommand<TopicsDeleted> {
     public DeleteTopics {
       topicIds = List.copyOf(topicIds);
-    }
-
-    @Override
-    public Proposal<TopicsDeleted> decide(ClusterImage image, Deciders deciders) {
-      return (deciders.settings.node().tier().hasOwnStore()
-              ? deciders.topics.deleteWithGrace(image, topicIds, System.currentTimeMillis())
-              : deciders.topics.delete(image, topicIds))
-          .map(TopicsDeleted::new);
     }
 
     @Override
@@ -276,15 +189,6 @@ public final class Controller {
     }
 
     @Override
-    public Proposal<PartitionsCreated> decide(ClusterImage image, Deciders deciders) {
-      return deciders
-          .topics
-          .grow(image, topics, deciders.random)
-          .unless(validateOnly)
-          .map(PartitionsCreated::new);
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new PartitionsCreated(topics.stream().map(topic -> outcome).toList()));
     }
@@ -306,11 +210,6 @@ public final class Controller {
     }
 
     @Override
-    public Proposal<ConfigsAltered> decide(ClusterImage image, Deciders deciders) {
-      return deciders.configs.alter(image, changes).unless(validateOnly).map(ConfigsAltered::new);
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(
           new ConfigsAltered(
@@ -321,10 +220,7 @@ public final class Controller {
 
     @Override
     public int since() {
-      return changes.stream()
-          .flatMap(change -> change.ops().stream())
-          .mapToInt(op -> KeyDecisions.knownSince(op.name(), op.value()))
-          .reduce(FormatVersion.OLDEST, Math::max);
+      return KeyDecisions.versionToAlter(changes);
     }
   }
 
@@ -338,12 +234,6 @@ public final class Controller {
   /** Changes the level of the feature {@code transaction.version}. */
   public record ChangeTransactionVersion(short level, ActorRef<TransactionVersionChanged> replyTo)
       implements DecidingCommand<TransactionVersionChanged> {
-    @Override
-    public Proposal<TransactionVersionChanged> decide(ClusterImage image, Deciders deciders) {
-      return FeatureLevels.changeTransactionVersion(image, level)
-          .map(TransactionVersionChanged::new);
-    }
-
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new TransactionVersionChanged(outcome));
@@ -364,11 +254,6 @@ public final class Controller {
       implements DecidingCommand<InSyncAltered> {
     public AlterInSync {
       changes = List.copyOf(changes);
-    }
-
-    @Override
-    public Proposal<InSyncAltered> decide(ClusterImage image, Deciders deciders) {
-      return deciders.inSync.alter(image, brokerId, brokerEpoch, changes).map(InSyncAltered::new);
     }
 
     @Override
@@ -394,14 +279,6 @@ public final class Controller {
       implements DecidingCommand<ReplicasAssigned> {
     public AssignReplicas {
       replicas = List.copyOf(replicas);
-    }
-
-    @Override
-    public Proposal<ReplicasAssigned> decide(ClusterImage image, Deciders deciders) {
-      return deciders
-          .directories
-          .assign(image, brokerId, brokerEpoch, replicas)
-          .map(ReplicasAssigned::new);
     }
 
     @Override
@@ -431,14 +308,6 @@ public final class Controller {
     }
 
     @Override
-    public Proposal<ReassignmentsAltered> decide(ClusterImage image, Deciders deciders) {
-      return deciders
-          .reassignments
-          .alter(image, replicas, mayChangeFactor, deciders.random)
-          .map(ReassignmentsAltered::new);
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new ReassignmentsAltered(replicas.stream().map(each -> outcome).toList()));
     }
@@ -464,14 +333,6 @@ public final class Controller {
     }
 
     @Override
-    public Proposal<LeadersElected> decide(ClusterImage image, Deciders deciders) {
-      return deciders
-          .elections
-          .elect(image, type, partitions)
-          .map(elected -> new LeadersElected(Outcome.SUCCESS, elected));
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new LeadersElected(outcome, List.of()));
     }
@@ -489,11 +350,6 @@ public final class Controller {
   public record UnregisterBroker(int brokerId, ActorRef<BrokerGone> replyTo)
       implements DecidingCommand<BrokerGone> {
     @Override
-    public Proposal<BrokerGone> decide(ClusterImage image, Deciders deciders) {
-      return deciders.brokers.unregister(image, brokerId).map(BrokerGone::new);
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new BrokerGone(outcome));
     }
@@ -506,12 +362,6 @@ public final class Controller {
   public record AllocateProducerIds(
       int brokerId, long brokerEpoch, ActorRef<ProducerIdBlock> replyTo)
       implements DecidingCommand<ProducerIdBlock> {
-    @Override
-    public Proposal<ProducerIdBlock> decide(ClusterImage image, Deciders deciders) {
-      return ProducerIds.allocate(image, brokerId, brokerEpoch)
-          .map(block -> new ProducerIdBlock(block.outcome(), block.first(), block.count()));
-    }
-
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new ProducerIdBlock(outcome, -1, 0));
@@ -532,20 +382,11 @@ public final class Controller {
   public record AnnounceNode(
       MemberNode node, int metadataVersion, ActorRef<NodeAnnounced> replyTo, long appliedSequence)
       implements DecidingCommand<NodeAnnounced> {
-    /** Of a run that has no metadata yet. */
-    public AnnounceNode(MemberNode node, int metadataVersion, ActorRef<NodeAnnounced> replyTo) {
-      this(node, metadataVersion, replyTo, 0);
-    }
 
     @Override
     public void arrive(QuorumLeader quorum, Consumer<Command> controller) {
       quorum.heardNode(node.id(), appliedSequence);
       controller.accept(this);
-    }
-
-    @Override
-    public Proposal<NodeAnnounced> decide(ClusterImage image, Deciders deciders) {
-      return deciders.liveness.announce(image, node, metadataVersion).map(NodeAnnounced::new);
     }
 
     @Override
@@ -574,11 +415,6 @@ public final class Controller {
   /** Tells that a run of a node ends cleanly. */
   public record NodeEnds(int nodeId, long uid, ActorRef<NodeEnded> replyTo)
       implements DecidingCommand<NodeEnded> {
-    @Override
-    public Proposal<NodeEnded> decide(ClusterImage image, Deciders deciders) {
-      return MembershipDecisions.gone(image, nodeId, uid).map(NodeEnded::new);
-    }
-
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new NodeEnded(outcome));
@@ -612,14 +448,6 @@ public final class Controller {
     }
 
     @Override
-    public Proposal<SettingsCompared> decide(ClusterImage image, Deciders deciders) {
-      Map<String, String> different = new HashMap<>(deciders.settings.shared());
-      different.keySet().retainAll(settings.keySet());
-      different.entrySet().removeAll(settings.entrySet());
-      return Proposal.reply(new SettingsCompared(different));
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new SettingsCompared(Map.of()));
     }
@@ -649,14 +477,6 @@ public final class Controller {
       implements DecidingCommand<MutationsAdmitted> {
     public AdmitMutations {
       partitions = List.copyOf(partitions);
-    }
-
-    @Override
-    public Proposal<MutationsAdmitted> decide(ClusterImage image, Deciders deciders) {
-      Admitted admitted =
-          deciders.quotas.take(limit, partitions, all, deciders.clockMs.getAsLong());
-      return Proposal.reply(
-          new MutationsAdmitted(Outcome.SUCCESS, admitted.count(), admitted.pauseMs()));
     }
 
     @Override

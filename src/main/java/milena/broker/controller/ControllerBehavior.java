@@ -72,7 +72,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
       Outcome.of(Errors.POLICY_VIOLATION, "This is too much to change at once: split the request.");
 
   private final ActorContext<Command> context;
-  private final Deciders deciders;
+  private final CommandDecisions decisions;
   private final ControllerCounts counts;
 
   private final Runnable onTaken;
@@ -87,16 +87,16 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
       long term,
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      Deciders deciders,
+      CommandDecisions decisions,
       ControllerCounts counts,
       Runnable onTaken) {
     super(PersistenceId.ofUniqueId(RaftJournal.persistenceId(term)), STOP_SILENTLY);
     context.setLoggerName(Controller.class);
     this.context = context;
-    this.deciders = deciders;
+    this.decisions = decisions;
     this.counts = counts;
     this.onTaken = onTaken;
-    ControllerSettings settings = deciders.settings;
+    ControllerSettings settings = decisions.settings;
     Duration check = settings.session().dividedBy(CHECKS_PER_SESSION);
     timers.startTimerWithFixedDelay(Internal.CHECK_SESSIONS, check);
     settings
@@ -159,7 +159,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
         .onCommand(SuspectNode.class, this::onSuspect)
         .onCommand(
             Probed.class,
-            (image, probed) -> persist(image, deciders.liveness.probed(image, probed)))
+            (image, probed) -> persist(image, decisions.liveness.probed(image, probed)))
         .onCommand(Internal.class, this::onInternal);
     return handlers.build();
   }
@@ -178,21 +178,21 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   }
 
   /** Persists what a command proposes, then replies. */
-  private <R> Effect<MetadataEvent, ClusterImage> decide(
-      ClusterImage image, DecidingCommand<R> command) {
-    Proposal<R> proposal = command.decide(image, deciders);
+  private Effect<MetadataEvent, ClusterImage> decide(
+      ClusterImage image, DecidingCommand<?> command) {
+    Proposal<Runnable> proposal = decisions.decide(image, command);
     Outcome allowed = ReadableMetadata.check(image, proposal.events());
     List<List<MetadataEvent>> commits = CommitParts.of(proposal.events());
     if (!allowed.ok() || commits.isEmpty()) {
       command.refuse(allowed.ok() ? TOO_LARGE : allowed);
       return Effect().none();
     }
-    return persist(image, commits, () -> command.replyTo().tell(proposal.reply()));
+    return persist(image, commits, proposal.reply());
   }
 
   private Effect<MetadataEvent, ClusterImage> onSuspect(ClusterImage image, SuspectNode suspect) {
     long beganNanos = take();
-    deciders.liveness.suspect(image, suspect.uid());
+    decisions.liveness.suspect(image, suspect.uid());
     counts.handlingMicros.record(microsSince(beganNanos));
     return Effect().none();
   }
@@ -211,8 +211,8 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     return switch (what) {
       case NAME_CLUSTER -> onNameCluster(image);
       case COMMIT_REST -> Effect().none();
-      case ELECT_MISSING -> persist(image, deciders.elections.electMissing(image));
-      case CHECK_SESSIONS -> persist(image, deciders.liveness.check(image));
+      case ELECT_MISSING -> persist(image, decisions.elections.electMissing(image));
+      case CHECK_SESSIONS -> persist(image, decisions.liveness.check(image));
       case BALANCE -> onBalance(image);
       case EXPIRE_TOKENS -> onExpireTokens(image);
     };
@@ -222,8 +222,8 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     if (image.clusterId().isPresent()) {
       return Effect().none();
     }
-    ControllerSettings settings = deciders.settings;
-    String name = settings.clusterId().orElseGet(() -> RandomIds.next(deciders.random).toString());
+    ControllerSettings settings = decisions.settings;
+    String name = settings.clusterId().orElseGet(() -> RandomIds.next(decisions.random).toString());
     List<MetadataEvent> events = new ArrayList<>();
     events.add(new ClusterEvent.ClusterNamed(name));
     events.add(FeatureLevels.withGroupProtocols());
@@ -235,7 +235,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   private Effect<MetadataEvent, ClusterImage> onBalance(ClusterImage image) {
     return persist(
         image,
-        deciders.elections.balance(image, ELECTIONS_PER_COMMIT),
+        decisions.elections.balance(image, ELECTIONS_PER_COMMIT),
         moved -> {
           if (moved > 0) {
             context.getLog().info("Elected {} preferred leaders", moved);

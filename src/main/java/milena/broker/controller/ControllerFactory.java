@@ -44,9 +44,11 @@ public interface ControllerFactory {
                               new Probed(node, failure == null ? finding : Finding.UNDECIDED));
               LivenessDecisions liveness =
                   new LivenessDecisions(settings, clockMs, formerLeader, counts, prober);
-              Deciders deciders = new Deciders(settings, rules, clockMs, random, liveness);
+              CommandDecisions decisions =
+                  new CommandDecisions(settings, rules, clockMs, random, liveness);
               return Behaviors.withTimers(
-                  timers -> new ControllerBehavior(term, context, timers, deciders, counts, taken));
+                  timers ->
+                      new ControllerBehavior(term, context, timers, decisions, counts, taken));
             });
   }
 }

@@ -4,10 +4,8 @@ import akka.actor.typed.ActorRef;
 import java.util.List;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
-import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
-import milena.metadata.decision.Proposal;
 
 /** The {@link Controller}'s messages about replicas that have lost records. */
 public final class RecoveryCommands {
@@ -19,11 +17,6 @@ public final class RecoveryCommands {
       implements DecidingCommand<LogsReported> {
     public ReportLogs {
       reports = List.copyOf(reports);
-    }
-
-    @Override
-    public Proposal<LogsReported> decide(ClusterImage image, Deciders deciders) {
-      return deciders.recovery.report(image, brokerId, brokerEpoch, reports).map(LogsReported::new);
     }
 
     @Override

@@ -5,26 +5,15 @@ import java.util.List;
 import milena.common.AddressRange;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
-import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
 import milena.metadata.FormatVersion;
-import milena.metadata.decision.Proposal;
-import milena.metadata.decision.SecurityDecisions;
 import milena.metadata.decision.SecurityDecisions.QuotaChange;
 import milena.metadata.decision.SecurityDecisions.UserChange;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.protocol.Errors;
 
 /** The controller's commands about access rules, users, quotas and delegation tokens. */
 public final class SecurityCommands {
-  /** The most rules that one command deletes, since the reply lists them. */
-  private static final int MAX_DELETED = 10_000;
-
-  private static final Outcome TOO_MANY =
-      Outcome.of(
-          Errors.INVALID_REQUEST,
-          "The filters select more than %d rules: delete them in parts.".formatted(MAX_DELETED));
 
   private SecurityCommands() {}
 
@@ -50,11 +39,6 @@ public final class SecurityCommands {
       rules = List.copyOf(rules);
     }
 
-    @Override
-    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
-      return SecurityDecisions.createAcls(image, rules).map(Altered::all);
-    }
-
     /** An earlier controller would store a range for nodes that ignore it. */
     @Override
     public int since() {
@@ -72,14 +56,6 @@ public final class SecurityCommands {
     }
 
     @Override
-    public Proposal<AclsDeleted> decide(ClusterImage image, Deciders deciders) {
-      Proposal<List<List<AclBinding>>> proposal = SecurityDecisions.deleteAcls(image, filters);
-      return proposal.events().size() > MAX_DELETED
-          ? Proposal.reply(new AclsDeleted(TOO_MANY, List.of()))
-          : proposal.map(rules -> new AclsDeleted(Outcome.SUCCESS, rules));
-    }
-
-    @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new AclsDeleted(outcome, List.of()));
     }
@@ -94,11 +70,6 @@ public final class SecurityCommands {
     public AlterUsers {
       users = List.copyOf(users);
     }
-
-    @Override
-    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
-      return SecurityDecisions.alterUsers(image, users).map(Altered::new);
-    }
   }
 
   /** Changes the limits of users, client ids and addresses. */
@@ -106,32 +77,17 @@ public final class SecurityCommands {
     public AlterQuotas {
       quotas = List.copyOf(quotas);
     }
-
-    @Override
-    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
-      return SecurityDecisions.alterQuotas(image, quotas).map(Altered::all);
-    }
   }
 
   /** Adds a delegation token. */
-  public record CreateToken(DelegationToken token, ActorRef<Altered> replyTo) implements Change {
-    @Override
-    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
-      return SecurityDecisions.createToken(image, token).map(Altered::all);
-    }
-  }
+  public record CreateToken(DelegationToken token, ActorRef<Altered> replyTo) implements Change {}
 
   /**
    * Changes when a delegation token ends.
    *
    * @param expiryMs 0 to remove the token
    */
-  public record EndToken(String id, long expiryMs, ActorRef<Altered> replyTo) implements Change {
-    @Override
-    public Proposal<Altered> decide(ClusterImage image, Deciders deciders) {
-      return SecurityDecisions.endToken(image, id, expiryMs).map(Altered::all);
-    }
-  }
+  public record EndToken(String id, long expiryMs, ActorRef<Altered> replyTo) implements Change {}
 
   /** One result for each item, in order, or a single one for all of them. */
   public record Altered(List<Outcome> outcomes) implements CborSerializable {
@@ -139,7 +95,7 @@ public final class SecurityCommands {
       outcomes = List.copyOf(outcomes);
     }
 
-    private static Altered all(Outcome outcome) {
+    static Altered all(Outcome outcome) {
       return new Altered(List.of(outcome));
     }
 

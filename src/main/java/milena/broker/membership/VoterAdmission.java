@@ -285,7 +285,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
             controller ->
                 controller.tell(
                     new Controller.AnnounceNode(
-                        run, FormatVersion.LATEST, getContext().getSelf().narrow())));
+                        run, FormatVersion.LATEST, getContext().getSelf().narrow(), 0)));
   }
 
   /** The announcement is committed, on a majority that doesn't include this voter. */

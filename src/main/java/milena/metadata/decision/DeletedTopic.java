@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
@@ -68,6 +69,16 @@ public record DeletedTopic(
         .map(DeletedTopic::parse)
         .sorted(Comparator.comparingLong(DeletedTopic::deletedMs))
         .toList();
+  }
+
+  /** Ends the grace period of the topics that were deleted up to this time. */
+  public static Proposal<Outcome> expire(ClusterImage image, long deletedUpToMs) {
+    return new Proposal<>(
+        all(image).stream()
+            .filter(topic -> topic.deletedMs() <= deletedUpToMs)
+            .map(DeletedTopic::removed)
+            .toList(),
+        Outcome.SUCCESS);
   }
 
   private static DeletedTopic parse(Map<String, String> fields) {

@@ -1,5 +1,6 @@
 package milena.metadata.decision;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -7,9 +8,11 @@ import milena.common.Outcome;
 import milena.common.config.LogConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
+import milena.metadata.ConfigChange;
 import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.HiddenConfig.Flag;
+import milena.metadata.NewTopic;
 import milena.metadata.keys.KeyNames;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -43,11 +46,27 @@ public final class KeyDecisions {
     return delta.propose(outcome);
   }
 
+  /** The format version that a controller must support to create these topics. */
+  public static int versionToCreate(List<NewTopic> topics) {
+    return topics.stream()
+        .flatMap(topic -> topic.configs().entrySet().stream())
+        .mapToInt(setting -> knownSince(setting.getKey(), setting.getValue()))
+        .reduce(FormatVersion.OLDEST, Math::max);
+  }
+
+  /** The format version that a controller must support to make these changes. */
+  public static int versionToAlter(List<ConfigChange> changes) {
+    return changes.stream()
+        .flatMap(change -> change.ops().stream())
+        .mapToInt(op -> knownSince(op.name(), op.value()))
+        .reduce(FormatVersion.OLDEST, Math::max);
+  }
+
   /**
    * The first metadata version whose controller knows this setting's value. Earlier ones would
    * store a default key unchecked.
    */
-  public static int knownSince(String setting, String value) {
+  static int knownSince(String setting, String value) {
     return setting.equals(LogConfig.ENCRYPTION_KEY) && value != null
         ? FormatVersion.WITH_ENCRYPTION
         : FormatVersion.OLDEST;

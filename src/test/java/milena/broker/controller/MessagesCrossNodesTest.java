@@ -1,6 +1,7 @@
 package milena.broker.controller;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertNotNull;
 import static org.junit.Assert.assertTrue;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -26,11 +27,15 @@ import milena.broker.raft.QuorumState;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RaftRpc;
 import milena.common.CborSerializable;
+import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
+import milena.common.config.TestSettings;
 import milena.metadata.AlteredConfig;
 import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.ClusterEvent.ClusterNamed;
+import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.DelegationToken;
@@ -45,6 +50,7 @@ import milena.metadata.PreviousStop;
 import milena.metadata.ScramKeys;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
+import milena.metadata.decision.Policies;
 import milena.metadata.decision.SecurityDecisions.QuotaChange;
 import milena.metadata.decision.SecurityDecisions.UserChange;
 import milena.quota.QuotaLimit;
@@ -199,7 +205,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new ClusterCommands.GroupProtocolsChanged(FAILED),
         new Controller.ProducerIdBlock(Outcome.SUCCESS, 1000, 1000),
         new Controller.AnnounceNode(
-            new MemberNode(1, "host", 9093, -7, true), 3, ref(Controller.NodeAnnounced.class)),
+            new MemberNode(1, "host", 9093, -7, true), 3, ref(Controller.NodeAnnounced.class), 0),
         new Controller.NodeAnnounced(Outcome.SUCCESS),
         new Controller.SuspectNode(1, -7),
         new Controller.NodeEnds(1, -7, ref(Controller.NodeEnded.class)),
@@ -369,6 +375,28 @@ public class MessagesCrossNodesTest extends JUnitSuite {
               .map(RecordComponent::getName)
               .collect(Collectors.toSet()),
           sent);
+    }
+  }
+
+  @Test
+  public void everyCommandHasADecision() {
+    ControllerSettings settings =
+        new ControllerSettings(
+            TestSettings.broker(Map.of()),
+            Optional.empty(),
+            List.of(),
+            Policies.NONE,
+            Map.of(),
+            OutageLog.WARNINGS);
+    LivenessDecisions liveness =
+        new LivenessDecisions(settings, () -> 0, -1, new ControllerCounts(), node -> {});
+    CommandDecisions decisions =
+        new CommandDecisions(settings, TestSettings.ANY_RULES, () -> 0, new Random(1), liveness);
+    ClusterImage image = ClusterImage.EMPTY.apply(new ClusterNamed("cluster"));
+    for (CborSerializable message : messages()) {
+      if (message instanceof DecidingCommand<?> command) {
+        assertNotNull(decisions.decide(image, command).reply());
+      }
     }
   }
 

@@ -5,7 +5,6 @@ import static org.junit.Assert.assertEquals;
 import java.util.List;
 import java.util.stream.IntStream;
 import milena.broker.controller.SecurityCommands.AclsDeleted;
-import milena.broker.controller.SecurityCommands.DeleteAcls;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent.AclCreated;
@@ -31,7 +30,7 @@ public class SecurityCommandsTest extends JUnitSuite {
         IntStream.range(0, rules).mapToObj(SecurityCommandsTest::created).toList()) {
       image = image.apply(event);
     }
-    return new DeleteAcls(List.of(AclBindingFilter.ANY), null).decide(image, null);
+    return CommandDecisions.deleteAcls(image, List.of(AclBindingFilter.ANY));
   }
 
   private static AclCreated created(int topic) {

@@ -24,6 +24,9 @@ import milena.access.Requester;
 import milena.access.TokenPasswords;
 import milena.broker.controller.Controller;
 import milena.broker.controller.DecidingCommand;
+import milena.broker.controller.SecurityCommands;
+import milena.broker.controller.SecurityCommands.Altered;
+import milena.common.Outcome;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageBox;
@@ -40,6 +43,7 @@ import milena.kafka.authentication.SecureListener;
 import milena.metadata.DelegationToken;
 import milena.metadata.SecurityEvent;
 import milena.metadata.decision.Proposal;
+import milena.metadata.decision.SecurityDecisions;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData.CreatableRenewers;
@@ -87,15 +91,18 @@ public class DelegationTokensTest extends JUnitSuite {
   private Behavior<Controller.Command> controller() {
     return Behaviors.receiveMessage(
         command -> {
-          decide((DecidingCommand<?>) command);
+          if (command instanceof SecurityCommands.CreateToken create) {
+            commit(SecurityDecisions.createToken(images.current(), create.token()), create);
+          } else if (command instanceof SecurityCommands.EndToken end) {
+            commit(SecurityDecisions.endToken(images.current(), end.id(), end.expiryMs()), end);
+          }
           return Behaviors.same();
         });
   }
 
-  private <R> void decide(DecidingCommand<R> command) {
-    Proposal<R> decision = command.decide(images.current(), null);
+  private void commit(Proposal<Outcome> decision, DecidingCommand<Altered> command) {
     images.apply(decision.events());
-    command.replyTo().tell(decision.reply());
+    command.replyTo().tell(new Altered(List.of(decision.reply())));
   }
 
   private static RequestContext sender(String user, SecurityProtocol protocol) {
