@@ -11,7 +11,7 @@ public sealed interface ClusterEvent extends MetadataEvent {
     @Override
     public ClusterImage applyTo(ClusterImage image) {
       if (image.clusterId().isPresent()) {
-        throw new IllegalStateException("The cluster has a name already: " + image.clusterId());
+        throw new IllegalStateException("The cluster already has an id: " + image.clusterId());
       }
       return image.withClusterId(clusterId);
     }

@@ -41,7 +41,7 @@ public record PartitionImage(
     elr = List.copyOf(elr);
     if (directories.size() != replicas.size()) {
       throw new IllegalArgumentException(
-          "Each replica has a directory: %s, %s".formatted(replicas, directories));
+          "Each replica needs one directory: %s, %s".formatted(replicas, directories));
     }
   }
 

@@ -82,8 +82,7 @@ public final class TieredTopics {
     return first(image)
         .map(
             topic ->
-                ("The topic %s uses tiered storage, and node %d has none. Start the node with the"
-                        + " cluster's %s, or its plug-ins; 'milena dev' takes --tiered.")
+                ("The topic %s uses tiered storage, and node %d has none. Start the node with " + "the cluster's %s, or its plugins; 'milena dev' takes --tiered.")
                     .formatted(topic, nodeId, TierConfig.STORE));
   }
 

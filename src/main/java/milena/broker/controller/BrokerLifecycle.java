@@ -264,12 +264,12 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       case NEXT, ANSWER_OVERDUE -> send();
       case SESSION_OVER -> {
         if (phase == Phase.STOPPING) {
-          outages.log(getContext().getLog(), "Stopping: the controller doesn't answer");
+          outages.log(getContext().getLog(), "Shutting down: the controller doesn't respond");
           return stopped();
         }
         outages.log(
             getContext().getLog(),
-            "The controller has not answered for {}",
+            "The controller has not responded for {}",
             Seconds.text(timing.session()));
         state.fenced(true);
       }

@@ -69,7 +69,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   }
 
   private static final Outcome TOO_LARGE =
-      Outcome.of(Errors.POLICY_VIOLATION, "This is too much to change at once: split the request.");
+      Outcome.of(Errors.POLICY_VIOLATION, "The request changes too much metadata for one commit: split the request.");
 
   private final ActorContext<Command> context;
   private final CommandDecisions decisions;

@@ -20,27 +20,27 @@ public final class ControllerGauges implements Metrics.Source {
   private static final Family ACTIVE =
       gauge("ActiveControllerCount", "1 on the active controller, 0 on the others.");
   private static final Family FENCED_BROKERS =
-      gauge("FencedBrokerCount", "Registered brokers that don't serve.");
-  private static final Family ACTIVE_BROKERS = gauge("ActiveBrokerCount", "Brokers that serve.");
+      gauge("FencedBrokerCount", "Registered brokers that are fenced.");
+  private static final Family ACTIVE_BROKERS = gauge("ActiveBrokerCount", "Registered brokers that are not fenced.");
   private static final Family STOPPING_BROKERS =
-      gauge("ControlledShutdownBrokerCount", "Brokers that are handing over their partitions.");
+      gauge("ControlledShutdownBrokerCount", "Brokers in controlled shutdown.");
   private static final Family TOPICS = gauge("GlobalTopicCount", "Topics of the cluster.");
   private static final Family PARTITIONS =
       gauge("GlobalPartitionCount", "Partitions of the cluster.");
   private static final Family WITHOUT_LEADER =
       gauge("OfflinePartitionsCount", "Partitions without a leader.");
   private static final Family IMBALANCE =
-      gauge("PreferredReplicaImbalanceCount", "Partitions not led by their first replica.");
+      gauge("PreferredReplicaImbalanceCount", "Partitions not led by their preferred replica.");
   private static final Family APPLIED =
       gauge("LastAppliedRecordOffset", "Number of the last metadata event applied here.");
   private static final Family COMMITTED =
-      gauge("LastCommittedRecordOffset", "The same: an event is applied when it is committed.");
+      gauge("LastCommittedRecordOffset", "Number of the last committed metadata event known here.");
   private static final Family TERMS =
       gauge("NewActiveControllersCount", "How often this node became the active controller.");
   private static final Family SILENT =
       gauge(
           "TimedOutBrokerHeartbeatCount",
-          "How often this node fenced a broker whose heartbeats stayed away.");
+          "How often this node fenced a broker whose heartbeats timed out.");
   private static final Family UNCLEAN =
       Family.counter(
           "kafka.controller",

@@ -48,7 +48,7 @@ public final class RemoteGateway {
       command.refuse(
           Outcome.of(
               Errors.POLICY_VIOLATION,
-              "The request takes %d bytes on its way to the controller, where %d may be: split it."
+              "The request to the controller has %d bytes, and the limit is %d: split it."
                   .formatted(bytes, largeBytes)));
     }
   }

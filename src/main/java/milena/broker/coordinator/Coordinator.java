@@ -114,7 +114,7 @@ final class Coordinator<Q, R, V> {
     try {
       decision = state.decide(request, from);
     } catch (Throwable failure) { // also an Error, which would end the node
-      LOG.error("{} could not decide a {}.", handle, request.getClass().getSimpleName(), failure);
+      LOG.error("{} failed to handle a {}.", handle, request.getClass().getSimpleName(), failure);
       handle.refuse(from, Errors.UNKNOWN_SERVER_ERROR);
       restore();
       return;

@@ -35,7 +35,7 @@ final class PartitionLoader {
         }
         long next = take(buffer, from, records, into);
         if (next <= from) {
-          throw new IOException("The log does not go on from offset " + from);
+          throw new IOException("The log has no readable batch at offset " + from);
         }
         from = next;
       }

@@ -237,7 +237,7 @@ final class PartitionWriter {
       if (follows()) {
         appendNext();
       } else {
-        onLost.accept("somebody else has written to it");
+        onLost.accept("another writer has appended to it");
       }
     }
 
@@ -259,7 +259,7 @@ final class PartitionWriter {
       if (retriesOrRefuses(result.error())) {
         appendNext();
       } else {
-        onLost.accept("a write has ended with " + result.error());
+        onLost.accept("a write failed with " + result.error());
       }
     }
 

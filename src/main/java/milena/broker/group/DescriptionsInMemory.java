@@ -27,7 +27,7 @@ final class DescriptionsInMemory implements DescriptionStore {
     if (description.length > EACH_BYTES_MAX) {
       return completedFuture(
           new Failure(
-              true, "Without a plug-in, a description may have " + EACH_BYTES_MAX + " bytes."));
+              true, "Without a plugin, a description may have " + EACH_BYTES_MAX + " bytes."));
     }
     usedBytes += bytes(groupId, description) - bytes(groupId, byGroup.put(groupId, description));
     while (usedBytes > ALL_BYTES_MAX) {

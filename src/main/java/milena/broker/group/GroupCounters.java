@@ -34,9 +34,9 @@ public final class GroupCounters implements Metrics.Source {
     GOT(DESCRIPTION + "get-success-count", "Topology descriptions that were read."),
     NOT_GOT(DESCRIPTION + "get-error-count", "Topology descriptions that couldn't be read."),
     DELETED(
-        DESCRIPTION + "delete-success-count", "Topology descriptions that the plug-in deleted."),
+        DESCRIPTION + "delete-success-count", "Topology descriptions that the plugin deleted."),
     NOT_DELETED(
-        DESCRIPTION + "delete-error-count", "Topology descriptions that it couldn't delete."),
+        DESCRIPTION + "delete-error-count", "Topology descriptions that the plugin couldn't delete."),
     CLEANED(DESCRIPTION + "cleanup-cycle-count", "Searches for descriptions of expired groups."),
     EXPIRED(DESCRIPTION + "cleanup-eligible-count", "Descriptions that these searches have found.");
 

@@ -23,9 +23,9 @@ public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
   /** By the states' names, as ListGroups has them. */
   private static final Map<String, Family> CLASSIC_BY_STATE =
       Map.of(
-          "Stable", classic("Stable", "Groups whose members are at work."),
+          "Stable", classic("Stable", "Groups in the Stable state."),
           "PreparingRebalance", classic("PreparingRebalance", "Groups that wait for members."),
-          "CompletingRebalance", classic("CompletingRebalance", "Groups that wait for their plan."),
+          "CompletingRebalance", classic("CompletingRebalance", "Groups that wait for their leader's assignment."),
           "Empty", classic("Empty", "Groups without members."));
 
   private static final String OFFSETS_HELP = "Committed offsets of the groups of this node.";
@@ -41,7 +41,7 @@ public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
       attribute(
           Kind.GAUGE,
           "group-count",
-          "Groups by the protocol that their members speak.",
+          "Groups by rebalance protocol.",
           "protocol");
 
   /** The groups of one protocol, by their states' names. */

@@ -38,7 +38,7 @@ public final class TopologyDescriptions {
   public static final Refused NOT_DELETED =
       new Refused(
           Errors.REBALANCE_IN_PROGRESS,
-          "The plug-in could not delete the description of the group's topology.");
+          "The plugin could not delete the description of the group's topology.");
 
   private final BiFunction<String, GroupRequest, CompletionStage<GroupResponse>> groups;
   private final DescriptionStore store;

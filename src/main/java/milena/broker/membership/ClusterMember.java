@@ -182,7 +182,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     boolean clusterStarted = !hasMember(membership) && hasMember(changed.membership());
     membership = changed.membership();
     if (membership.isGone(self.uid())) {
-      getContext().getLog().warn("The cluster has removed this run of the node");
+      getContext().getLog().warn("The cluster has removed this incarnation of the node");
       listener.onRemoved();
       return Behaviors.ignore();
     }

@@ -124,7 +124,7 @@ public final class FounderChoice extends AbstractBehavior<Object> {
 
   private void choose(int chosen) {
     if (!isKnown()) {
-      getContext().getLog().info("The cluster goes on with the metadata of controller {}", chosen);
+      getContext().getLog().info("The cluster continues with the metadata of controller {}", chosen);
       own = new Claim(own.nodeId(), own.clusterId(), own.epoch(), own.offset(), chosen);
       timers.cancel(Due.ASK);
     }
@@ -140,10 +140,7 @@ public final class FounderChoice extends AbstractBehavior<Object> {
       getContext()
           .getLog()
           .warn(
-              "This cluster comes from Apache Kafka. It goes on when all its controllers have"
-                  + " compared their metadata, and {} don't answer: start them, after 'milena"
-                  + " import' there, too. If one is lost for good, remove it from"
-                  + " controller.quorum.voters on all nodes.",
+              "This cluster was imported from Apache Kafka. It starts when all controllers " + "have compared their metadata, but {} don't respond: run 'milena import' on " + "them and start them. If a controller is permanently lost, remove it from " + "controller.quorum.voters on all nodes.",
               silent);
     }
     return this;

@@ -51,11 +51,11 @@ public final class NodeCertificates {
       return isOfNode(certificate)
           ? Optional.empty()
           : Optional.of(
-              "The certificate of %s is no node's: it names no host of controller.quorum.voters, and"
+              "The certificate of %s is not a node certificate: it names no host of controller.quorum.voters, and"
                       .formatted(certificate.getSubjectX500Principal())
                   + " super.users doesn't name its subject");
     } catch (SSLPeerUnverifiedException e) {
-      return Optional.of("A node must show a certificate");
+      return Optional.of("A node must present a certificate");
     }
   }
 

@@ -223,7 +223,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
         knowing.isEmpty()
             ? "Node %d waits for the controllers %s. A new cluster begins when all its voters have been started; from then on a majority is enough."
                 .formatted(run.id(), bootstrap.silent(now))
-            : "Node %d has an empty metadata log, but the voters %s have something of a cluster. It joins when they elect a leader: start those that don't answer, %s, with their disks. If most voters have lost theirs, see docs/reliability.md."
+            : "Node %d has an empty metadata log, but the voters %s have data of an existing cluster. The node joins when they elect a leader: start the voters that don't respond, %s, with their disks. If most voters have lost their disks, see docs/reliability.md."
                 .formatted(run.id(), knowing, bootstrap.silent(now)));
   }
 

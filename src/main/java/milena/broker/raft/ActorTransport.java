@@ -60,7 +60,7 @@ public final class ActorTransport implements RaftRpc.Transport {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException refusal
           ? refusal
-          : new IOException("Voter " + peer + " did not answer", e.getCause());
+          : new IOException("Voter " + peer + " did not respond", e.getCause());
     }
   }
 

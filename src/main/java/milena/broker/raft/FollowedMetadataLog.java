@@ -40,7 +40,7 @@ public final class FollowedMetadataLog implements MetadataLog {
   public CompletionStage<Void> append(long term, long firstSequence, List<MetadataEvent> events) {
     return CompletableFuture.failedFuture(
         new StaleWriteException(
-            "Only a voter can write to the metadata log, and this node is none"));
+            "This node can't write to the metadata log, because it is not a voter"));
   }
 
   @Override

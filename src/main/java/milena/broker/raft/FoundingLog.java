@@ -28,7 +28,7 @@ public final class FoundingLog {
       append(log, leading.get(LIMIT_SECONDS, TimeUnit.SECONDS), events);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("Interrupted while the metadata were written", e);
+      throw new IOException("Interrupted while writing the metadata", e);
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("The metadata can't be written: " + e, e);
     } finally {

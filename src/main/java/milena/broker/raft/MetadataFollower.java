@@ -175,7 +175,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
       if (!log.apply(first, events)) {
         getContext()
             .getLog()
-            .warn("Metadata before event {} is missing in a voter's answer; asking again", first);
+            .warn("A voter's response lacks the metadata before event {}; retrying", first);
         return;
       }
       first += events.size();
@@ -226,7 +226,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     if (decoded.image() == null) {
       getContext()
           .getLog()
-          .warn("Can't read the metadata that a controller has sent; asking another one");
+          .warn("Can't read the metadata that a controller has sent; trying another controller");
       askNext();
       return this;
     }

@@ -84,7 +84,7 @@ final class QuorumChanges {
   CompletionStage<Outcome> add(int nodeId) throws IOException {
     List<RaftPeer> voters = voters();
     if (voters.contains(peer(nodeId))) {
-      return refused(Errors.DUPLICATE_VOTER, "Controller " + nodeId + " votes already.");
+      return refused(Errors.DUPLICATE_VOTER, "Controller " + nodeId + " is already a voter.");
     }
     return change(
         voters,

@@ -22,7 +22,7 @@ public record RaftSettings(
     voters = List.copyOf(voters);
     if (!voters.isEmpty() && !voters.contains(nodeId)) {
       throw new IllegalArgumentException(
-          "Node %d is none of the voters %s".formatted(nodeId, voters));
+          "Node %d is not among the voters %s".formatted(nodeId, voters));
     }
   }
 

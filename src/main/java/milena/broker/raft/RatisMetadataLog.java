@@ -162,7 +162,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
   private static void requireApplied(RaftClientReply reply) {
     if (!reply.isSuccess()) {
-      throw new IllegalStateException("The metadata log refused a write", reply.getException());
+      throw new IllegalStateException("The metadata log rejected a write", reply.getException());
     }
     if (MetadataStateMachine.REFUSED.equals(reply.getMessage().getContent())) {
       throw new StaleWriteException("Another controller has written to the metadata log");

@@ -142,7 +142,7 @@ public final class TopicPatterns {
       }
       return matching;
     } catch (PatternSyntaxException e) {
-      throw new IllegalArgumentException("it is no regular expression", e);
+      throw new IllegalArgumentException("it is not a valid regular expression", e);
     } catch (StackOverflowError e) {
       throw new IllegalArgumentException("it has too many optional parts", e);
     }

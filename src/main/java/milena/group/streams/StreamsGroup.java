@@ -193,7 +193,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
       statuses.add(
           new GroupStatus(
               Status.SHUTDOWN_APPLICATION,
-              "Member " + endedBy + " has failed and asked to end the whole application."));
+              "Member " + endedBy + " has failed and requested the shutdown of the whole application."));
     }
     List<String> missing = new ArrayList<>(turn.list(GroupDefaults.STREAMS_TAGS));
     missing.removeAll(member.clientTags().keySet());
@@ -303,7 +303,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
         try {
           draft.setTarget(assign(turn));
         } catch (AssignorFailure e) {
-          LOG.debug("The next heartbeat tries again, so that a member hears of the failure.", e);
+          LOG.debug("The next heartbeat retries, so that a member receives the error.", e);
         }
       }
     }

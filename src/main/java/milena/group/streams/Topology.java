@@ -129,7 +129,7 @@ public record Topology(int epoch, List<Subtopology> subtopologies) {
     Set<String> ids = new HashSet<>();
     for (Subtopology subtopology : subtopologies) {
       if (!ids.add(subtopology.id())) {
-        return "Subtopology " + subtopology.id() + " is there twice.";
+        return "Subtopology " + subtopology.id() + " is defined twice.";
       } else if (subtopology.inputs().findAny().isEmpty()) {
         return "Subtopology " + subtopology.id() + " reads no topic.";
       }

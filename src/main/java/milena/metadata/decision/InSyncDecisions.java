@@ -67,7 +67,7 @@ public record InSyncDecisions(ElectionRules rules) {
       if (!isEligible(image, partition, member)) {
         return Outcome.of(
             Errors.INELIGIBLE_REPLICA,
-            "Broker %d is fenced, stopping or another incarnation".formatted(member.brokerId()));
+            "Broker %d is fenced, is shutting down, or has another broker epoch".formatted(member.brokerId()));
       }
     }
     return Outcome.SUCCESS;

@@ -78,7 +78,7 @@ public final class SecurityDecisions {
         ? Outcome.SUCCESS
         : Outcome.of(
             Errors.INVALID_REQUEST,
-            "The host %s is no address range such as 10.0.0.0/8 or 2001:db8::/32.".formatted(host));
+            "The host %s is not a valid address range, such as 10.0.0.0/8 or 2001:db8::/32.".formatted(host));
   }
 
   /** Adds rules that don't exist yet. */
@@ -116,7 +116,7 @@ public final class SecurityDecisions {
           if (!image.security().scramKeys(user).keySet().containsAll(change.removed())) {
             return Outcome.of(
                 Errors.RESOURCE_NOT_FOUND,
-                "The user %s has no keys for this mechanism.".formatted(user));
+                "The user %s has no credentials for this mechanism.".formatted(user));
           }
           change.removed().forEach(each -> delta.add(new ScramKeysRemoved(user, each)));
           change.keys().forEach((each, keys) -> delta.add(new ScramKeysSet(user, each, keys)));

@@ -49,7 +49,7 @@ public final class EventCodec {
     try {
       return read(bytes);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("Metadata events end in the middle", e);
+      throw new IllegalArgumentException("The metadata events are truncated", e);
     }
   }
 
@@ -72,7 +72,7 @@ public final class EventCodec {
   private static void writeEvent(Layout.Output out, MetadataEvent event) {
     Kind kind = BY_TYPE.get(event.getClass());
     if (kind == null) {
-      throw new IllegalArgumentException("No bytes are known for " + event);
+      throw new IllegalArgumentException("No binary format is defined for " + event);
     }
     Layout.BYTE.write(out, kind.number());
     kind.layout().writeAny(out, event);

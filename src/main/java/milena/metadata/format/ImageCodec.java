@@ -52,19 +52,19 @@ public final class ImageCodec {
   public static ClusterImage decode(byte[] bytes) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     if (bytes.length < HEAD_BYTES || buffer.getInt() != MAGIC) {
-      throw new IllegalArgumentException("These bytes hold no image of a cluster");
+      throw new IllegalArgumentException("The data is not a metadata snapshot");
     }
     if (buffer.getInt() != checksum(bytes)) {
-      throw new IllegalArgumentException("The image of the cluster is damaged");
+      throw new IllegalArgumentException("The metadata snapshot is damaged");
     }
     try {
       long lastSequence = Varints.readLong(buffer);
       ClusterImage stored = ClusterImage.EMPTY.applyAll(EventCodec.read(buffer));
       return Removals.loaded(stored).withLastSequence(lastSequence);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("The image of the cluster ends in the middle", e);
+      throw new IllegalArgumentException("The metadata snapshot is truncated", e);
     } catch (IllegalStateException e) {
-      throw new IllegalArgumentException("The image of the cluster contradicts itself", e);
+      throw new IllegalArgumentException("The metadata snapshot is inconsistent", e);
     }
   }
 

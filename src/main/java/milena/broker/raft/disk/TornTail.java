@@ -68,7 +68,7 @@ public final class TornTail {
               .formatted(segment, soundTo));
     }
     LOG.warn(
-        "Cut {} bytes of an incomplete entry at the end of {}",
+        "Truncated {} bytes of an incomplete entry at the end of {}",
         tail.bytes.length - soundTo,
         segment);
     try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
