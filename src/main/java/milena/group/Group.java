@@ -40,12 +40,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One group: its members and its committed offsets. It decides requests in turns. The caller tells
- * it what becomes of a turn's events: {@link #writing}, and later {@link #written} or {@link
+ * Holds one group's members and committed offsets. It decides requests in turns. The caller reports
+ * the progress of a turn's events: {@link #writing}, and later {@link #written} or {@link
  * #notWritten}. Further turns may follow meanwhile.
  *
- * <p>Changes of members count at once, so that the next turn builds on them. Offsets count when
- * they are written, so that nobody reads an offset that may still be lost.
+ * <p>Membership changes apply at once, so that the next turn builds on them. Offsets apply when
+ * they are written, so that no client reads an offset that may still be lost.
  *
  * <p>Groups are not created explicitly. A group without any state answers as Kafka does for a group
  * that does not exist; {@link #exists} tells the difference.
@@ -410,8 +410,8 @@ public final class Group<A> {
   }
 
   /**
-   * Builds the members anew from the events that are written or being written, after a turn has
-   * failed or wasn't stored. Parked requests are forgotten, and the caller answers them.
+   * Rebuilds the members from the events that are written or being written, after a turn has failed
+   * or wasn't stored. Parked requests are forgotten, and the caller answers them.
    */
   public void restored(GroupTurn<A> turn) {
     GroupMembers<A> former = members;

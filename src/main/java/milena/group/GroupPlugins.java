@@ -12,10 +12,10 @@ import milena.group.streams.DescriptionStore;
 import milena.group.streams.TaskAssignor;
 
 /**
- * The parts of groups that a node's settings can replace by plug-ins.
+ * Holds the assignors and the topology description store, which plugins can replace.
  *
- * @param hasOwnAssignor whether one of the assignors is a plug-in, which may be slow and may look
- *     at the racks of replicas
+ * @param hasOwnAssignor whether one of the assignors is a plugin, which may be slow and may look at
+ *     the racks of replicas
  * @param descriptions empty if the node keeps the descriptions of topologies in memory
  */
 public record GroupPlugins(
@@ -25,7 +25,7 @@ public record GroupPlugins(
     boolean hasOwnAssignor,
     Optional<DescriptionStore> descriptions) {
 
-  /** What a node has by default, under Kafka's names. */
+  /** The built-in assignors, under Kafka's names. */
   public static final GroupPlugins BUILT_IN =
       new GroupPlugins(
           builtInForConsumers(),

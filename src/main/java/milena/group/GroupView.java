@@ -3,10 +3,10 @@ package milena.group;
 import milena.group.message.GroupType;
 
 /**
- * A group as ListGroups and the metrics show it.
+ * Summarizes a group for ListGroups and the metrics.
  *
  * @param protocolType empty when the group has none
- * @param offsets for how many partitions it has committed one
+ * @param offsets the number of partitions with a committed offset
  */
 public record GroupView(
     String groupId, String protocolType, String state, GroupType type, int offsets) {}

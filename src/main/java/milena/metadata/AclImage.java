@@ -13,11 +13,11 @@ import org.pcollections.MapPSet;
 import org.pcollections.PMap;
 
 /**
- * The cluster's access rules (ACLs). Immutable.
+ * Indexes the cluster's ACLs. Immutable.
  *
- * @param byPattern the rules on each resource pattern, by the principal that they are about
- * @param byPrincipal the patterns that a principal's rules name
- * @param size the number of rules
+ * @param byPattern the ACLs on each resource pattern, by the principal that they are about
+ * @param byPrincipal the patterns that a principal's ACLs name
+ * @param size the number of ACLs
  */
 public record AclImage(
     PMap<ResourcePattern, PMap<String, MapPSet<AccessControlEntry>>> byPattern,

@@ -3,5 +3,5 @@ package milena.metadata;
 import milena.common.Outcome;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The outcome of changing one resource's settings. */
+/** Reports the outcome of changing one resource's settings. */
 public record AlteredConfig(ConfigResource resource, Outcome outcome) {}

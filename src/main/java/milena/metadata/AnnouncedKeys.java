@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import milena.metadata.HiddenConfig.Flag;
 
 /**
- * What the metadata says about encryption: the names and ids of each broker's keys, and whether the
- * cluster has ever used one. Both are stored as settings of resources that no API reaches.
+ * Reads the names and ids of each broker's encryption keys from the metadata, and whether the
+ * cluster has ever used a key. Each is stored as a {@link HiddenConfig}.
  */
 public final class AnnouncedKeys {
 

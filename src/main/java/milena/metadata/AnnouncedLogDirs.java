@@ -10,9 +10,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What the controller knows of a broker's configuration file to apply {@code cordoned.log.dirs}:
- * the path and id of each log directory, and the static value. So a dynamic value applies to
- * placement as soon as it is committed. Stored as settings of a resource that no API reaches.
+ * Gives the controller the inputs for a broker's {@code cordoned.log.dirs}: the path and id of each
+ * log directory, and the static value. So a dynamic value applies to placement as soon as it is
+ * committed. The inputs are stored as a {@link HiddenConfig}.
  */
 public final class AnnouncedLogDirs {
   /** Followed by a log directory's path; the value is its id. */
@@ -45,7 +45,7 @@ public final class AnnouncedLogDirs {
         || !broker.directories().isEmpty() && its.uncordoned(broker.directories()).isEmpty();
   }
 
-  /** Those of the broker's log directories that may get new replicas. */
+  /** The given log directories that may get new replicas. */
   public List<Uuid> uncordoned(List<Uuid> ids) {
     Cordon cordon = inForce();
     if (cordon.entries().isEmpty()) {

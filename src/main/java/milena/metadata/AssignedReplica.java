@@ -3,5 +3,5 @@ package milena.metadata;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** The log directory of a broker's replica. */
+/** Names the log directory of a broker's replica. */
 public record AssignedReplica(TopicIdPartition id, Uuid directory) {}

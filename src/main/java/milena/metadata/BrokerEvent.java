@@ -3,7 +3,9 @@ package milena.metadata;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** Facts about one broker. All but the registration refer to an existing incarnation. */
+/**
+ * Records a change to one broker. All events but the registration refer to an existing incarnation.
+ */
 public sealed interface BrokerEvent extends MetadataEvent {
 
   /** A broker registered; this replaces any earlier incarnation. */

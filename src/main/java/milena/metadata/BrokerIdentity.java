@@ -7,7 +7,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a broker registers with.
+ * Holds the fields of a broker's registration request.
  *
  * @param incarnation new with each start
  * @param clusterId the cluster that its log directories name, if any

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A registered broker.
+ * Describes a registered broker.
  *
  * @param epoch number of the event that registered this incarnation; grows with each incarnation
  * @param incarnation random id of the broker's process

@@ -3,7 +3,7 @@ package milena.metadata;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Facts about the cluster as a whole. */
+/** Records a change to the cluster id, a resource's configs or the allocated producer ids. */
 public sealed interface ClusterEvent extends MetadataEvent {
 
   /** The cluster got its id: the first event of all. */

@@ -14,8 +14,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The cluster's metadata after one committed event. Immutable. Every node applies the same events,
- * so nodes with the same {@code lastSequence} have equal images.
+ * Holds the cluster's metadata after one committed event. Immutable. Every node applies the same
+ * events, so nodes with the same {@code lastSequence} have equal images.
  *
  * @param lastSequence number of the last applied event, 0 before the first
  * @param clusterId empty before the first event
@@ -26,7 +26,7 @@ import org.pcollections.PMap;
  *     broker default under the empty name
  * @param nextProducerId the first producer id that is not allocated
  * @param membership the members of the actor cluster
- * @param security access rules, users and quotas
+ * @param security ACLs, users and quotas
  * @param removals the deleted topics and the replicas that were moved away
  * @param totals follows from the topics
  */

@@ -4,7 +4,7 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * A change to one resource's dynamic settings.
+ * Requests a change to one resource's dynamic settings.
  *
  * @param replace whether other settings are removed (AlterConfigs) or kept
  *     (IncrementalAlterConfigs)
@@ -21,7 +21,7 @@ public record ConfigChange(ConfigResource resource, boolean replace, List<Op> op
    * @param value null for a {@link Kind#DELETE}
    */
   public record Op(String name, Kind kind, String value) {
-    /** Without the value, which may be secret. */
+    /** Omits the value, which may be secret. */
     @Override
     public String toString() {
       return kind + " " + name;

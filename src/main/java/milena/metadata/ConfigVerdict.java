@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The result of checking a change of one resource's settings.
+ * Holds the result of checking a change of one resource's settings.
  *
  * @param settings the new settings, if the change is valid
  */

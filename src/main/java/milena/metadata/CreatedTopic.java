@@ -5,7 +5,7 @@ import milena.common.Outcome;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The outcome of creating a topic.
+ * Reports the outcome of creating a topic.
  *
  * @param configs the topic's own settings
  */

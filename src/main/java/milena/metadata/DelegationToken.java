@@ -4,14 +4,14 @@ import java.util.List;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Lets programs log in as a user without the user's password. The token's own password isn't
- * stored: {@link milena.access.TokenPasswords} derives it from the id.
+ * Lets applications authenticate as a user without the user's password. The token's own password
+ * isn't stored: {@link milena.access.TokenPasswords} derives it from the id.
  *
  * @param owner the user, like the other principals as {@code User:name}
- * @param requester who asked for the token
- * @param renewers who may prolong and end it, besides the owner
- * @param expiryMs when it ends unless it is renewed
- * @param maxMs when it ends at the latest
+ * @param requester the principal that requested the token
+ * @param renewers the principals that may renew and expire it, besides the owner
+ * @param expiryMs when it expires unless it is renewed
+ * @param maxMs when it expires at the latest
  */
 public record DelegationToken(
     String id,
@@ -40,7 +40,7 @@ public record DelegationToken(
     return owner.equals(principal) || renewers.contains(principal);
   }
 
-  /** The same token with another end. */
+  /** The same token with another expiry time. */
   public DelegationToken until(long newExpiryMs) {
     return new DelegationToken(id, owner, requester, renewers, issuedMs, newExpiryMs, maxMs);
   }

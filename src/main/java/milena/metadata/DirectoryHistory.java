@@ -4,8 +4,8 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Which incarnation of its broker last used a log directory. A directory that was restored from a
- * snapshot names an older one than the controller last registered (KIP-966).
+ * Records which incarnation of its broker last used a log directory. A directory that was restored
+ * from a snapshot names an older one than the controller last registered (KIP-966).
  *
  * @param brokerEpoch the last epoch that the directory has recorded; -1 if it has none
  * @param incarnations those that have used it since, and may have died before recording their epoch

@@ -8,8 +8,8 @@ import milena.common.config.SettingsRules;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * One broker's effective settings: its configuration file combined with the cluster's dynamic
- * settings. Thread-safe. Returns the same instance until something changes.
+ * Computes one broker's effective settings: its configuration file combined with the cluster's
+ * dynamic settings. Thread-safe. Returns the same instance until something changes.
  */
 public final class EffectiveSettings {
   private final BrokerConfig started;

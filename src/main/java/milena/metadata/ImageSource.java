@@ -1,6 +1,9 @@
 package milena.metadata;
 
-/** A node's newest {@link ClusterImage}, and notifications of later ones. Thread-safe. */
+/**
+ * Provides a node's newest {@link ClusterImage}, and notifies subscribers of later ones.
+ * Thread-safe.
+ */
 public interface ImageSource {
 
   /** The newest image that this node has applied; {@link ClusterImage#EMPTY} at first. */

@@ -3,7 +3,7 @@ package milena.metadata;
 import java.util.List;
 import milena.common.TopicIdPartition;
 
-/** A leader's request to change the ISR, valid only in these epochs. */
+/** Carries a leader's request to change the ISR, valid only in these epochs. */
 public record InSyncChange(
     TopicIdPartition id, int leaderEpoch, int partitionEpoch, List<Member> inSync) {
   public InSyncChange {

@@ -1,6 +1,6 @@
 package milena.metadata;
 
-/** Facts about the actor cluster. */
+/** Records a change to the members of the Akka cluster. */
 public sealed interface MemberEvent extends MetadataEvent {
 
   /** A node's process has started or joined the cluster. This replaces an earlier process. */

@@ -1,7 +1,7 @@
 package milena.metadata;
 
 /**
- * One process of a node, with its actor system's address.
+ * Identifies one incarnation of a node, with its actor system's address.
  *
  * @param id the node's id, which later processes share
  * @param uid Akka's unique id of the actor system

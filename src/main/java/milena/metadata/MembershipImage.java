@@ -7,14 +7,14 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * The processes that form the actor cluster. The seed formed it; others join through any member. A
- * new seed is chosen only when no member of the old cluster is left, so there is never a second
- * cluster.
+ * Lists the processes that form the actor cluster. The seed formed it; others join through any
+ * member. A new seed is chosen only when no member of the old cluster is left, so there is never a
+ * second cluster.
  *
  * @param seedUid the process that may form a new cluster, 0 when there is none
  * @param nodes the current process of each node by node id
  * @param gone the latest processes that have ended, the newest last, so that nodes which still see
- *     them can tell
+ *     them can remove them
  */
 public record MembershipImage(long seedUid, PMap<Integer, MemberNode> nodes, PVector<Long> gone) {
   public static final MembershipImage EMPTY =

@@ -1,8 +1,8 @@
 package milena.metadata;
 
 /**
- * A fact that the controller has committed. Every node applies the same events in the same order
- * and gets the same {@link ClusterImage}.
+ * Records a change that the controller has committed. Every node applies the same events in the
+ * same order and gets the same {@link ClusterImage}.
  */
 public sealed interface MetadataEvent
     permits ClusterEvent, BrokerEvent, TopicEvent, MemberEvent, SecurityEvent {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request to add partitions to a topic.
+ * Carries a request to add partitions to a topic.
  *
  * @param count the new total
  * @param assignments the brokers of each added partition, if the client chose them

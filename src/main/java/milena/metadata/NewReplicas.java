@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request to move a partition to other brokers.
+ * Carries a request to move a partition to other brokers.
  *
  * @param brokers the preferred leader first; empty cancels the current reassignment
  */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A request to create a topic.
+ * Carries a request to create a topic.
  *
  * @param partitions -1 for the cluster's default or with assignments
  * @param replicationFactor -1 for the cluster's default or with assignments

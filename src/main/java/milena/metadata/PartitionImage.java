@@ -5,7 +5,7 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The state of one partition.
+ * Holds the state of one partition.
  *
  * @param replicas broker ids; the first is the preferred leader
  * @param directories the log directory of each replica, in the order of {@code replicas}
@@ -150,7 +150,10 @@ public record PartitionImage(
         reassignment);
   }
 
-  /** The same partition in the next leader epoch, with this ISR and one of it as the leader. */
+  /**
+   * The same partition in the next leader epoch, with this ISR and one of its members as the
+   * leader.
+   */
   public PartitionImage ledBy(int brokerId, List<Integer> inSync) {
     return new PartitionImage(
         replicas,

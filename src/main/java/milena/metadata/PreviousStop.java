@@ -1,6 +1,6 @@
 package milena.metadata;
 
-/** How a broker's previous process ended, as far as its log directories show. */
+/** Says how a broker's previous process exited, as far as its log directories show. */
 public enum PreviousStop {
   /** A clean shutdown, with all data flushed. */
   CLEAN,

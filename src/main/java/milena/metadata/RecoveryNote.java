@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
 
 /**
- * What the controller knows about records that a partition's replicas may lack. Most partitions
- * have none. It is stored as the settings of a resource that no API reaches, so earlier releases
- * can read it.
+ * Holds the controller's knowledge about records that a partition's replicas may lack. Most
+ * partitions have no note. Each note is stored as a {@link HiddenConfig}.
  */
 public record RecoveryNote(Map<String, String> settings) {
   private static final String DISPUTE = "dispute";
@@ -23,16 +22,25 @@ public record RecoveryNote(Map<String, String> settings) {
 
   /** The leader epochs that a note can name. */
   public enum Epoch {
-    /** Of the last unclean election: committed records of earlier epochs may be truncated. */
+    /**
+     * The epoch of the last unclean election: committed records of earlier epochs may be truncated.
+     */
     UNCLEAN,
-    /** Of the last election that may have lost acknowledged records. */
+    /** The epoch of the last election that may have lost acknowledged records. */
     LOSS,
-    /** Of the last election of a replica from outside the ISR, whose log nobody has compared. */
+    /**
+     * The epoch of the last election of a replica from outside the ISR, whose log has not been
+     * compared.
+     */
     UNVERIFIED,
-    /** In which that replica led before, so it must have all records of this epoch. */
+    /**
+     * The epoch in which the unverified leader led before, so it must have all records of this
+     * epoch.
+     */
     AUTHORED,
     /**
-     * That began with a verified leader, from which a damaged replica fetches its records again.
+     * The epoch that began with a verified leader, from which a damaged replica fetches its records
+     * again.
      */
     REPAIR
   }
@@ -121,7 +129,7 @@ public record RecoveryNote(Map<String, String> settings) {
         List.of(dispute.claimant, dispute.isCertain ? 1 : 0, dispute.epoch, dispute.offset));
   }
 
-  /** Without what counts only while the partition has no leader. */
+  /** Drops the entries that apply only while the partition has no leader. */
   public RecoveryNote afterElection() {
     Map<String, String> kept = new HashMap<>(settings);
     kept.keySet().removeIf(name -> name.startsWith(END));

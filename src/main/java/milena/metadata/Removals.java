@@ -10,10 +10,10 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * The topics that the cluster has deleted and the replicas that it has moved away: the proof that a
- * broker needs before it deletes a partition's directory. Absence from the image proves nothing,
- * because the metadata may have been lost or restored from an older copy. Keeps the newest {@link
- * #MAX} entries.
+ * Lists the topics that the cluster has deleted and the replicas that it has moved away: the proof
+ * that a broker needs before it deletes a partition's directory. Absence from the image proves
+ * nothing, because the metadata may have been lost or restored from an older copy. Keeps the newest
+ * {@link #MAX} entries.
  *
  * @param order the keys, oldest first
  * @param leaderEpochs the last leader epoch whose records each removal covers

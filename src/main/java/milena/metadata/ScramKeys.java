@@ -4,8 +4,8 @@ import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
 
 /**
- * The keys that check a user's SCRAM login: salt, stored key, server key and iterations. The
- * password can't be recovered from them, but they are secrets too.
+ * Holds a user's SCRAM credentials: salt, stored key, server key and iterations. The password can't
+ * be recovered from them, but they are secrets too.
  *
  * @param text in Kafka's format
  */

@@ -6,7 +6,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.pcollections.HashTreePMap;
 
-/** Facts about access rules, users, quotas and delegation tokens. */
+/** Records a change to ACLs, SCRAM users, quotas or delegation tokens. */
 public sealed interface SecurityEvent extends MetadataEvent {
 
   /** The security metadata after this event. */
@@ -17,7 +17,7 @@ public sealed interface SecurityEvent extends MetadataEvent {
     return image.withSecurity(applyTo(image.security()));
   }
 
-  /** An access rule was added. */
+  /** An ACL was added. */
   record AclCreated(AclBinding rule) implements SecurityEvent {
     @Override
     public SecurityImage applyTo(SecurityImage image) {
@@ -25,7 +25,7 @@ public sealed interface SecurityEvent extends MetadataEvent {
     }
   }
 
-  /** An access rule was removed. */
+  /** An ACL was removed. */
   record AclDeleted(AclBinding rule) implements SecurityEvent {
     @Override
     public SecurityImage applyTo(SecurityImage image) {
@@ -33,7 +33,7 @@ public sealed interface SecurityEvent extends MetadataEvent {
     }
   }
 
-  /** A user can log in with SCRAM, or has new keys. */
+  /** A user's SCRAM credentials were created or replaced. */
   record ScramKeysSet(String user, ScramMechanism mechanism, ScramKeys keys)
       implements SecurityEvent {
     @Override
@@ -43,7 +43,7 @@ public sealed interface SecurityEvent extends MetadataEvent {
     }
   }
 
-  /** A user can't log in with a mechanism any longer. */
+  /** A user's credentials for one SCRAM mechanism were deleted. */
   record ScramKeysRemoved(String user, ScramMechanism mechanism) implements SecurityEvent {
     @Override
     public SecurityImage applyTo(SecurityImage image) {

@@ -7,9 +7,9 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Access rules, users, quotas and delegation tokens. Immutable.
+ * Holds the ACLs, users, quotas and delegation tokens. Immutable.
  *
- * @param scramUsers the keys of each user who logs in with SCRAM
+ * @param scramUsers the SCRAM credentials of each user
  * @param quotas the limits of users, client ids and addresses, by Kafka's names
  * @param tokens by id, also expired ones that have not been removed yet
  */
@@ -20,8 +20,8 @@ public record SecurityImage(
     PMap<String, DelegationToken> tokens) {
 
   /**
-   * The user without a name, as whom nobody can log in. Its random SCRAM keys are a secret that all
-   * nodes share.
+   * The user without a name, as whom no client can authenticate. Its random SCRAM keys are a secret
+   * that all nodes share.
    */
   public static final String NOBODY = "";
 

@@ -10,8 +10,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What the metadata says about tiered storage. Earlier releases would take a tiered log's part on
- * disk for all of it, so the settings of such a topic have a version that they refuse.
+ * Reads and changes the metadata of tiered storage. Earlier releases would mistake the local part
+ * of a tiered log for the whole log, so a tiered topic's configs have a format version that they
+ * reject.
  */
 public final class TieredTopics {
 
@@ -82,7 +83,8 @@ public final class TieredTopics {
     return first(image)
         .map(
             topic ->
-                ("The topic %s uses tiered storage, and node %d has none. Start the node with " + "the cluster's %s, or its plugins; 'milena dev' takes --tiered.")
+                ("The topic %s uses tiered storage, and node %d has none. Start the node with "
+                        + "the cluster's %s, or its plugins; 'milena dev' takes --tiered.")
                     .formatted(topic, nodeId, TierConfig.STORE));
   }
 

@@ -6,7 +6,7 @@ import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.TreePVector;
 
-/** Facts about topics and their partitions. */
+/** Records a change to a topic or its partitions. */
 public sealed interface TopicEvent extends MetadataEvent {
 
   record TopicCreated(Uuid topicId, String name, List<PartitionImage> partitions)

@@ -8,7 +8,7 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * What the creation of a topic must know of all others. The image keeps it up to date, so that a
+ * Holds the cluster-wide counts that topic creation needs. The image keeps it up to date, so that a
  * request doesn't look at every partition. Immutable; a count of zero has no entry.
  *
  * @param replicas by broker, as they will be when the moves in progress have ended

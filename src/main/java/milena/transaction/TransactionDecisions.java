@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Decides on the requests to one transactional id. A request sees the last decided state, and its
- * answer waits until that is stored.
+ * response waits until that is stored.
  */
 public final class TransactionDecisions {
   /** Clients never get the largest epoch: it is kept for fencing the one before. */
@@ -114,7 +114,7 @@ public final class TransactionDecisions {
     }
     boolean takesOver = request.producer().equals(ProducerIdAndEpoch.NONE);
     if (!takesOver && request.producer().equals(state.lastProducer())) {
-      // The first answer was lost.
+      // The first response was lost.
       return init(request, state.producer());
     }
     if (!takesOver && !request.producer().equals(state.producer())) {

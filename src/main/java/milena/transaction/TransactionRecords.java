@@ -23,9 +23,9 @@ import milena.transaction.message.TransactionState;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * States of transactional ids as records of {@code __transaction_state}, in Apache Kafka's formats,
- * so that Kafka's tools can read the topic. A record without a value means that the id is
- * forgotten. Reads both versions of values and writes the newer one.
+ * Encodes the states of transactional ids as records of {@code __transaction_state}, in Apache
+ * Kafka's formats, so that Kafka's tools can read the topic. A record without a value means that
+ * the id is forgotten. Reads both versions of values and writes the newer one.
  */
 public final class TransactionRecords {
   private static final short KEY_VERSION = 0;

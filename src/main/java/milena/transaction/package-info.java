@@ -1,5 +1,5 @@
 /**
- * The transaction coordinator's decisions.
+ * This package contains the transaction coordinator's decisions.
  *
  * <p>{@link milena.transaction.TransactionDecisions} answers each request about a transactional id
  * from the id's stored state, and names the next state. {@link

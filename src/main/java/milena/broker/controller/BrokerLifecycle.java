@@ -35,7 +35,7 @@ import org.apache.kafka.common.protocol.Errors;
  * </pre>
  *
  * A registered broker sends one heartbeat at a time: after the interval, or at once while it is
- * still fenced. After a session without an answer it considers itself fenced, as the controller
+ * still fenced. After a session without a response it considers itself fenced, as the controller
  * does; a stopping broker stops.
  */
 public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Command> {

@@ -15,8 +15,8 @@ import milena.metadata.decision.KeyDecisions;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The controller's commands about the cluster as a whole: its group protocols, keys, store and
- * voters. Nodes exchange them, as those of {@link Controller}, so their names never change.
+ * Defines the controller's commands for feature levels, encryption keys, log directories, remote
+ * storage and voters. As in {@link Controller}, their class and field names never change.
  */
 public final class ClusterCommands {
   private ClusterCommands() {}

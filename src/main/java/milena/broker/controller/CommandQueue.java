@@ -15,15 +15,15 @@ import milena.common.Outcome;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The commands waiting for the controller of one term, which is this actor's child. The controller
- * gets only a few at a time: Akka handles stashed commands in nested calls, and thousands would
- * overflow the stack.
+ * Queues commands for the controller of one term, which is this actor's child. The controller gets
+ * only a few at a time: Akka handles stashed commands in nested calls, and thousands would overflow
+ * the stack.
  */
 final class CommandQueue extends AbstractBehavior<Object> {
   private static final int MAX_IN_FLIGHT = 64;
 
   /**
-   * The most commands that wait; further ones are refused with NOT_CONTROLLER, and clients retry.
+   * The most commands that wait; further ones are rejected with NOT_CONTROLLER, and clients retry.
    */
   static final int MAX_WAITING = 10_000;
 

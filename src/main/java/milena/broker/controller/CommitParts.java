@@ -7,14 +7,14 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.TopicEvent.PartitionChanged;
 
 /**
- * Divides a decision that is too large for one commit. Some grow with the cluster: when a broker
- * stops, starts or dies, all its partitions change. A commit may begin with a changed partition,
- * but nothing else is separated, such as a new topic from its settings.
+ * Splits a decision that is too large for one commit. Some decisions grow with the cluster: when a
+ * broker stops, starts or dies, all its partitions change. A split happens only before a partition
+ * change, so a new topic is never separated from its configs.
  *
- * <p>A controller that ends between two commits leaves the rest undecided. So a decision changes
- * the partitions before it notes the cause: whoever asked for it asks again, and the next
- * controller decides the rest. Only what lets replicas lead is noted first, such as the return of a
- * broker. Each new controller elects the leaders that are missing then.
+ * <p>A controller that fails between two commits leaves the rest undecided. So a decision changes
+ * the partitions before it records the cause: the sender retries, and the next controller decides
+ * the rest. Only events that make replicas electable, such as a broker's return, come first. Each
+ * new controller elects the leaders that are still missing.
  */
 final class CommitParts {
   private CommitParts() {}

@@ -38,8 +38,8 @@ import milena.metadata.decision.SecurityDecisions;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What the {@link Controller} does: lets each command decide, persists the proposal's events, and
- * replies. Each lives for one term. Its state is the cluster image, recovered from this node's own.
+ * Runs the controller for one term: it decides each command, persists the proposed events, and
+ * replies. The actor's state is the cluster image, which it recovers from this node's image.
  */
 final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEvent, ClusterImage> {
 
@@ -69,7 +69,9 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   }
 
   private static final Outcome TOO_LARGE =
-      Outcome.of(Errors.POLICY_VIOLATION, "The request changes too much metadata for one commit: split the request.");
+      Outcome.of(
+          Errors.POLICY_VIOLATION,
+          "The request changes too much metadata for one commit: split the request.");
 
   private final ActorContext<Command> context;
   private final CommandDecisions decisions;
@@ -258,7 +260,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
         });
   }
 
-  /** Persists a proposal that nobody waits for. */
+  /** Persists a proposal that needs no reply. */
   private Effect<MetadataEvent, ClusterImage> persist(ClusterImage image, Proposal<?> proposal) {
     return persist(image, proposal, reply -> {});
   }

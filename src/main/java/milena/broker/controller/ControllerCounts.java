@@ -3,7 +3,10 @@ package milena.broker.controller;
 import java.util.concurrent.atomic.LongAdder;
 import milena.metrics.Distribution;
 
-/** Counts what this node's controllers do, in all terms. Thread-safe. */
+/**
+ * Counts the elections, fencings and latencies of this node's controllers, over all terms.
+ * Thread-safe.
+ */
 public final class ControllerCounts {
 
   /** Committed elections of replicas that were neither in sync nor the last known leader. */
@@ -18,7 +21,7 @@ public final class ControllerCounts {
   /** How often this node has become the active controller. */
   final LongAdder terms = new LongAdder();
 
-  /** Brokers that were fenced since their heartbeats stayed away. */
+  /** Brokers that were fenced since their heartbeats timed out. */
   final LongAdder silent = new LongAdder();
 
   /** How long commands have waited for the controller. */

@@ -26,12 +26,13 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Forwards this node's commands to the controller, on whichever node it runs. Without a controller,
- * commands wait here, in bounded number and time, and are then refused with NOT_CONTROLLER. Clients
- * retry after that error.
+ * commands wait here, in bounded number and time, and are then rejected with NOT_CONTROLLER.
+ * Clients retry after that error.
  *
- * <p>Commands sent to a deposed controller are refused in the same way: their outcome is unknown. A
- * late second answer is ignored. Each command goes to one controller only, since partition leaders
- * rely on a rejected command not being decided anew ({@link milena.replication.LeaderState}).
+ * <p>Commands sent to a deposed controller are rejected in the same way: their outcome is unknown.
+ * A late second response is ignored. Each command goes to one controller only, since partition
+ * leaders rely on a rejected command not being decided again ({@link
+ * milena.replication.LeaderState}).
  *
  * <p>Commands from other gateways arrive at separate actors ({@link #REMOTE}) and are never
  * forwarded, so none can circulate.
@@ -45,7 +46,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   /** Receives other nodes' commands. The name is part of the protocol. */
   public static final String REMOTE = "door";
 
-  /** The same for large commands; the configuration assigns it to the large-message stream. */
+  /** Receives large commands; the configuration assigns it to the large-message stream. */
   public static final String REMOTE_LARGE = "large-door";
 
   private static final Duration RESTART_DELAY = Duration.ofMillis(100);
@@ -61,7 +62,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private final ForwardedCommands forwarded = new ForwardedCommands();
 
-  /** Of the last term in which this node led. */
+  /** The quorum state of the last term in which this node led. */
   private QuorumLeader quorum;
 
   private ActorRef<Command> controller;

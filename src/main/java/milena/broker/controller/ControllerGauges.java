@@ -11,8 +11,8 @@ import milena.metrics.RecentQuantiles;
 import milena.metrics.Samples;
 
 /**
- * Shows what a controller knows of the cluster. All controllers show the same, except for which of
- * them is active.
+ * Registers the controller's metrics. Standby controllers report the same cluster state as the
+ * active one.
  */
 public final class ControllerGauges implements Metrics.Source {
   private static final double MICROS_PER_MS = 1000;
@@ -21,7 +21,8 @@ public final class ControllerGauges implements Metrics.Source {
       gauge("ActiveControllerCount", "1 on the active controller, 0 on the others.");
   private static final Family FENCED_BROKERS =
       gauge("FencedBrokerCount", "Registered brokers that are fenced.");
-  private static final Family ACTIVE_BROKERS = gauge("ActiveBrokerCount", "Registered brokers that are not fenced.");
+  private static final Family ACTIVE_BROKERS =
+      gauge("ActiveBrokerCount", "Registered brokers that are not fenced.");
   private static final Family STOPPING_BROKERS =
       gauge("ControlledShutdownBrokerCount", "Brokers in controlled shutdown.");
   private static final Family TOPICS = gauge("GlobalTopicCount", "Topics of the cluster.");

@@ -12,12 +12,12 @@ import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.Policies;
 
 /**
- * The controller's settings.
+ * Holds the controller's settings.
  *
- * @param node those of the node on which it runs
+ * @param node the settings of the controller's node
  * @param clusterId the id of a new cluster, if this node's directories already have one
  * @param founding the events that give a new cluster its users and feature levels
- * @param policies asked before topics are created and settings changed
+ * @param policies consulted before topics are created and settings changed
  * @param shared the settings that should be the same on all nodes
  * @param outages logs fenced brokers and dead nodes
  */

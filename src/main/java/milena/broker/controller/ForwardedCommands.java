@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import milena.broker.controller.Controller.Command;
 
-/** The commands forwarded to a controller that may still be unanswered. */
+/** Tracks the commands that were forwarded to a controller and may still await a reply. */
 final class ForwardedCommands {
   private static final Duration KEPT = Duration.ofSeconds(30);
 

@@ -22,7 +22,10 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Serializes Kafka's value types in messages between nodes. Named in the configuration. */
+/**
+ * Serializes Kafka's value types in messages between nodes. Akka loads this class by its configured
+ * name.
+ */
 public final class KafkaTypesModule extends SimpleModule {
   private static final long serialVersionUID = 1L;
 

@@ -22,9 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what depends on when brokers and nodes were last heard from, and keeps those times in
- * memory for one term. It probes silent nodes, fences their brokers and removes dead nodes from the
- * cluster.
+ * Tracks the sessions of brokers and nodes in memory for one term. It probes silent nodes, fences
+ * their brokers and removes dead nodes from the cluster.
  */
 final class LivenessDecisions {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);

@@ -21,8 +21,9 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Sends this broker's {@link AnnouncedLogDirs#announcement} to the controller while the metadata
- * lack it. It is not part of the registration, because a controller of an earlier release would
- * drop it there, and the broker doesn't register again when that controller is upgraded.
+ * lacks it. The announcement is not part of the registration, because a controller of an earlier
+ * release would drop it there, and the broker doesn't register again when that controller is
+ * upgraded.
  */
 public final class LogDirsAnnouncer extends AbstractBehavior<LogDirsAnnouncer.Check> {
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -35,7 +36,7 @@ public final class LogDirsAnnouncer extends AbstractBehavior<LogDirsAnnouncer.Ch
   }
 
   /**
-   * @param incarnation that of this broker's registration
+   * @param incarnation the incarnation with which this broker registered
    */
   public record Setup(
       int brokerId,

@@ -14,8 +14,8 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 
 /**
- * Tells this node's subscribers of each new image, in order. {@link ImageSource#current} is never
- * behind them: a client that was told of a commit sees it in the image.
+ * Notifies this node's subscribers of each new image, in order. {@link ImageSource#current} is
+ * never behind them: a client that was told of a commit sees it in the image.
  */
 public final class MetadataSubscriber extends AbstractBehavior<MetadataSubscriber.Command> {
 

@@ -16,8 +16,8 @@ import milena.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sends a broker's reports of one kind to the controller. One command at a time, with the newest
- * report of each partition that gathered meanwhile.
+ * Sends a broker's reports of one kind to the controller. Only one command is in flight; the next
+ * one carries the newest pending report of each partition.
  */
 public final class PartitionReports<R extends PartitionReports.Report>
     extends AbstractBehavior<PartitionReports.Message> {
@@ -29,7 +29,7 @@ public final class PartitionReports<R extends PartitionReports.Report>
 
   public sealed interface Message {}
 
-  /** What a broker tells the controller about one partition. */
+  /** A broker's report to the controller about one partition. */
   public non-sealed interface Report extends Message {
     TopicIdPartition id();
 

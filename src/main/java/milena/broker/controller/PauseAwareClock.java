@@ -3,9 +3,9 @@ package milena.broker.controller;
 import java.util.function.LongSupplier;
 
 /**
- * A clock that leaves out the time during which this process was paused: the controller could hear
- * nobody then, so nobody was silent. Used by the controller's actor only, which reads it at every
- * check and every sign of life.
+ * Measures time without the pauses of this process. A paused controller receives no heartbeats, so
+ * a pause must not expire sessions. Only the controller actor uses the clock, and reads it at every
+ * check and heartbeat.
  */
 final class PauseAwareClock implements LongSupplier {
   private final LongSupplier clockMs;

@@ -12,9 +12,9 @@ import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The quorum on the node that leads it for one term: how far voters and observers are, and who
- * votes. None of this is in the metadata, so it doesn't wait for the controller's commits. Only the
- * gateway's actor may use it.
+ * Tracks the progress of voters and observers, and changes the voters, while this node leads the
+ * quorum. None of this is in the metadata, so it doesn't wait for the controller's commits. Only
+ * the gateway's actor may use it.
  */
 public final class QuorumLeader {
   private final MetadataLog log;
@@ -34,7 +34,7 @@ public final class QuorumLeader {
     }
   }
 
-  /** Records an announcement, which is the heartbeat of a node that is no broker. */
+  /** Records an announcement, which is the heartbeat of a node that is not a broker. */
   void heardNode(int nodeId, long appliedSequence) {
     if (appliedSequence > 0 && !log.image().brokers().containsKey(nodeId)) {
       observers.heard(nodeId, appliedSequence, log.image().lastSequence(), nowMs());

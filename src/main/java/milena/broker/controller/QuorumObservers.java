@@ -11,8 +11,8 @@ import milena.broker.raft.QuorumState;
 import milena.broker.raft.QuorumState.Progress;
 
 /**
- * How far the observers have read the metadata log, from their heartbeats to the controller. As in
- * Kafka, an observer is dropped after five minutes of silence.
+ * Tracks how far the observers have read the metadata log, from their heartbeats to the controller.
+ * As in Kafka, an observer is dropped after five minutes of silence.
  */
 final class QuorumObservers {
   private static final long FORGET_MS = 300_000;

@@ -8,8 +8,8 @@ import milena.broker.raft.QuorumState;
 import milena.broker.raft.QuorumState.Progress;
 
 /**
- * When the leader last heard from each voter, and when each last had all committed entries. The
- * metadata log only knows the present, so its state is sampled every second. As in Kafka, a new
+ * Tracks when the leader last heard from each voter, and when each last had all committed entries.
+ * The metadata log only knows the present, so its state is sampled every second. As in Kafka, a new
  * leader knows nothing of a voter before it hears from it.
  */
 final class QuorumVoters {

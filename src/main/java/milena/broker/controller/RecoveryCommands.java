@@ -7,7 +7,7 @@ import milena.common.Outcome;
 import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
 
-/** The {@link Controller}'s messages about replicas that have lost records. */
+/** Defines the controller's messages about replicas that have lost records. */
 public final class RecoveryCommands {
   private RecoveryCommands() {}
 

@@ -4,7 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.replication.SettingsLease;
 
-/** This broker's epoch and fencing, written by {@link BrokerLifecycle}. Thread-safe. */
+/**
+ * Holds this broker's epoch and fenced state, which are written by {@link BrokerLifecycle}.
+ * Thread-safe.
+ */
 public final class RegistrationState {
   private static final long NO_EPOCH = -1;
 

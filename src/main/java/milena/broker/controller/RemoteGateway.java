@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Sends commands to the {@link ControllerGateway} of another node. Remoting silently drops messages
  * larger than a frame. So large commands use the large-message stream, where they delay no
- * heartbeat, and those that fit no frame are refused.
+ * heartbeat, and those that fit no frame are rejected.
  */
 public final class RemoteGateway {
   /** Space for addresses and types in a frame. */
@@ -37,7 +37,7 @@ public final class RemoteGateway {
     this.largeBytes = frames.getBytes("maximum-large-frame-size") - HEADER_BYTES;
   }
 
-  /** Sends a command, or refuses it with POLICY_VIOLATION if it is too large. */
+  /** Sends a command, or rejects it with POLICY_VIOLATION if it is too large. */
   void tell(Command command) {
     int bytes = serialization.serialize(command).get().length;
     if (bytes <= smallBytes) {

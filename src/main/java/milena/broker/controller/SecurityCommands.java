@@ -12,7 +12,7 @@ import milena.metadata.decision.SecurityDecisions.UserChange;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 
-/** The controller's commands about access rules, users, quotas and delegation tokens. */
+/** Defines the controller's commands about ACLs, users, quotas and delegation tokens. */
 public final class SecurityCommands {
 
   private SecurityCommands() {}
@@ -33,7 +33,7 @@ public final class SecurityCommands {
     }
   }
 
-  /** Adds access rules. */
+  /** Adds ACLs. */
   public record CreateAcls(List<AclBinding> rules, ActorRef<Altered> replyTo) implements Change {
     public CreateAcls {
       rules = List.copyOf(rules);
@@ -48,7 +48,7 @@ public final class SecurityCommands {
     }
   }
 
-  /** Removes the access rules that the filters select. */
+  /** Removes the ACLs that the filters select. */
   public record DeleteAcls(List<AclBindingFilter> filters, ActorRef<AclsDeleted> replyTo)
       implements SecurityCommand<AclsDeleted> {
     public DeleteAcls {
@@ -65,7 +65,7 @@ public final class SecurityCommands {
   public record AclsDeleted(Outcome outcome, List<List<AclBinding>> rules)
       implements CborSerializable {}
 
-  /** Changes the keys of users who log in with SCRAM. */
+  /** Changes users' SCRAM credentials. */
   public record AlterUsers(List<UserChange> users, ActorRef<Altered> replyTo) implements Change {
     public AlterUsers {
       users = List.copyOf(users);

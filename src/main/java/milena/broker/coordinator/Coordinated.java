@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A group, a transactional id or a share group's state: its pure core, and how it is stored.
- * Loading builds it from the records of its partition; afterwards only its coordinator uses it.
+ * Connects the state machine of a group, transactional id or share partition to its stored records.
+ * Loading builds the state from the internal topic; afterwards only its coordinator uses it.
  *
  * @param <Q> requests
  * @param <R> responses
- * @param <V> what other threads see of it
+ * @param <V> the immutable view for other threads
  */
 public interface Coordinated<Q, R, V> {
   /** Decides a request. The decision counts at once for the next one. */
@@ -32,7 +32,7 @@ public interface Coordinated<Q, R, V> {
 
   /**
    * Returns to the decisions that are stored or being written, after a binding one was undone or
-   * deciding has failed. It forgets parked requests, which the coordinator refuses.
+   * deciding has failed. It forgets parked requests, which the coordinator rejects.
    */
   default void restore() {}
 

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the decisions of one group or transactional id while it is busy. It has them written,
- * decides further requests meanwhile, and replies in order as the writes are committed. Only one
- * turn of its {@link CoordinatorHandle} uses it at a time.
+ * Carries out the decisions of one group or transactional id while it is busy. It submits their
+ * records, decides further requests meanwhile, and replies in order as the writes are committed.
+ * Only one turn of its {@link CoordinatorHandle} uses it at a time.
  *
  * <table>
- *   <caption>What becomes of a write</caption>
- *   <tr><td>committed<td>its replies leave, and those that waited for it
- *   <tr><td>overdue<td>its clients are told to ask again; it stays in force, since it is on its way
- *   <tr><td>refused<td>it is undone, with all that was built on it
+ *   <caption>Outcomes of a write</caption>
+ *   <tr><td>committed<td>its replies are sent, with the replies that depend on it
+ *   <tr><td>overdue<td>its clients get a retriable error; it stays in effect, since it may commit
+ *   <tr><td>refused<td>it is undone, with all decisions that depend on it
  * </table>
  */
 final class Coordinator<Q, R, V> {

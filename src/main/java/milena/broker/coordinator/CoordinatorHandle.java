@@ -11,9 +11,10 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One group or transactional id on this node. At rest it is a small value. While it is busy it has
- * a mailbox and a {@link Coordinator}, which works in turns, one at a time. A group with members
- * has an actor of its own for them, and all others share one. Thread-safe.
+ * Represents one group or transactional id on this node. An idle handle is a small value. A busy
+ * one has a mailbox and a {@link Coordinator}, which processes the mailbox in turns, one at a time.
+ * A group with members runs its turns on its own actor; all other handles share one actor.
+ * Thread-safe.
  */
 final class CoordinatorHandle<Q, R, V> {
   /** Maximum number of unanswered requests. Further ones are told to ask again. */
@@ -94,7 +95,7 @@ final class CoordinatorHandle<Q, R, V> {
   }
 
   /**
-   * Runs news from the log in the next turn, in order and before any request.
+   * Handles a result from the log in the next turn, in order and before any request.
    *
    * @return false if the handle is closed
    */

@@ -23,7 +23,7 @@ import milena.metadata.TopicImage;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * Runs one kind of coordinators on this node. It follows the cluster image, and starts a {@link
+ * Runs one kind of coordinator on this node. It follows the cluster image, and starts a {@link
  * HostedPartition} for each partition of the internal topic that this node leads.
  */
 public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<CoordinatorHost.Command> {
@@ -39,11 +39,11 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
    * The dependencies of coordinators.
    *
    * @param readBytes read size of loading
-   * @param writeTimeout how long an answer waits for its write
+   * @param writeTimeout how long a response waits for its write
    * @param time deadlines use its monotonic clock, so that changing the system clock expires no
    *     member
    * @param dispatcher runs the coordinators
-   * @param mayWait whether a turn may wait for a plug-in, so that no other may queue behind it
+   * @param mayWait whether a turn may wait for a plugin, so that no other may queue behind it
    */
   public record Setup<Q, R, V>(
       int nodeId,

@@ -20,12 +20,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The groups, transactional ids or share groups' states that this node coordinates. A subclass says
- * how its kind is stored. Thread-safe.
+ * Routes requests to the groups, transactional ids or share partitions that this node coordinates.
+ * A subclass defines how its kind is stored. Thread-safe.
  *
  * @param <Q> requests
  * @param <R> responses
- * @param <V> what other threads see of one
+ * @param <V> the immutable view for other threads
  */
 public abstract class Coordinators<Q, R, V> {
   private final Map<Integer, ServedPartition<Q, R, V>> partitions = new ConcurrentHashMap<>();
@@ -49,7 +49,7 @@ public abstract class Coordinators<Q, R, V> {
   }
 
   /**
-   * Sends a request to one coordinator. The answer may take minutes when it depends on other
+   * Sends a request to one coordinator. The response may take minutes when it depends on other
    * members of a group. It is a refusal when this node can't answer.
    */
   public CompletionStage<R> ask(String id, Q request) {
@@ -128,7 +128,7 @@ public abstract class Coordinators<Q, R, V> {
     return null;
   }
 
-  /** Whether this answer to {@link #topicsDeleted} means that the request must be repeated. */
+  /** Whether this response to {@link #topicsDeleted} means that the request must be repeated. */
   public boolean isRefused(R response) {
     return false;
   }

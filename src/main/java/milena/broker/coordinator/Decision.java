@@ -10,13 +10,13 @@ import milena.record.VerificationGuard;
 import org.apache.kafka.common.header.Header;
 
 /**
- * A coordinator's decision. The records are stored together or not at all. The replies leave when
- * the records and all earlier binding decisions are committed.
+ * Holds the records and replies that result from a request. The records are stored together or not
+ * at all. The replies are sent when the records and all earlier binding decisions are committed.
  *
  * @param transaction in which the records are stored; null for none
- * @param binds whether later decisions build on this one, so that they are refused with it
- * @param committed gets the offset of the first record, before the replies leave
- * @param undo takes back a decision that is refused; later decisions were taken back before
+ * @param binds whether later decisions build on this one, so that they are rejected with it
+ * @param committed gets the offset of the first record, before the replies are sent
+ * @param undo reverts a decision that is rejected; later decisions were reverted before
  */
 public record Decision<R>(
     List<StoredRecord> records,
@@ -42,7 +42,7 @@ public record Decision<R>(
   public record Transaction(ProducerIdAndEpoch producer, VerificationGuard guard) {}
 
   /**
-   * An answer to a request.
+   * A response to a request.
    *
    * @param response null for a read
    * @param read finds the response in what is committed; null unless this is a read
@@ -59,7 +59,7 @@ public record Decision<R>(
   }
 
   /**
-   * A reply from what is committed. It waits until all earlier writes are committed, refused or
+   * A reply from what is committed. It waits until all earlier writes are committed, rejected or
    * overdue, so that a client reads its own writes and no failed write fails a read.
    */
   public static <R> Decision<R> read(CompletableFuture<R> to, Supplier<R> read) {

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actors around a {@link ServedPartition}. This one connects it to its replica, and is the
- * parent of those that run its coordinators' turns. {@link CoordinatorHost} stops it when another
+ * Hosts a {@link ServedPartition}: this actor connects the partition to its replica, and is the
+ * parent of the actors that run the coordinators. {@link CoordinatorHost} stops it when another
  * node leads. It stops by itself when the partition closes; the host then starts another.
  */
 final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Command> {
@@ -158,7 +158,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
     return this;
   }
 
-  /** Its lock keeps the first view from overtaking a newer one. */
+  /** The watcher's lock keeps the first view from overtaking a newer one. */
   private final class ReplicaWatcher implements PartitionHandle.Watcher {
     synchronized void start() {
       replica.watch(this);

@@ -16,8 +16,8 @@ import milena.record.ControlRecord;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The producers' transactions in one partition of an internal topic. It has their markers written,
- * and tells the coordinators that have records in them. Thread-safe.
+ * Tracks the open transactions in one partition of an internal topic. It writes their markers, and
+ * notifies the coordinators that have records in them. Thread-safe.
  */
 final class OpenTransactions {
   private final Shell shell;
@@ -42,7 +42,7 @@ final class OpenTransactions {
     members.computeIfAbsent(producerId, absent -> new HashSet<>()).add(id);
   }
 
-  /** As {@link Coordinators#writeMarker}. */
+  /** See {@link Coordinators#writeMarker}. */
   CompletionStage<Errors> end(
       PartitionWriter writer, ControlRecord marker, ProducerIdAndEpoch producer, int version) {
     CompletableFuture<Errors> done = new CompletableFuture<>();
@@ -94,7 +94,7 @@ final class OpenTransactions {
     CompletableFuture.allOf(noted).thenRun(() -> done.complete(Errors.NONE));
   }
 
-  /** Refuses all unanswered and later markers. */
+  /** Rejects all unanswered and later markers. */
   void close() {
     List<CompletableFuture<Errors>> left;
     synchronized (this) {

@@ -11,7 +11,7 @@ import milena.record.RecordCursor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads a partition of an internal topic, once and in order. Blocking. */
+/** Reads a partition of an internal topic, once and in order. Its calls block. */
 final class PartitionLoader {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionLoader.class);
 

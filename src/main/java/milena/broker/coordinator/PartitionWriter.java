@@ -22,16 +22,16 @@ import org.apache.kafka.common.protocol.Errors;
  * Appends to one partition of an internal topic, in the order of the calls, for as long as the
  * replica leads without a break. Thread-safe.
  *
- * <p>The next batch leaves when the log has taken or refused the last one, so that nothing gets in
- * that builds on a refused write. Meanwhile the decisions of many coordinators gather. A batch in
- * the leader's log is committed when the high watermark passes it, however long that takes and in
- * whichever leader epoch.
+ * <p>The next batch is sent when the log has accepted or rejected the last one, so that nothing is
+ * appended that depends on a rejected write. Meanwhile the decisions of many coordinators
+ * accumulate. A batch in the leader's log is committed when the high watermark passes it, however
+ * long that takes and in whichever leader epoch.
  */
 final class PartitionWriter {
   /** No decision is added to a batch of this size. */
   private static final int BATCH_BYTES = 128 * 1024;
 
-  /** While a batch is overdue, writes beyond this many uncommitted records are refused. */
+  /** While a batch is overdue, writes beyond this many uncommitted records are rejected. */
   static final int MAX_OVERDUE_RECORDS = 10_000;
 
   private final Shell shell;
@@ -59,7 +59,7 @@ final class PartitionWriter {
   }
 
   /**
-   * Writes of one coordinator that may build on each other. Once a binding one is refused, the
+   * Writes of one coordinator that may build on each other. Once a binding one is rejected, the
    * later ones are dropped without a word.
    */
   static final class Chain {
@@ -151,7 +151,7 @@ final class PartitionWriter {
     return entries;
   }
 
-  /** What belongs to a transaction has a batch of its own, since a batch names one producer. */
+  /** Transactional records get their own batch, since a batch names one producer. */
   private boolean mayJoin(List<Entry> entries) {
     return entries.isEmpty()
         || singles == 0 && isPlain(entries.get(0)) && isPlain(waiting.element());

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The coordinators of one partition of an internal topic, for as long as this node leads it without
- * a break. A new leader epoch of the same leader is no break, since the log stays as it is. This is
- * a plain object: its threads, time and log come from a {@link Shell}. Thread-safe.
+ * Holds the coordinators of one partition of an internal topic, for as long as this node leads it
+ * without interruption. A new leader epoch of the same leader is not an interruption, since the log
+ * stays as it is. This is a plain object: its threads, time and log come from a {@link Shell}.
+ * Thread-safe.
  *
  * <pre>
  *   waiting for the replica --> loading --> serving --> closed
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class ServedPartition<Q, R, V> {
   private static final Logger LOG = LoggerFactory.getLogger(ServedPartition.class);
 
-  /** The pause before a refused request of this node is repeated, and before a reload. */
+  /** The pause before a rejected request of this node is repeated, and before a reload. */
   private static final long RETRY_MS = 1_000;
 
   private final String name;
@@ -149,7 +150,7 @@ final class ServedPartition<Q, R, V> {
     return isServing && !isClosed;
   }
 
-  /** As {@link Coordinators#ask}. */
+  /** See {@link Coordinators#ask}. */
   CompletionStage<R> ask(String id, Q request) {
     if (isClosed || !isServing) {
       return CompletableFuture.completedFuture(
@@ -183,7 +184,7 @@ final class ServedPartition<Q, R, V> {
     return handles.values().stream().map(CoordinatorHandle::view).filter(Objects::nonNull).toList();
   }
 
-  /** As {@link Coordinators#writeMarker}. */
+  /** See {@link Coordinators#writeMarker}. */
   CompletionStage<Errors> writeMarker(
       ControlRecord marker, ProducerIdAndEpoch producer, int transactionVersion) {
     return isServing

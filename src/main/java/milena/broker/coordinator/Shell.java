@@ -8,9 +8,9 @@ import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.record.AppendOrigin;
 
 /**
- * The threads, clocks and log of a {@link ServedPartition}. A node has actors behind it ({@link
- * HostedPartition}), and the simulation has its queue of events. Any thread may call it. No method
- * blocks, or runs its callback before it returns.
+ * Provides the threads, clocks and log of a {@link ServedPartition}. A node has actors behind it
+ * ({@link HostedPartition}), and the simulation has its queue of events. Any thread may call it. No
+ * method blocks, or runs its callback before it returns.
  */
 interface Shell {
   /** Monotonic time, for deadlines. */
@@ -19,7 +19,7 @@ interface Shell {
   /** Milliseconds since 1970, for stored timestamps. */
   long wallMs();
 
-  /** How long an answer waits for its write. */
+  /** How long a response waits for its write. */
   long writeTimeoutMs();
 
   /** Runs a turn on the actor that all coordinators without members share. */
@@ -50,6 +50,6 @@ interface Shell {
       Coordinators.Loading<Q, R, V> into,
       Consumer<Map<String, Coordinated<Q, R, V>>> loaded);
 
-  /** The partition is closed. If this node still leads it, it must be loaded anew. */
+  /** The partition is closed. If this node still leads it, it must be reloaded. */
   void closed();
 }

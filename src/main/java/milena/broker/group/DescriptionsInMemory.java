@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import milena.group.streams.DescriptionStore;
 
 /**
- * Keeps the descriptions of a node without a plug-in. When they outgrow their room, it forgets
- * those that were used least recently. Their groups notice that at the next read, and ask again.
+ * Keeps topology descriptions in memory on a node without a plugin. At the size limit, it evicts
+ * the least recently used ones. Their groups notice that at the next read, and request them again.
  */
 final class DescriptionsInMemory implements DescriptionStore {
   static final int EACH_BYTES_MAX = 1 << 20;

@@ -10,9 +10,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * What groups may know while they decide: the time, the cluster's topics, and their settings.
+ * Provides the inputs of group decisions: the time, the cluster's topics and the group configs.
  *
- * @param counters hear of all that is stored
+ * @param counters count the stored events
  */
 public record GroupContext(
     Time time,

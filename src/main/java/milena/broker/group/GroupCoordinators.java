@@ -31,7 +31,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The groups that this node coordinates, stored in {@code __consumer_offsets} in Kafka's formats.
+ * Coordinates this node's groups, and stores them in {@code __consumer_offsets} in Kafka's formats.
  */
 public final class GroupCoordinators extends Coordinators<GroupRequest, GroupResponse, GroupView> {
   private final GroupsConfig config;
@@ -65,7 +65,7 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
   }
 
   /**
-   * Asks a group and converts its answer or error to a response.
+   * Asks a group and converts its response or error to a response.
    *
    * @param answered the expected type of answer
    */
@@ -79,7 +79,7 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
         groupId, request, answered, onAnswer, refused -> onRefusal.apply(refused.error()));
   }
 
-  /** The same for APIs whose responses say why the request was refused. */
+  /** Sends a request for APIs whose responses say why the request was rejected. */
   public <R extends GroupResponse, T> CompletionStage<T> askForReason(
       String groupId,
       GroupRequest request,

@@ -33,10 +33,10 @@ public final class GroupCounters implements Metrics.Source {
     NOT_SET(DESCRIPTION + "set-error-count", "Topology descriptions that couldn't be stored."),
     GOT(DESCRIPTION + "get-success-count", "Topology descriptions that were read."),
     NOT_GOT(DESCRIPTION + "get-error-count", "Topology descriptions that couldn't be read."),
-    DELETED(
-        DESCRIPTION + "delete-success-count", "Topology descriptions that the plugin deleted."),
+    DELETED(DESCRIPTION + "delete-success-count", "Topology descriptions that the plugin deleted."),
     NOT_DELETED(
-        DESCRIPTION + "delete-error-count", "Topology descriptions that the plugin couldn't delete."),
+        DESCRIPTION + "delete-error-count",
+        "Topology descriptions that the plugin couldn't delete."),
     CLEANED(DESCRIPTION + "cleanup-cycle-count", "Searches for descriptions of expired groups."),
     EXPIRED(DESCRIPTION + "cleanup-eligible-count", "Descriptions that these searches have found.");
 

@@ -15,17 +15,18 @@ import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** Shows how many groups this node coordinates, their states and their offsets. */
+/** Registers metrics for the groups that this node coordinates, their states and their offsets. */
 public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
   private static final Family CLASSIC_GROUPS =
       classic("", "Groups with the classic protocol that this node coordinates.");
 
-  /** By the states' names, as ListGroups has them. */
+  /** The keys are the state names that ListGroups uses. */
   private static final Map<String, Family> CLASSIC_BY_STATE =
       Map.of(
           "Stable", classic("Stable", "Groups in the Stable state."),
           "PreparingRebalance", classic("PreparingRebalance", "Groups that wait for members."),
-          "CompletingRebalance", classic("CompletingRebalance", "Groups that wait for their leader's assignment."),
+          "CompletingRebalance",
+              classic("CompletingRebalance", "Groups that wait for their leader's assignment."),
           "Empty", classic("Empty", "Groups without members."));
 
   private static final String OFFSETS_HELP = "Committed offsets of the groups of this node.";
@@ -38,11 +39,7 @@ public record GroupGauges(GroupCoordinators groups) implements Metrics.Source {
           attribute(Kind.GAUGE, "offset-count", OFFSETS_HELP));
 
   private static final Family BY_PROTOCOL =
-      attribute(
-          Kind.GAUGE,
-          "group-count",
-          "Groups by rebalance protocol.",
-          "protocol");
+      attribute(Kind.GAUGE, "group-count", "Groups by rebalance protocol.", "protocol");
 
   /** The groups of one protocol, by their states' names. */
   private record ByState(Family family, List<String> states) {

@@ -11,7 +11,7 @@ import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The topics of an image.
+ * Exposes the topics of a cluster image to groups.
  *
  * @param hashesRacks whether groups rebalance when replicas move to other racks
  */

@@ -26,7 +26,7 @@ import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupTurn;
 import milena.group.record.GroupRecords;
 
-/** A {@link Group} whose events are records of {@code __consumer_offsets}. */
+/** Stores the events of a {@link Group} as records of {@code __consumer_offsets}. */
 final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, GroupView> {
   private final String groupId;
   private final GroupContext context;

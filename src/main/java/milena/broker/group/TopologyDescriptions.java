@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The descriptions of the topologies of this node's streams groups. It calls their store where a
- * group asks for that, and tells the group the result. Thread-safe.
+ * Stores, reads and deletes the topology descriptions of this node's streams groups. It calls the
+ * description store when a group requests that, and returns the result to the group. Thread-safe.
  */
 public final class TopologyDescriptions {
   private static final Logger LOG = LoggerFactory.getLogger(TopologyDescriptions.class);
 
-  /** The answer to a request for which a description had to be deleted, and is still there. */
+  /** The response to a request for which a description had to be deleted, and is still there. */
   public static final Refused NOT_DELETED =
       new Refused(
           Errors.REBALANCE_IN_PROGRESS,
@@ -88,7 +88,7 @@ public final class TopologyDescriptions {
     }
   }
 
-  /** Completes with null if the group has no description, and fails if the plug-in does. */
+  /** Completes with null if the group has no description, and fails if the plugin does. */
   public CompletionStage<byte[]> find(String groupId) {
     return groups
         .apply(groupId, new Find())

@@ -13,9 +13,9 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 
 /**
- * Reports nodes that are down or silent, and controllers that have no majority. While there is a
- * controller, its word counts. Without one the metadata stand still, so this node goes by what it
- * sees itself. One thread at a time.
+ * Reports nodes that are down or unresponsive, and the loss of the controller quorum. While there
+ * is an active controller, the metadata decides. Without one the metadata can't change, so this
+ * node relies on its own observations. Not thread-safe.
  */
 public final class Absences {
   /** Looks in a row without a leader: more than an election takes. */
@@ -42,7 +42,7 @@ public final class Absences {
   /**
    * Called every second.
    *
-   * @param leader of the metadata log; negative if this node knows none
+   * @param leader the leader of the metadata log; negative if this node knows none
    * @param silent the nodes that don't answer the actor cluster's heartbeats
    * @param refusing the brokers whose port refuses connections
    */
@@ -85,7 +85,7 @@ public final class Absences {
   }
 
   /**
-   * @param down those of the absent nodes that are more than silent
+   * @param down the absent nodes that are known to have exited
    */
   private void reportNodes(ClusterImage image, Set<Integer> absent, Set<Integer> down) {
     for (int node : Set.copyOf(looksWithout.keySet())) {

@@ -9,7 +9,7 @@ import milena.broker.membership.VoterAdmission.Standing;
 
 /**
  * Decides whether a voter with an empty directory belongs to a new cluster. It does if all voters
- * report within a second that they have nothing. A majority isn't enough: of three voters, one may
+ * report within a second that they have no data. A majority isn't enough: of three voters, one may
  * have all committed entries while another has lost its directory and the third never started.
  */
 final class ClusterBootstrap {

@@ -26,7 +26,8 @@ import milena.metadata.MembershipImage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Announces this run of the node to the controller again and again, and joins the Akka cluster.
+ * Announces this incarnation of the node to the controller periodically, and joins the Akka
+ * cluster.
  *
  * <pre>
  *   ANNOUNCED --is the seed, or joins through a member--> UP

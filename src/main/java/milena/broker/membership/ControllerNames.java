@@ -61,19 +61,19 @@ public final class ControllerNames extends Setup {
   private final Map<Address, Long> searchedNanos = new HashMap<>();
 
   /**
-   * @param addresses of the controllers in the settings of this process
+   * @param addresses the controllers' addresses in the settings of this process
    */
   public ControllerNames(Collection<Address> addresses, Lookup lookup) {
     this.addresses = addresses.stream().distinct().toList();
     this.lookup = lookup;
   }
 
-  /** For a process that reaches every node by its name. */
+  /** The instance for a process that reaches every node by its name. */
   public static ControllerNames none() {
     return new ControllerNames(List.of(), NodeGreeting.PLAIN);
   }
 
-  /** Those with which an actor system was started. */
+  /** The names with which an actor system was started. */
   public static ControllerNames of(ActorSystem.Settings settings) {
     return settings.setup().get(ControllerNames.class).orElseGet(ControllerNames::none);
   }

@@ -18,7 +18,7 @@ import scala.Option;
 /**
  * Makes Akka's remoting connect to a node's address instead of its name ({@link ControllerNames}).
  * Akka has no setting for this, but remoting gets its sockets from Akka's TCP manager, and any
- * actor can have a mailbox of its own. Public only for Akka.
+ * actor can have a mailbox of its own. The class is public only for Akka.
  */
 public class DialingMailbox
     implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
@@ -64,7 +64,7 @@ public class DialingMailbox
       this.names = names;
     }
 
-    /** Only the streams of remoting pull. */
+    /** Only remoting's streams connect in pull mode. */
     @Override
     public void enqueue(ActorRef receiver, Envelope envelope) {
       if (envelope.message() instanceof Routed routed) {

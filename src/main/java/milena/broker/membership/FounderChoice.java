@@ -17,12 +17,12 @@ import milena.broker.raft.ImportedLog;
 import milena.common.CborSerializable;
 
 /**
- * Chooses the controller that founds a cluster which comes from Apache Kafka. Kafka's controllers
- * were stopped one after another, so some may lack the last changes. The one whose metadata go
- * furthest is the founder. All controllers compare the same numbers, so they agree; a majority
- * isn't enough, since two majorities may differ.
+ * Chooses the controller whose metadata an imported Apache Kafka cluster starts with. Kafka's
+ * controllers were stopped one after another, so some may lack the last changes. The controller
+ * with the newest metadata is the founder. All controllers compare the same numbers, so they agree;
+ * a majority isn't enough, since two majorities may differ.
  *
- * <p>It goes on answering the others, which may start later.
+ * <p>The actor keeps responding to the other controllers, which may start later.
  */
 public final class FounderChoice extends AbstractBehavior<Object> {
   public static final String NAME = "founder";
@@ -36,7 +36,7 @@ public final class FounderChoice extends AbstractBehavior<Object> {
           .thenComparing(Claim::nodeId, Comparator.reverseOrder());
 
   /**
-   * What a controller has imported.
+   * The extent of a controller's imported metadata.
    *
    * @param epoch the last leader epoch of its metadata
    * @param offset the end of its metadata
@@ -124,7 +124,9 @@ public final class FounderChoice extends AbstractBehavior<Object> {
 
   private void choose(int chosen) {
     if (!isKnown()) {
-      getContext().getLog().info("The cluster continues with the metadata of controller {}", chosen);
+      getContext()
+          .getLog()
+          .info("The cluster continues with the metadata of controller {}", chosen);
       own = new Claim(own.nodeId(), own.clusterId(), own.epoch(), own.offset(), chosen);
       timers.cancel(Due.ASK);
     }
@@ -140,7 +142,10 @@ public final class FounderChoice extends AbstractBehavior<Object> {
       getContext()
           .getLog()
           .warn(
-              "This cluster was imported from Apache Kafka. It starts when all controllers " + "have compared their metadata, but {} don't respond: run 'milena import' on " + "them and start them. If a controller is permanently lost, remove it from " + "controller.quorum.voters on all nodes.",
+              "This cluster was imported from Apache Kafka. It starts when all controllers "
+                  + "have compared their metadata, but {} don't respond: run 'milena import' on "
+                  + "them and start them. If a controller is permanently lost, remove it from "
+                  + "controller.quorum.voters on all nodes.",
               silent);
     }
     return this;

@@ -16,9 +16,9 @@ import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
- * Tells the certificates of nodes from other trusted ones. A node can do everything to the cluster,
- * and clients have trusted certificates, too. So a node's certificate must name the host of a
- * controller, or its subject must be a super user.
+ * Distinguishes node certificates from other trusted certificates. A node has full control of the
+ * cluster, and clients have trusted certificates, too. So a node's certificate must name the host
+ * of a controller, or its subject must be a super user.
  */
 public final class NodeCertificates {
   /** The types of host names and addresses among a certificate's alternative names. */
@@ -80,7 +80,7 @@ public final class NodeCertificates {
     }
   }
 
-  /** The same for all spellings of a host name or an IPv6 address. */
+  /** One canonical form for all spellings of a host name or an IPv6 address. */
   private static String normalized(String host) {
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     return literal != null

@@ -7,7 +7,8 @@ import javax.net.ssl.SSLSession;
 import scala.Option;
 
 /**
- * Encrypts the remoting of a program that is a member, and accepts nodes only.
+ * Provides TLS for the remoting of an application that joins the Akka cluster, and accepts only
+ * nodes as peers.
  *
  * @param accepting must ask for a certificate
  */

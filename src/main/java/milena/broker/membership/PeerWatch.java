@@ -84,7 +84,7 @@ public final class PeerWatch extends AbstractActor {
       MemberNode run = image.membership().nodes().get(broker.id());
       Endpoint endpoint = broker.listeners().get(listener);
       if (broker.id() != nodeId && broker.active() && run != null && endpoint != null) {
-        // A secure listener closes connections without a login; the actor system's port doesn't.
+        // A secure listener closes unauthenticated connections; the actor system's port doesn't.
         boolean isOpen = endpoint.securityProtocol().equals(SecurityProtocol.PLAINTEXT.name);
         String host = isOpen ? endpoint.host() : run.host();
         int port = isOpen ? endpoint.port() : run.port();

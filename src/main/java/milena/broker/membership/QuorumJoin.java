@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a voter of a controller that knows only bootstrap servers. It takes the same steps as
+ * Turns a controller that knows only bootstrap servers into a voter. It takes the same steps as
  * {@link VoterAdmission}, since it may be a voter that has lost its directory: it accepts the
  * leader's entries once its run is committed, and votes once it has that entry.
  */
@@ -45,7 +45,7 @@ public final class QuorumJoin {
   }
 
   /**
-   * @param run this run of the node
+   * @param run this incarnation of the node
    * @param asksToVote whether it asks the controller by itself; otherwise an operator does
    */
   public static Behavior<Object> create(

@@ -106,7 +106,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
   private boolean isOutside;
 
   /**
-   * @param run this run of the node
+   * @param run this incarnation of the node
    * @param controllers the way to the controller through each voter
    * @param mayBootstrap whether this node may start a new cluster; not if it has partitions
    */

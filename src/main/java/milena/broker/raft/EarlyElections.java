@@ -33,7 +33,7 @@ final class EarlyElections {
     this.server = server;
   }
 
-  /** As {@link MetadataLog#handOver}. */
+  /** See {@link MetadataLog#handOver}. */
   void handOver() {
     try {
       RaftServer.Division division = server.getDivision(RatisMetadataLog.GROUP);
@@ -65,7 +65,7 @@ final class EarlyElections {
         .isSuccess();
   }
 
-  /** As {@link MetadataLog#challenge}. */
+  /** See {@link MetadataLog#challenge}. */
   void challenge(int deadLeader, int round) {
     try {
       RaftServer.Division division = server.getDivision(RatisMetadataLog.GROUP);
@@ -76,7 +76,7 @@ final class EarlyElections {
           || turn(division, deadLeader) > round) {
         return;
       }
-      // The request that a leader sends to transfer leadership. Ratis refuses it if this log's last
+      // The request that a leader sends to transfer leadership. Ratis rejects it if this log's last
       // entry is of an earlier term than the leader's.
       beginElection(dead, last.toProto());
     } catch (IOException | RuntimeException e) {

@@ -11,8 +11,8 @@ import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 
 /**
- * The metadata log of a broker that is no voter. A {@link MetadataFollower} fills it. It lives in
- * memory, so each run starts from a voter's image.
+ * Holds the metadata of a broker that is not a voter. A {@link MetadataFollower} fills it. It lives
+ * in memory, so each run starts from a voter's image.
  */
 public final class FollowedMetadataLog implements MetadataLog {
   private static final int NO_LEADER = -1;

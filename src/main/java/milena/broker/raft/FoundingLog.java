@@ -10,8 +10,9 @@ import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 
 /**
- * Writes the metadata log of a cluster that already has something, on a node that is not running.
- * The node is its only voter. The other controllers join when they start, as added ones do.
+ * Writes the metadata log of a cluster with existing state, such as an imported or restored one, on
+ * a node that is not running. The node is its only voter. The other controllers join when they
+ * start, as added ones do.
  */
 public final class FoundingLog {
   private static final long LIMIT_SECONDS = 60;

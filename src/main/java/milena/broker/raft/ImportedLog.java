@@ -12,9 +12,10 @@ import milena.log.disk.LogFiles;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * A metadata log that was made from Apache Kafka's on one of several controllers. Each has its own,
- * and one of them, the founder's, becomes the cluster's. The others drop theirs before they start.
- * A file beside the log says how far Kafka's went, and later who the founder is.
+ * Marks a metadata log that was imported from Apache Kafka on one of several controllers. Each
+ * controller imports its own log. The founder's log becomes the cluster's, and the others delete
+ * theirs before they start. A file beside the log records the end of Kafka's log, and later the
+ * founder's id.
  *
  * @param founder {@link #UNKNOWN} until the controllers have compared
  */

@@ -8,9 +8,9 @@ import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 
 /**
- * The metadata log of a controller that may not be a voter yet. It reads the log as a broker does,
- * so the node works meanwhile, until its own voter gets the entries from the leader. The newer
- * image of the two counts; both are of committed events.
+ * Provides the metadata log of a controller that may not be a voter yet. It reads the log as a
+ * broker does, so the node works meanwhile, until its own voter gets the entries from the leader.
+ * The newer image of the two is used; both contain only committed events.
  */
 public record JoiningMetadataLog(RatisMetadataLog voter, FollowedMetadataLog followed)
     implements MetadataLog {

@@ -12,7 +12,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * One entry of the Raft log, with the events of one command.
+ * Encodes one entry of the Raft log, with the events of one command.
  *
  * <pre>
  *   format = 1 (1 byte) | writer's term (8 bytes) | number of the first event (8 bytes) | events

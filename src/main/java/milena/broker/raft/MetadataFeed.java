@@ -24,10 +24,10 @@ import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
 
 /**
- * Serves the metadata log to nodes that are no voters; each voter has one. A follower asks for the
- * events after its last one. The answer is sent when there are some: entries that are still in
- * memory, or else an image in chunks. The follower sets the pace and asks again for anything lost,
- * here or at another voter.
+ * Serves the metadata log to nodes that are not voters; each voter runs one feed. A follower asks
+ * for the events after its last one. The response is delayed until there are new events, and
+ * contains: entries that are still in memory, or else an image in chunks. The follower sets the
+ * pace and asks again for anything lost, here or at another voter.
  */
 public final class MetadataFeed extends AbstractBehavior<Object> {
   /** The actor's name on each voter. */
@@ -40,7 +40,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   private static final int EVENTS_KEPT = 4_096;
   private static final int MAX_WAITING = 1_000;
 
-  /** The size of an answer. A single larger entry is sent alone; entries have at most 2 MiB. */
+  /** The size of a response. A single larger entry is sent alone; entries have at most 2 MiB. */
   private static final int ANSWER_BYTES = 256 << 10;
 
   /** Below the frame size of the large-message stream. */
@@ -49,7 +49,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   /**
    * Requests the next events.
    *
-   * @param number the number of this request, repeated in the answer
+   * @param number the number of this request, repeated in the response
    * @param after the number of the last event the follower has applied
    * @param snapshot the last event in the image
    * @param offset how many bytes of that image it has
@@ -57,7 +57,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   public record Ask(long number, long after, long snapshot, int offset, ActorRef<Answer> replyTo)
       implements CborSerializable {}
 
-  /** An answer. Each carries the leader this voter knows, -1 for none. */
+  /** A response. Each carries the leader this voter knows, -1 for none. */
   public sealed interface Answer extends CborSerializable {
     long number();
 

@@ -215,7 +215,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     return this;
   }
 
-  /** Nobody has metadata that this node can read, so the node ends. */
+  /** Shuts the node down, since no voter has metadata that it can read. */
   private Behavior<Object> end(LaterReleaseException cause) {
     timers.cancelAll();
     log.fail(cause);

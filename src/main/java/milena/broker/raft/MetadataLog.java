@@ -9,7 +9,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import org.apache.kafka.common.protocol.Errors;
 
-/** This node's replica of the metadata log. Thread-safe. */
+/** Gives access to this node's replica of the metadata log. Thread-safe. */
 public interface MetadataLog extends AutoCloseable {
   /** Whether these events fit into one commit. */
   static boolean isOneCommit(List<MetadataEvent> events) {

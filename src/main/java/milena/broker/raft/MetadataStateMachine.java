@@ -106,7 +106,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     return votes.getMetadata();
   }
 
-  /** As {@link RatisNames#force}. */
+  /** See {@link RatisNames#force}. */
   void forceNames() throws IOException {
     names.force();
   }
@@ -168,7 +168,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     applied.add(image.lastSequence(), snapshot.getTermIndex().getIndex());
   }
 
-  /** Ratis overlooks all snapshots if a digest is damaged, and then waits for ever for entries. */
+  /** Ratis overlooks all snapshots if a digest is damaged, and then waits forever for entries. */
   private void requireNoSnapshot() throws IOException {
     Path snapshots = Files.createDirectories(directory.resolve("sm")); // a crash may have taken it
     if (LogFiles.namesIn(snapshots).stream()
@@ -178,7 +178,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
   }
 
-  /** As {@link MetadataLog#entryOf}. */
+  /** See {@link MetadataLog#entryOf}. */
   long entryOf(long sequence) {
     return sequence >= image.lastSequence()
         ? getLastAppliedTermIndex().getIndex()

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Changes which controllers vote. Ratis keeps the voters in its log and ignores the settings, so
  * the leader adds running controllers that are listed in {@code controller.quorum.voters}, one at a
- * time. Each first gets the whole log. Voters are removed only when somebody asks for it: a mistake
- * in one file must not cost a majority.
+ * time. Each first gets the whole log. Voters are removed only on request: a mistake in one file
+ * must not cost a majority.
  */
 final class QuorumChanges {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumChanges.class);
@@ -68,7 +68,7 @@ final class QuorumChanges {
     return List.copyOf(server.getDivision(RatisMetadataLog.GROUP).getRaftConf().getCurrentPeers());
   }
 
-  /** As {@link MetadataLog#voters}. */
+  /** See {@link MetadataLog#voters}. */
   Map<Integer, String> addresses() throws IOException {
     Map<Integer, String> addresses = new TreeMap<>();
     for (RaftPeer voter : voters()) {

@@ -10,7 +10,7 @@ import milena.metrics.RecentQuantiles;
 import milena.metrics.RecentRate;
 import milena.metrics.Samples;
 
-/** Shows this node's part in the quorum of the metadata log. */
+/** Registers this node's metrics of the metadata quorum. */
 public final class QuorumGauges implements Metrics.Source {
   private static final double MICROS_PER_MS = 1000;
 
@@ -44,7 +44,7 @@ public final class QuorumGauges implements Metrics.Source {
   private final RecentQuantiles commitTimes;
 
   /**
-   * @param commitTimes of this node's controllers, in microseconds
+   * @param commitTimes the commit latencies of this node's controllers, in microseconds
    */
   public QuorumGauges(int nodeId, MetadataLog log, LongSupplier clockMs, Distribution commitTimes) {
     this.commitTimes = new RecentQuantiles(MICROS_PER_MS, commitTimes);

@@ -3,7 +3,7 @@ package milena.broker.raft;
 import java.util.List;
 
 /**
- * The quorum of the metadata log as one node knows it.
+ * Describes the quorum of the metadata log as one node knows it.
  *
  * @param leader the leading node's id, -1 when none is known
  * @param committed the last committed entry
@@ -30,7 +30,7 @@ public record QuorumState(
    * A node's progress.
    *
    * @param lastEntry its last known entry, -1 if unknown
-   * @param heardMsAgo time since its last answer; 0 for the node itself, -1 if unknown
+   * @param heardMsAgo time since its last response; 0 for the node itself, -1 if unknown
    * @param caughtUpMsAgo time since it last had all committed entries, -1 if unknown
    */
   public record Progress(int nodeId, long lastEntry, long heardMsAgo, long caughtUpMsAgo) {}

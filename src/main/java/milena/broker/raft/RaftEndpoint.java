@@ -70,7 +70,7 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
   private final Runnable check;
   private final LogWriteQueue<Address, Call> queue = new LogWriteQueue<>();
 
-  /** The last refused sender, so that each is logged once. */
+  /** The last rejected sender, so that each is logged once. */
   private String lastRefused;
 
   /**
@@ -134,7 +134,7 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
     return serveNext();
   }
 
-  /** Refuses voters of another cluster, whose log would replace this one. */
+  /** Rejects voters of another cluster, whose log would replace this one. */
   private void refuseOtherCluster(Call call, String own) {
     call.replyTo().tell(new Answer(null, "it belongs to the cluster " + own));
     String address = call.replyTo().path().address().hostPort();

@@ -45,7 +45,7 @@ public final class RaftRpc implements RpcType {
   public interface Transport {
     byte[] call(String peer, Kind kind, byte[] request) throws IOException;
 
-    /** For a single voter, which has no others to talk to. */
+    /** The transport of a single voter, which has no others to talk to. */
     Transport NOBODY =
         (peer, kind, request) -> {
           throw new IOException("There is no connection to voter " + peer);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The settings of a voter.
+ * Holds the settings of a voter.
  *
  * @param nodeId this node's id
  * @param voters the ids of the first voters, this one included; none if it joins a cluster

@@ -36,7 +36,7 @@ import org.apache.ratis.util.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The metadata log of a voter, on a Ratis server. */
+/** Implements the metadata log of a voter with a Ratis server. */
 public final class RatisMetadataLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(RatisMetadataLog.class);
 

@@ -13,8 +13,8 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis's settings for a metadata log: a few writes a second, of a kilobyte, seldom a megabyte.
- * Ratis's defaults suit a data store and would take hundreds of megabytes.
+ * Configures Ratis for a metadata log, which has a few writes a second, usually of a kilobyte and
+ * rarely of a megabyte. Ratis's defaults suit a data store and would take hundreds of megabytes.
  */
 final class RatisProperties {
   /** The largest entry: five times what the largest request (10,000 partitions) needs. */

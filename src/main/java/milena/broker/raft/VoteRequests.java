@@ -16,7 +16,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 /**
  * Requests votes until the voters answer. A candidate gives each round of an election about a
  * second and then repeats the same request. A voter on a busy machine may need longer, so its
- * answer counts in any later round.
+ * response counts in any later round.
  */
 final class VoteRequests {
   /** The longest time between two requests, in intervals. */

@@ -21,7 +21,7 @@ import milena.transaction.message.TransactionResponse.Refused;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A transactional id whose state is a record of {@code __transaction_state}. */
+/** Stores the state of a transactional id as a record of {@code __transaction_state}. */
 final class StoredTransaction
     implements Coordinated<TransactionRequest, TransactionResponse, TransactionView> {
   private static final Refused NOTHING_TO_COMMIT = new Refused(Errors.INVALID_TXN_STATE);
@@ -34,10 +34,10 @@ final class StoredTransaction
   /** Empty nearly always, and then one list for all ids. */
   private List<Waiting> waiting = List.of();
 
-  /** As last decided; null if the id is unknown. */
+  /** The last decided state; null if the id is unknown. */
   private TransactionMetadata metadata;
 
-  /** As committed; null if the id is unknown. */
+  /** The committed state; null if the id is unknown. */
   private TransactionView view;
 
   /** The identity whose commit was put off, since its records may come after it. */
@@ -137,7 +137,7 @@ final class StoredTransaction
     return state != null && state.state().isPrepared();
   }
 
-  /** Time-outs of transactions are requests, since they may need a new producer id. */
+  /** Timeouts of transactions are requests, since they may need a new producer id. */
   @Override
   public long nextDeadlineMs() {
     return waiting.isEmpty() ? Long.MAX_VALUE : waiting.get(0).untilMs();

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * The transactional ids that this node coordinates, stored in {@code __transaction_state} in
+ * Coordinates this node's transactional ids, and stores them in {@code __transaction_state} in
  * Kafka's formats. The sender of markers completes transactions with deleted partitions.
  */
 public class TransactionCoordinators

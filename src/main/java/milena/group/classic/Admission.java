@@ -8,8 +8,8 @@ import milena.group.message.GroupTurn;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides joins: of new members, which first get an id if their client supports that (KIP-394), of
- * members that rejoin, and of restarted static members (KIP-345).
+ * Decides the JoinGroup requests of new members, which first get an id if their client supports
+ * that (KIP-394), of members that rejoin, and of restarted static members (KIP-345).
  */
 record Admission<A>(
     ClassicConfig config, Membership<A> members, Generation<A> generation, Rebalance<A> rebalance) {
@@ -69,7 +69,7 @@ record Admission<A>(
       rebalance.park(member, from, turn);
       rebalance.startOrComplete(turn);
     } else {
-      // The member repeats its join: it may have missed the first answer.
+      // The member repeats its join: it may have missed the first response.
       boolean withMembers =
           rebalance.state() == ClassicState.COMPLETING_REBALANCE && members.isLeader(member.id());
       turn.reply(from, generation.joined(member, withMembers, members.leader(), false));
@@ -80,7 +80,7 @@ record Admission<A>(
     Member<A> member = new Member<>(id, join);
     rebalance.admit(member, join.protocolType());
     rebalance.park(member, from, turn);
-    // New members send no heartbeats, since they learn their id from this answer. Only this
+    // New members send no heartbeats, since they learn their id from this response. Only this
     // deadline removes a member whose client has died meanwhile.
     member.sessionDeadlineMs = turn.nowMs() + config.newMemberJoinTimeoutMs();
     rebalance.startOrComplete(turn);

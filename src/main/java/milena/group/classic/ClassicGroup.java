@@ -29,8 +29,8 @@ import milena.group.message.GroupType;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The members of a group under the classic protocol: a deterministic, single-threaded state
- * machine. Joins and syncs that can't be answered yet are parked with their reply address.
+ * Implements the classic group protocol as a deterministic, single-threaded state machine. Joins
+ * and syncs that can't be answered yet are parked with their reply address.
  *
  * <p>Phase, parked requests and deadlines change as requests are decided, and are lost with the
  * coordinator. Stored state changes only in {@link #apply}. After a turn with events, the caller

@@ -1,6 +1,6 @@
 package milena.group.classic;
 
-/** The states of a classic group, the answers in each, and the transitions. */
+/** Defines the states of a classic group, the responses in each, and the transitions. */
 enum ClassicState {
   /**
    * No members; offsets may remain.

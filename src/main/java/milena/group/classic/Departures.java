@@ -9,7 +9,7 @@ import milena.group.message.GroupTurn;
 import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Lets members leave, or an administrator remove them. */
+/** Decides the LeaveGroup requests of members and administrators. */
 record Departures<A>(Membership<A> members, Rebalance<A> rebalance) {
 
   void leave(Leave leave, A from, GroupTurn<A> turn) {

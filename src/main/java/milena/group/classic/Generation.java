@@ -10,7 +10,7 @@ import milena.group.message.GroupResponse.Synced;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The group's current generation, as members are told and as it is stored. */
+/** Holds the group's current generation, as it is sent to members and stored. */
 final class Generation<A> {
   private final Membership<A> members;
   private int number;
@@ -59,7 +59,7 @@ final class Generation<A> {
     readSubscriptions();
   }
 
-  /** The answer to a member's join. */
+  /** The response to a member's join. */
   Joined joined(Member<A> member, boolean withMembers, String leader, boolean skipAssignment) {
     List<JoinGroupResponseMember> told =
         !withMembers
@@ -76,7 +76,7 @@ final class Generation<A> {
         Errors.NONE, member.id(), number, protocolType, protocolName, leader, told, skipAssignment);
   }
 
-  /** The answer to a member's sync. */
+  /** The response to a member's sync. */
   Synced synced(byte[] assignment) {
     return new Synced(Errors.NONE, protocolType, protocolName, assignment);
   }

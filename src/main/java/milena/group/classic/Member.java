@@ -12,7 +12,7 @@ import milena.group.message.GroupTurn;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A member with its metadata, assignment, parked requests and session deadline.
+ * Holds a member's metadata, assignment, parked requests and session deadline.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -132,7 +132,7 @@ final class Member<A> {
   /**
    * Answers the member's parked requests with an error.
    *
-   * @param shownId the member id in the answer to its join
+   * @param shownId the member id in the response to its join
    */
   void refuseParked(Errors error, String shownId, GroupTurn<A> turn) {
     if (joining != null) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import milena.group.message.GroupRequest.Protocol;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The members in the order in which they joined, and the leader. Elects the protocol. */
+/** Keeps the members in join order, and selects the leader and the protocol. */
 final class Membership<A> {
   private final Map<String, Member<A>> byId = new LinkedHashMap<>();
   private final Map<String, String> idByInstance = new HashMap<>();

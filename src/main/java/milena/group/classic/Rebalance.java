@@ -272,7 +272,7 @@ final class Rebalance<A> {
     }
   }
 
-  // What is stored --------------------------------------------------------------------------
+  // Stored state --------------------------------------------------------------------------
 
   /** The members and what they have, with the protocol that they would elect now. */
   GroupMetadata current() {

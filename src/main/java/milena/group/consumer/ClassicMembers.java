@@ -42,7 +42,7 @@ record ClassicMembers(
     ConsumerState state,
     Timers timers) {
 
-  /** Answers a request of the classic protocol, and refuses any other. */
+  /** Answers a request of the classic protocol, and rejects any other. */
   GroupResponse answer(GroupRequest request, Draft<ConsumerMember, TopicIdPartition> draft) {
     if (request instanceof Join join) {
       return join(join, draft);

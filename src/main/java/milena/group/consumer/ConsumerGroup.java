@@ -31,8 +31,8 @@ import milena.group.modern.ModernGroup;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The members of a consumer group (KIP-848). They choose the assignor, may subscribe to patterns,
- * may be static, and may still speak the classic protocol.
+ * Implements the consumer group protocol (KIP-848). Members choose the assignor, may subscribe to
+ * patterns, may be static, and may still speak the classic protocol.
  *
  * @param <A> how the caller addresses a reply
  */

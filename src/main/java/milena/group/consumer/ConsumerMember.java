@@ -6,7 +6,7 @@ import milena.group.message.GroupRequest.Protocol;
 import milena.group.modern.ModernMember;
 
 /**
- * What a member of a consumer group has said about itself.
+ * Holds the metadata and subscription of a consumer group member.
  *
  * @param instanceId null for a dynamic member
  * @param rackId null when unknown
@@ -44,7 +44,7 @@ public record ConsumerMember(
     return classic != null;
   }
 
-  /** What a member with the classic protocol has said beyond that. */
+  /** The additional metadata of a member that uses the classic protocol. */
   public record ClassicMember(int sessionTimeoutMs, List<Protocol> protocols) {
 
     public ClassicMember {

@@ -10,12 +10,12 @@ import milena.group.message.GroupType;
 import milena.group.modern.Assignment;
 import milena.group.modern.MemberHeartbeat;
 
-/** Requests that only consumer groups know (KIP-848). Others answer GROUP_ID_NOT_FOUND. */
+/** Defines the requests to consumer groups (KIP-848). Other groups return GROUP_ID_NOT_FOUND. */
 public sealed interface ConsumerRequest extends GroupRequest {
 
   /**
-   * ConsumerGroupHeartbeat: a member joins, shows that it lives, or leaves. Null and a negative
-   * time-out mean that nothing has changed.
+   * ConsumerGroupHeartbeat: a member joins, renews its session, or leaves. Null and a negative
+   * timeout mean that nothing has changed.
    *
    * @param instanceId null for a dynamic member
    * @param pattern a regular expression for further topics; empty for none
@@ -45,7 +45,7 @@ public sealed interface ConsumerRequest extends GroupRequest {
       return isJoining() ? GroupType.CONSUMER : null;
     }
 
-    /** A member repeats its epoch after an answer was lost, or says everything anew. */
+    /** A member repeats its epoch after a response was lost, or sends a full heartbeat. */
     @Override
     public boolean mayHaveMissed(Assignment<TopicIdPartition> had) {
       boolean isFull =

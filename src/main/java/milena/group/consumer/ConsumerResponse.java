@@ -5,7 +5,9 @@ import milena.common.TopicIdPartition;
 import milena.group.message.GroupResponse;
 import milena.group.modern.Description;
 
-/** Answers to {@link ConsumerRequest}s. Errors are a {@link GroupResponse.Refused}. */
+/**
+ * Defines the responses to {@link ConsumerRequest}s. Errors are a {@link GroupResponse.Refused}.
+ */
 public sealed interface ConsumerResponse extends GroupResponse {
 
   /**

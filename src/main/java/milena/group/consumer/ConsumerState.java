@@ -19,7 +19,9 @@ import milena.group.modern.ModernEvent;
 import milena.group.modern.ModernEvent.EpochStored;
 import milena.group.modern.ModernEvent.TargetEpochStored;
 
-/** What is stored of a consumer group's members, with the topics that match their patterns. */
+/**
+ * Holds the stored state of a consumer group's members, with the topics that match their patterns.
+ */
 final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
   private final Map<String, MatchedTopics> patterns = new HashMap<>();
 
@@ -77,7 +79,7 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
   }
 
   /**
-   * Those of the protocols that all classic members support, for the case that they are left.
+   * The given protocols that all classic members support, in case only classic members remain.
    *
    * @param exceptId a member that doesn't count; null for none
    */

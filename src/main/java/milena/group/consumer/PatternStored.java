@@ -4,7 +4,7 @@ import java.util.Set;
 import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent;
 
-/** The event that only consumer groups have: the topics that match a subscribed pattern. */
+/** Records the topics that match a consumer group's subscribed pattern. */
 public record PatternStored(String pattern, MatchedTopics value) implements ModernEvent {
 
   @Override

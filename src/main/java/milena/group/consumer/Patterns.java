@@ -12,7 +12,8 @@ import milena.group.modern.Draft;
 
 /**
  * Keeps the topics that match the members' patterns. Matching is too slow for the group's own
- * thread: a heartbeat's answer says which patterns are due, and the result comes back as a request.
+ * thread: a heartbeat's response says which patterns are due, and the result comes back as a
+ * request.
  */
 final class Patterns {
   private static final int MIN_INTERVAL_MS = 10_000;
@@ -87,7 +88,7 @@ final class Patterns {
     state.patternRemoval(each -> !state.subscribedPatterns().contains(each)).forEach(draft::write);
   }
 
-  /** Forgets what was asked, because the answer may be lost. */
+  /** Forgets what was asked, because the response may be lost. */
   void reset() {
     asked = Set.of();
   }

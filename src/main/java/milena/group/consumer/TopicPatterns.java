@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Matches topics against the patterns of subscriptions, which are RE2 expressions for the whole
- * name. It refuses the patterns for which RE2/J would need too much memory, stack or time.
+ * name. It rejects the patterns for which RE2/J would need too much memory, stack or time.
  */
 public final class TopicPatterns {
 
@@ -32,7 +32,7 @@ public final class TopicPatterns {
   /** A repetition such as {2,5}. After a parenthesis, it also repeats those in the group. */
   private static final Pattern REPETITION = Pattern.compile("(\\)?)\\{(\\d{1,4}),?(\\d{0,4})\\}");
 
-  /** What makes a part optional, or is an anchor. */
+  /** The characters that make a part optional, and the anchors. */
   private static final Pattern OPTIONAL = Pattern.compile("[?*^$]|\\{0|\\\\[bBAz]|[(|:]\\||\\|\\)");
 
   private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
@@ -43,7 +43,7 @@ public final class TopicPatterns {
 
   private TopicPatterns() {}
 
-  /** What is wrong with a pattern; null if nothing is. */
+  /** The reason why a pattern is invalid; null if it is valid. */
   public static String fault(String pattern) {
     String excess = excess(pattern);
     if (excess != null) {

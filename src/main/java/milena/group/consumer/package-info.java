@@ -1,5 +1,5 @@
 /**
- * What consumer groups (KIP-848) add to the model in {@link milena.group.modern}.
+ * This package adds consumer groups (KIP-848) to the model in {@link milena.group.modern}.
  *
  * <p>{@link milena.group.consumer.ConsumerGroup} is the state machine. Its members may subscribe to
  * patterns ({@code Patterns}), or still speak the classic protocol ({@code ClassicMembers}). {@link

@@ -3,7 +3,7 @@ package milena.group.message;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The offset from which a group continues in a partition.
+ * Holds the offset from which a group continues in a partition.
  *
  * @param leaderEpoch of the last record read, -1 when unknown
  * @param expireTimestampMs the expiry that the client asked for, or {@link #NEVER}

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One deadline for each of many members. Most are moved long before they come, so moving one costs
- * next to nothing, and {@link #nextMs} may be too early.
+ * Tracks one deadline for each member. Most deadlines are extended long before they expire, so
+ * extending is cheap, and {@link #nextMs} may be too early.
  */
 public final class Deadlines {
   private static final long NEVER = Long.MAX_VALUE;

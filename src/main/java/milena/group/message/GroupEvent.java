@@ -1,15 +1,15 @@
 package milena.group.message;
 
 /**
- * A stored fact about a group. Each is one record of the group's partition, and the newest record
- * of a key replaces earlier ones, except that offsets of transactions wait for their marker.
+ * Records a change to a group. Each event is one record of the group's partition, and the newest
+ * record of a key replaces earlier ones, except that offsets of transactions wait for their marker.
  *
- * <p>Here are the events of offsets, which all kinds of groups have, and of classic members. Each
+ * <p>This file has the events of offsets, which all group types have, and of classic members. Each
  * other kind has a file of its own.
  */
 public interface GroupEvent {
 
-  /** The kind of groups whose members this is about; null for offsets. */
+  /** The group type whose members this is about; null for offsets. */
   default GroupType type() {
     return null;
   }

@@ -8,8 +8,8 @@ import milena.group.message.GroupRequest.FetchOffsets;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The members of one group and the protocol by which they share its work. Each of Kafka's group
- * types implements it; the committed offsets are the same for all types.
+ * Manages a group's members according to one rebalance protocol. Each of Kafka's group types
+ * implements it; the committed offsets are the same for all types.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -36,8 +36,8 @@ public interface GroupMembers<A> {
   boolean isSubscribedTo(String topic);
 
   /**
-   * Decides a request of a member or about members. Refuses with GROUP_ID_NOT_FOUND what is for
-   * another kind of groups.
+   * Decides a request of a member or about members. Rejects with GROUP_ID_NOT_FOUND what is for
+   * another group type.
    */
   void decide(GroupRequest request, A from, GroupTurn<A> turn);
 
@@ -69,16 +69,16 @@ public interface GroupMembers<A> {
   List<GroupEvent> removal();
 
   /**
-   * Applies an event; ignores events about offsets and about other kinds of groups. Any earlier
-   * event may be missing, because compaction has removed it. All events of a turn come here after
-   * the turn, also those that the members have applied by themselves already.
+   * Applies an event; ignores events about offsets and about other group types. Any earlier event
+   * may be missing, because compaction has removed it. All events of a turn come here after the
+   * turn, also those that the members have applied by themselves already.
    */
   void apply(GroupEvent event);
 
   /**
-   * Takes over what is never stored, after {@link #recovered}.
+   * Takes over the state that is never stored, after {@link #recovered}.
    *
-   * @param former the same group's members, from which these were built anew; of any kind
+   * @param former the same group's members, from which these were rebuilt; of any kind
    */
   default void inherit(GroupMembers<A> former) {}
 

@@ -3,7 +3,7 @@ package milena.group.message;
 import java.util.List;
 
 /**
- * A classic group as of its last finished rebalance.
+ * Holds the state of a classic group as of its last finished rebalance.
  *
  * @param protocolType null in a group that never had a member
  * @param protocolName null in a group without members

@@ -10,10 +10,11 @@ import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A request to a group. As in Kafka, missing instance ids are null, missing member ids empty.
+ * Defines the requests to a group. As in Kafka, missing instance ids are null, missing member ids
+ * empty.
  *
- * <p>Here are those about classic members, offsets and the group as such. Each other kind of groups
- * has a file of its own.
+ * <p>This file has the requests about classic members, offsets and the group as such. Each other
+ * group type has a file of its own.
  */
 public interface GroupRequest {
 
@@ -39,7 +40,7 @@ public interface GroupRequest {
    * @param freshId the unique part of a new member's id; the caller generates it, since groups are
    *     deterministic
    * @param memberIdRequired whether a new dynamic member must join again with the id from the first
-   *     answer (KIP-394)
+   *     response (KIP-394)
    * @param understandsSkipAssignment whether the leader understands that it must keep the current
    *     assignment (KIP-814)
    */

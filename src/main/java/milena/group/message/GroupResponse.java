@@ -11,13 +11,13 @@ import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group's answer: one type per request, and {@link Refused} for all of them. Each kind of groups
- * but the classic one has a file of its own.
+ * Defines a group's responses: one type per request, and {@link Refused} for all of them. Each
+ * group type but the classic one has a file of its own.
  */
 public interface GroupResponse {
 
   /**
-   * The request did not reach the group, or concerns another kind of groups or of members.
+   * The request did not reach the group, or concerns another group type or of members.
    *
    * @param why for the client; the error's own message where that says it all
    */
@@ -26,7 +26,7 @@ public interface GroupResponse {
       this(error, error.message());
     }
 
-    /** A group's answer to requests that only other kinds of groups know. */
+    /** A group's response to requests that only other group types know. */
     public static Refused by(GroupType type, GroupRequest request) {
       Errors error = Errors.GROUP_ID_NOT_FOUND;
       if (request instanceof Join) {
@@ -41,7 +41,7 @@ public interface GroupResponse {
   }
 
   /**
-   * The answer to a join.
+   * The response to a join.
    *
    * @param protocolType null when there is none
    * @param protocolName null when there is none

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/** The cluster's topics as of one moment, as groups need them. Immutable. */
+/** Gives groups a snapshot of the cluster's topics. Immutable. */
 public interface GroupTopics {
 
   /** A topic of the cluster. */
@@ -27,7 +27,7 @@ public interface GroupTopics {
     return topic == null ? 0 : topic.partitions();
   }
 
-  /** Those of these topics that exist, ordered by name. */
+  /** The given topics that exist, ordered by name. */
   default List<GroupTopic> existing(Collection<String> names) {
     return names.stream().sorted().map(this::find).filter(Objects::nonNull).toList();
   }

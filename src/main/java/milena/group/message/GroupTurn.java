@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * One step of a group: its time, what the group may know of its cluster, and the resulting events
- * and replies. Replies may be sent once the events are stored.
+ * Carries the inputs of one step of a group (time, topics and configs), and collects the resulting
+ * events and replies. Replies may be sent once the events are stored.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -21,7 +21,7 @@ public final class GroupTurn<A> {
   /**
    * @param nowMs monotonic time, for deadlines
    * @param wallMs milliseconds since 1970, for stored timestamps
-   * @param settings the settings in force for this group, by Kafka's names for them
+   * @param settings the settings in effect for this group, by Kafka's names for them
    */
   public GroupTurn(long nowMs, long wallMs, GroupTopics topics, Function<String, ?> settings) {
     this.nowMs = nowMs;
@@ -44,17 +44,17 @@ public final class GroupTurn<A> {
     return topics;
   }
 
-  /** A number in force for this group, such as {@code consumer.session.timeout.ms}. */
+  /** A numeric config of this group, such as {@code consumer.session.timeout.ms}. */
   public int setting(String name) {
     return (Integer) settings.apply(name);
   }
 
-  /** A text in force for this group; null if it has none. */
+  /** A string config of this group; null if it has none. */
   public String text(String name) {
     return (String) settings.apply(name);
   }
 
-  /** A list in force for this group. */
+  /** A list config of this group. */
   public List<String> list(String name) {
     return ((List<?>) settings.apply(name)).stream().map(String.class::cast).toList();
   }

@@ -2,7 +2,9 @@ package milena.group.message;
 
 import java.util.Locale;
 
-/** The kinds of groups. They share their names, their coordinators and their offsets. */
+/**
+ * Lists the group types. All types share one namespace, the coordinators and the offset storage.
+ */
 public enum GroupType {
   CLASSIC,
   CONSUMER,

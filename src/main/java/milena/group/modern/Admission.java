@@ -7,7 +7,7 @@ import milena.group.message.GroupRequest.FetchOffsets;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides by their ids and epochs who may send heartbeats, commit offsets and read them.
+ * Validates the member id and epoch of heartbeats, offset commits and offset fetches.
  *
  * @param maxSize the most members that the group may have
  */
@@ -49,10 +49,10 @@ public record Admission<M extends ModernMember, P>(GroupState<M, P> state, int m
   }
 
   /**
-   * A member that has missed its last epoch may still commit for what has been its own since
-   * before.
+   * A member that has missed its last epoch may still commit for partitions that it already owned.
    *
-   * @param unitOf what a member must have to commit this offset; null if nobody can have that
+   * @param unitOf the partition or task that a member must own to commit this offset; null if no
+   *     member can own it
    */
   Errors checkCommit(
       CommitOffsets commit, boolean inTransaction, Function<OffsetToCommit, P> unitOf) {

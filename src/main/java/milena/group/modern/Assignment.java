@@ -5,13 +5,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a member has, and how far it has come towards its target.
+ * Holds a member's current assignment and its progress towards the target assignment.
  *
  * @param <P> a partition, or a task in a streams group
  * @param epoch the member's epoch
- * @param previousEpoch its epoch before the last change, in case the answer was lost
- * @param assigned what the member may use, with the epoch in which it got each
- * @param pendingRevocation what the member must still let go of, likewise
+ * @param previousEpoch its epoch before the last change, in case the response was lost
+ * @param assigned the partitions or tasks that the member may use, with the epoch in which it got
+ *     each
+ * @param pendingRevocation the ones that the member must still revoke, likewise
  */
 public record Assignment<P>(
     int epoch,
@@ -22,11 +23,11 @@ public record Assignment<P>(
 
   /** Where a member stands on its way to its target. */
   public enum State {
-    /** It has all of its target. */
+    /** The member owns its whole target assignment. */
     STABLE,
-    /** It must let go of something, and keeps its epoch until then. */
+    /** The member must revoke partitions or tasks, and keeps its epoch until then. */
     UNREVOKED,
-    /** It waits for something that others still have. */
+    /** The member waits for partitions or tasks that other members still own. */
     UNRELEASED
   }
 
@@ -64,10 +65,10 @@ public record Assignment<P>(
 
   /**
    * Whether a request with this epoch comes from the member as the group knows it. With epoch 0,
-   * the member joins anew, which it may always do. It repeats its previous epoch when the last
-   * answer was lost.
+   * the member rejoins, which it may always do. It repeats its previous epoch when the last
+   * response was lost.
    *
-   * @param owned what the member says it has; null if it doesn't say
+   * @param owned the assignment that the member reports; null if it reports none
    */
   boolean accepts(int itsEpoch, Set<P> owned) {
     return itsEpoch == 0

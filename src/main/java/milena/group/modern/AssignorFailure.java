@@ -1,6 +1,6 @@
 package milena.group.modern;
 
-/** An assignor that is a plug-in has thrown, has taken too long, or has returned nonsense. */
+/** Signals that an assignor plugin threw, timed out, or returned an invalid assignment. */
 public final class AssignorFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The assignors that a node has for one kind of groups.
+ * Holds a node's assignors for one group type.
  *
  * @param byName at least one; the first is the default
  */

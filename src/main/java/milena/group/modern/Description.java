@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the descriptions of all kinds say.
+ * Holds the fields that descriptions of consumer, share and streams groups have in common.
  *
  * @param state as ListGroups shows it
  * @param members by member id

@@ -16,8 +16,8 @@ import milena.group.modern.ModernEvent.TargetEpochStored;
 import milena.group.modern.ModernEvent.TargetStored;
 
 /**
- * The changes of one turn. Each event takes effect at once, so that the next step of the same turn
- * builds on it.
+ * Collects the changes of one turn. Each event takes effect at once, so that the next step of the
+ * same turn builds on it.
  */
 public final class Draft<M extends ModernMember, P> {
   private final GroupState<M, P> state;
@@ -45,7 +45,7 @@ public final class Draft<M extends ModernMember, P> {
   }
 
   /**
-   * Notes what a member says about itself.
+   * Notes a member's metadata.
    *
    * @return whether it is new or has changed its subscription, so that a new target is due
    */
@@ -94,7 +94,9 @@ public final class Draft<M extends ModernMember, P> {
     raiseEpoch(isChanged, topics().hash(state.subscribedTopics()), null);
   }
 
-  /** The same, for kinds whose target depends on other topics, or on more than topics. */
+  /**
+   * Bumps the epoch for group types whose target depends on other topics, or on more than topics.
+   */
   public void raiseEpoch(boolean isChanged, long metadataHash, Inputs inputs) {
     if (isChanged
         || metadataHash != state.metadataHash()

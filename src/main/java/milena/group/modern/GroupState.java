@@ -24,14 +24,15 @@ import milena.group.modern.ModernEvent.TargetEpochStored;
 import milena.group.modern.ModernEvent.TargetStored;
 
 /**
- * The members of a group, as its events say. They may come in any order, and any earlier one may be
- * missing, because compaction has removed it. A kind with events of its own extends this class.
+ * Holds the members of a group, built from its events. Events may come in any order, and any
+ * earlier one may be missing, because compaction has removed it. A kind with events of its own
+ * extends this class.
  *
  * <p>There are three kinds of epochs. The group epoch grows when members, subscriptions or topics
  * change. The target epoch is the group epoch for which the last target assignment was computed. A
  * member's epoch is the target epoch that it has reached.
  *
- * @param <M> what a member says about itself
+ * @param <M> a member's metadata
  * @param <P> a partition, or a task in a streams group
  */
 public class GroupState<M extends ModernMember, P> {
@@ -56,7 +57,7 @@ public class GroupState<M extends ModernMember, P> {
    */
   private final Map<P, String> holders = new HashMap<>();
 
-  /** The members that lack their target. Null after a new target, until somebody asks. */
+  /** The members that lack their target. Null after a new target, until first needed. */
   private Set<String> unreconciled;
 
   public GroupState(GroupType type) {
@@ -88,7 +89,7 @@ public class GroupState<M extends ModernMember, P> {
     return groupEpoch.metadataHash();
   }
 
-  /** What else the group epoch stands for; null for nothing. */
+  /** The other inputs that the group epoch covers; null if there are none. */
   public Inputs inputs() {
     return groupEpoch.inputs();
   }
@@ -114,7 +115,7 @@ public class GroupState<M extends ModernMember, P> {
     return Collections.unmodifiableSortedMap(members);
   }
 
-  /** What the member said about itself; null if it isn't a member. */
+  /** The member's metadata; null for an unknown member. */
   public M member(String id) {
     return id == null ? null : members.get(id);
   }
@@ -139,12 +140,12 @@ public class GroupState<M extends ModernMember, P> {
     return topicReaders.containsKey(topic);
   }
 
-  /** What the member shall have; empty if no target was computed since it joined. */
+  /** The member's target assignment; empty if no target was computed since it joined. */
   public Set<P> target(String memberId) {
     return targets.getOrDefault(memberId, Set.of());
   }
 
-  /** What the member has. */
+  /** The member's current assignment. */
   public Assignment<P> assignment(String memberId) {
     return assignments.getOrDefault(memberId, Assignment.none());
   }
@@ -154,7 +155,7 @@ public class GroupState<M extends ModernMember, P> {
     String holder = holders.get(unit);
     return holder == null
         || holder.equals(memberId)
-        || !members.containsKey(holder) // its record was damaged, and nobody will let go
+        || !members.containsKey(holder) // its record was damaged, and no member will revoke it
         || !assignment(holder).holds(unit);
   }
 
@@ -186,7 +187,7 @@ public class GroupState<M extends ModernMember, P> {
 
   // Events ----------------------------------------------------------------------------------
 
-  /** Applies an event of this kind of groups. A kind handles its own, and passes the rest on. */
+  /** Applies an event of this group type. A kind handles its own, and passes the rest on. */
   @SuppressWarnings("unchecked") // the event's kind says what its members and units are
   protected void apply(ModernEvent event) {
     if (event instanceof EpochStored stored) {

@@ -5,9 +5,10 @@ import milena.group.message.GroupRequest;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /**
- * What the heartbeats of all kinds say: a member joins, shows that it lives, or leaves.
+ * Defines the fields that all heartbeat APIs share. With a heartbeat, a member joins, renews its
+ * session, or leaves.
  *
- * @param <M> what a member says about itself
+ * @param <M> a member's metadata
  * @param <P> a partition, or a task in a streams group
  */
 public interface MemberHeartbeat<M, P> extends GroupRequest {
@@ -38,7 +39,7 @@ public interface MemberHeartbeat<M, P> extends GroupRequest {
     return null;
   }
 
-  /** What the member says it has; null if it doesn't say. */
+  /** The assignment that the member reports; null if it reports none. */
   Set<P> owned();
 
   /**

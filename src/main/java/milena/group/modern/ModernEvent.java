@@ -5,7 +5,7 @@ import milena.group.message.GroupEvent;
 import milena.group.message.GroupType;
 
 /**
- * A stored fact about the members of a {@link ModernGroup}. All kinds have the five events that are
+ * Records a change to the members of a {@link ModernGroup}. All kinds have the five events that are
  * declared here, and a kind may add its own. A null value removes what was stored under the same
  * key. Compaction may have removed any earlier event.
  */
@@ -22,7 +22,7 @@ public interface ModernEvent extends GroupEvent {
   /** The group exists, and has begun this epoch. */
   record EpochStored(GroupType type, GroupEpoch value) implements ModernEvent {}
 
-  /** What a member has said about itself. */
+  /** A member's metadata and subscription. */
   record MemberStored<M>(GroupType type, String memberId, M value) implements ModernEvent {}
 
   /** A target assignment was computed. */
@@ -36,7 +36,7 @@ public interface ModernEvent extends GroupEvent {
     }
   }
 
-  /** What a member has on its way to the target. */
+  /** A member's current assignment. */
   record AssignedStored<P>(GroupType type, String memberId, Assignment<P> value)
       implements ModernEvent {}
 

@@ -23,26 +23,26 @@ import milena.group.modern.Description.DescribedMember;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The members of a consumer, share or streams group: a deterministic, single-threaded state
- * machine. A rebalance happens in the members' heartbeats ({@link #beat}), and nobody waits for all
- * others.
+ * Implements the logic that consumer, share and streams groups have in common, as a deterministic,
+ * single-threaded state machine. A rebalance happens in the members' heartbeats ({@link #beat}),
+ * without a group-wide barrier.
  *
  * <p>A kind implements {@link #answer}, {@link #assign} and {@link #describe}. It overrides other
  * methods only where Kafka's protocol for it differs. Its settings for a single group begin with
  * its name, as {@code consumer.session.timeout.ms} does.
  *
  * @param <A> how the caller addresses a reply
- * @param <M> what a member says about itself
+ * @param <M> a member's metadata
  * @param <P> what the members divide among them: partitions, or tasks
  */
 public abstract class ModernGroup<A, M extends ModernMember, P> implements GroupMembers<A> {
   private final GroupState<M, P> state;
   protected final Admission<M, P> admission;
 
-  /** The deadlines are lost with the coordinator; {@link #recovered} sets them anew. */
+  /** The deadlines are lost with the coordinator; {@link #recovered} sets them again. */
   protected final Timers timers = new Timers();
 
-  /** Whether the assignor has failed, so that these members are about to be built anew. */
+  /** Whether the assignor has failed, so that these members are about to be rebuilt. */
   private boolean hasAssignorFailed;
 
   protected ModernGroup(GroupState<M, P> state, int maxSize) {
@@ -50,7 +50,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     this.admission = new Admission<>(state, maxSize);
   }
 
-  // What each kind says ---------------------------------------------------------------------
+  // Per group type ---------------------------------------------------------------------
 
   /** Answers a request other than {@link Describe}, with {@link Refused#by} if it is foreign. */
   protected abstract GroupResponse answer(GroupRequest request, Draft<M, P> draft);
@@ -117,8 +117,8 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
    *   member not at its target        ->  the member takes its next step
    * </pre>
    *
-   * @param said what the member says about itself
-   * @param owned what it says it has; null if it doesn't say
+   * @param said the member's metadata
+   * @param owned the assignment that the member reports; null if it reports none
    * @return what the member has now; the same object as before if nothing has changed
    */
   public final Assignment<P> advance(String id, M said, Set<P> owned, Draft<M, P> draft) {
@@ -172,7 +172,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     return state.target(id);
   }
 
-  /** Gives the member its rebalance timeout from now on, if it must let go of something. */
+  /** Gives the member its rebalance timeout from now on, if it must revoke anything. */
   private void awaitRevocation(String id, GroupTurn<?> turn) {
     if (state.assignment(id).state() == Assignment.State.UNREVOKED) {
       timers.expectStep(id, turn.nowMs() + state.member(id).rebalanceTimeoutMs());
@@ -236,7 +236,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     timers.prolong(byMs);
   }
 
-  /** All members have a full session, and those that must let go of something the full time. */
+  /** Restarts all sessions, and the rebalance timeouts of pending revocations. */
   @Override
   public void recovered(GroupTurn<A> turn) {
     timers.clear();
@@ -261,7 +261,10 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     return admission.checkCommit(commit, inTransaction, offset -> unitOf(offset, turn.topics()));
   }
 
-  /** What a member must have to commit this offset with an earlier epoch; null if none may. */
+  /**
+   * The partition or task that a member must own to commit this offset with an earlier epoch; null
+   * if none may.
+   */
   protected P unitOf(OffsetToCommit offset, GroupTopics topics) {
     return null;
   }

@@ -2,7 +2,10 @@ package milena.group.modern;
 
 import java.util.List;
 
-/** What a member has said about itself: an immutable value, which is stored when it changes. */
+/**
+ * Holds a member's metadata and subscription. The value is immutable, and is stored when it
+ * changes.
+ */
 public interface ModernMember {
 
   /**
@@ -21,7 +24,7 @@ public interface ModernMember {
     return topics();
   }
 
-  /** How long the member may take to let go of something. */
+  /** How long the member may take to revoke partitions or tasks. */
   int rebalanceTimeoutMs();
 
   /** Whether the member still speaks the classic protocol, and knows only its errors. */

@@ -7,24 +7,24 @@ import java.util.function.Predicate;
 import milena.group.modern.Assignment.State;
 
 /**
- * A member's next step towards its target. Members take their steps in their own heartbeats, and
- * nobody waits for all others:
+ * Computes a member's next step towards its target assignment. Each member advances in its own
+ * heartbeats, without a group-wide barrier:
  *
  * <ol>
- *   <li>The member lets go of what isn't in its target any more. It keeps its epoch until it has
- *       said that it no longer owns any of that.
- *   <li>It takes over the target's epoch, and gets of its target what is free.
- *   <li>It gets the rest in later steps, when others have let go of it.
+ *   <li>The member revokes the partitions that are no longer in its target. It keeps its epoch
+ *       until it has acknowledged the revocation.
+ *   <li>The member moves to the target epoch, and gets the partitions of its target that are free.
+ *   <li>The member gets the rest in later steps, after other members have revoked them.
  * </ol>
  *
- * <p>So something is always taken from one member before another gets it.
+ * <p>So a partition or task is always revoked from one member before another gets it.
  */
 final class Reconciliation {
   private Reconciliation() {}
 
   /**
    * @param targetEpoch the epoch of the group's target assignment
-   * @param owned what the member says it has; null if it doesn't say
+   * @param owned the assignment that the member reports; null if it reports none
    * @param isFree whether no other member has this, not even pending revocation
    * @return an equal assignment if there is nothing to do
    */
@@ -36,8 +36,8 @@ final class Reconciliation {
         .assigned()
         .forEach((unit, since) -> (target.contains(unit) ? assigned : pending).put(unit, since));
     if (owned != null) {
-      // This must count for what is revoked only now, too: a member that has missed an answer never
-      // knew what was in it, and won't say later that it has let go.
+      // This must count for what is revoked only now, too: a member that has missed a response
+      // never knew what was in it, and won't acknowledge the revocation later.
       pending.keySet().retainAll(owned);
     }
     if (!pending.isEmpty()) {

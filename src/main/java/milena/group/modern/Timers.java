@@ -5,8 +5,8 @@ import java.util.TreeSet;
 import milena.group.message.Deadlines;
 
 /**
- * The members' deadlines. A member is removed when its session ends without a heartbeat, or when it
- * holds up a rebalance for longer than its rebalance timeout.
+ * Tracks the members' deadlines. A member is removed when its session expires without a heartbeat,
+ * or when it holds up a rebalance for longer than its rebalance timeout.
  */
 public final class Timers {
   private final Deadlines sessions = new Deadlines();

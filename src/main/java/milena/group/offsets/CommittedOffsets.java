@@ -34,8 +34,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The committed offsets of one group. They change only in {@link #apply}; the other methods write
- * events into the turn. Partitions are sorted so that answers are reproducible.
+ * Holds the committed offsets of one group. They change only in {@link #apply}; the other methods
+ * write events into the turn. Partitions are sorted so that answers are reproducible.
  *
  * <p>Offsets committed in a transaction are pending until its marker. Then the later of a pending
  * and a plain commit wins, by its place in the log.

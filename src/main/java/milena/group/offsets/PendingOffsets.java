@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
 
-/** Offsets committed in open transactions, by producer id. */
+/** Holds the offsets committed in open transactions, by producer id. */
 final class PendingOffsets {
   private final Map<Long, Map<TopicPartition, PlacedOffset>> byProducer = new HashMap<>();
 

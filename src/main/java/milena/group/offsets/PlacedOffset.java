@@ -3,7 +3,7 @@ package milena.group.offsets;
 import milena.group.message.CommittedOffset;
 
 /**
- * An offset and its place in the log.
+ * Pairs a committed offset with the log offset of its record.
  *
  * @param recordOffset the log offset of the commit's record
  */

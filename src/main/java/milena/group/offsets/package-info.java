@@ -1,2 +1,2 @@
-/** Committed offsets by topic and partition. */
+/** This package keeps a group's committed offsets by topic and partition. */
 package milena.group.offsets;

@@ -15,7 +15,10 @@ import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupMetadata.MemberMetadata;
 
-/** Members of classic groups. Reads all versions, and writes version 3, as Kafka 4 does. */
+/**
+ * Defines the record format of classic groups. Reads all versions, and writes version 3, as Kafka 4
+ * does.
+ */
 final class ClassicFormat {
   private static final int WRITTEN = 3;
   private static final int FLEXIBLE = 4;

@@ -20,7 +20,10 @@ import milena.group.message.GroupType;
 import milena.group.modern.Assignment;
 import milena.group.modern.ModernEvent.GroupEpoch;
 
-/** Members of consumer groups (KIP-848). Key 4 was used by Kafka 4.0 and means nothing any more. */
+/**
+ * Defines the record formats of consumer groups (KIP-848). Key 4 was used by Kafka 4.0 and means
+ * nothing any more.
+ */
 final class ConsumerFormat {
   private static final ModernFormat FORMAT = new ModernFormat(GroupType.CONSUMER);
 

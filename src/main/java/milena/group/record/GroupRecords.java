@@ -9,9 +9,9 @@ import milena.group.message.GroupEvent;
 import milena.group.message.GroupType;
 
 /**
- * A group's events as records of {@code __consumer_offsets}, in Apache Kafka's formats, so that
- * Kafka's tools can read the topic. A record without a value is a tombstone: it removes what the
- * key names.
+ * Encodes a group's events as records of {@code __consumer_offsets}, in Apache Kafka's formats, so
+ * that Kafka's tools can read the topic. A record without a value is a tombstone: it removes what
+ * the key names.
  */
 public final class GroupRecords {
   /** Null stands for offsets, as in {@link GroupEvent#type}. */

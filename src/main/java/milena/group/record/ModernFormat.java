@@ -24,8 +24,9 @@ import milena.group.modern.ModernEvent.TargetEpochStored;
 import milena.group.modern.ModernEvent.TargetStored;
 
 /**
- * Makes the record types of one of the newer kinds of groups. Each method takes the number of the
- * key and the layout of the value. Values have version 0; later versions would add tags.
+ * Builds the record types that consumer, share and streams groups have in common. Each method takes
+ * the number of the key and the layout of the value. Values have version 0; later versions would
+ * add tags.
  */
 record ModernFormat(GroupType kind) {
 

@@ -17,9 +17,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Committed offsets. Those of a transaction are stored like others, in batches of its producer; its
- * marker is no record of a group. Writes version 4, or 1 for offsets with their own expiry, as
- * Kafka 4 does.
+ * Defines the record format of committed offsets. Offsets of a transaction are stored like others,
+ * in batches of its producer; its marker is not a group record. Writes version 4, or 1 for offsets
+ * with their own expiry, as Kafka 4 does.
  */
 final class OffsetFormat {
   private static final int WITH_EXPIRY = 1;

@@ -10,11 +10,11 @@ import milena.common.Codec;
 import milena.group.message.GroupEvent;
 
 /**
- * A row in the table of a kind's records: the events that are stored under keys of one type.
+ * Maps one record key type to the events that are stored under it.
  *
  * @param events which of its kind's events it stores; the first row that fits is written
  * @param subject what the key names after the group's id
- * @param valueOf not asked about events that are stored as tombstones
+ * @param valueOf not called for events that are stored as tombstones
  * @param event makes the event from its subject and its value, which is null in a tombstone
  */
 record RecordType<S, V>(
@@ -29,7 +29,7 @@ record RecordType<S, V>(
   /** The subject of records of which a group has only one. */
   static final Codec<Void> WHOLE_GROUP = Codec.struct(fields -> null);
 
-  /** What a key says. */
+  /** The contents of a record key. */
   private record Key<S>(short type, String groupId, S subject) {}
 
   ByteBuffer key(String groupId, GroupEvent stored) {

@@ -25,7 +25,10 @@ import milena.group.sharemembers.TopicsStored;
 import milena.group.sharemembers.TopicsStored.ShareTopic;
 import org.apache.kafka.common.Uuid;
 
-/** Members of share groups (KIP-932), and the topics in which they have states. */
+/**
+ * Defines the record formats of share groups (KIP-932): their members, and the topics with share
+ * state.
+ */
 final class ShareFormat {
   private static final ModernFormat FORMAT = new ModernFormat(GroupType.SHARE);
 

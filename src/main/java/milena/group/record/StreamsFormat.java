@@ -32,8 +32,8 @@ import milena.group.streams.Topology.Subtopology;
 import milena.group.streams.TopologyStored;
 
 /**
- * Members and topologies of streams groups (KIP-1071). Patterns of source topics have their fields,
- * but don't work yet, nor in Kafka.
+ * Defines the record formats for members and topologies of streams groups (KIP-1071). Patterns of
+ * source topics have their fields, but don't work yet, nor in Kafka.
  */
 final class StreamsFormat {
   private static final ModernFormat FORMAT = new ModernFormat(GroupType.STREAMS);
@@ -43,7 +43,7 @@ final class StreamsFormat {
   static final List<RecordType<?, ?>> TYPES =
       List.of(
           FORMAT.epoch(17, StreamsFormat::epoch),
-          // It is read back by the row above.
+          // The row above reads this record.
           FORMAT.ofGroup(17, DescriptionNoted.class, StreamsFormat::epoch, DescriptionNoted::new),
           FORMAT.member(19, StreamsFormat::member),
           FORMAT.targetEpoch(20),

@@ -18,8 +18,8 @@ import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What members are assigned: partitions by their topics, or tasks by their subtopologies. Both are
- * stored in order, as lists of numbers.
+ * Encodes assignments: partitions by their topics, or tasks by their subtopologies. Both are stored
+ * in order, as lists of numbers.
  *
  * @param <O> the id of a topic or a subtopology
  * @param <P> a partition or a task

@@ -16,7 +16,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Keeps track of the group's states at the share coordinator. The group stores that it will create
- * or delete states, an answer tells the caller to do it, and the result comes back as a request.
+ * or delete states, a response tells the caller to do it, and the result comes back as a request.
  */
 final class PartitionStates {
   private final ShareGroupState state;
@@ -33,7 +33,7 @@ final class PartitionStates {
     this.retryMs = retryMs;
   }
 
-  /** Forgets what was asked, because the answer may be lost. */
+  /** Forgets what was asked, because the response may be lost. */
   void reset() {
     askedMs.clear();
   }
@@ -145,7 +145,7 @@ final class PartitionStates {
     return new Deletion(partitions);
   }
 
-  /** Notes that these topics have no state any more, unless somebody needs them again. */
+  /** Notes that these topics have no state any more, unless a member needs them again. */
   void deleted(Set<Uuid> ids, Draft<?, ?> draft) {
     Map<Uuid, ShareTopic> topics = existingTopics(draft);
     topics.entrySet().removeIf(each -> ids.contains(each.getKey()) && each.getValue().isDeleting());

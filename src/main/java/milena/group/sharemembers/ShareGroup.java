@@ -38,8 +38,9 @@ import milena.group.sharemembers.ShareResponse.Initialization;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The members of a share group (KIP-932). They get only partitions that have a state at the share
- * coordinator, so a heartbeat also asks for the states that subscribed partitions still lack.
+ * Implements the share group protocol (KIP-932). Members get only partitions that have a state at
+ * the share coordinator, so a heartbeat also asks for the states that subscribed partitions still
+ * lack.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -54,7 +55,7 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
   private final PartitionStates states;
   private final Assignors<ShareAssignor> assignors;
 
-  /** What the last target was computed from, since a plug-in may leave partitions out. */
+  /** The input of the last target assignment, since a plugin may leave partitions out. */
   private Set<TopicIdPartition> offered = Set.of();
 
   /** The topics' version for which all states and the target are in order; -1 for none. */
@@ -124,7 +125,7 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
   }
 
   /**
-   * A member gets partitions only in the answer to a heartbeat. So it comes back early while the
+   * A member gets partitions only in the response to a heartbeat. So it comes back early while the
    * group waits for its next target, for states, or for the member's first topic. The longer states
    * take, the less often it asks.
    */
@@ -161,7 +162,10 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
     }
   }
 
-  /** Nobody reads a partition with a new state yet, so it doesn't wait for the interval. */
+  /**
+   * A newly initialized partition has no consumer yet, so it is assigned without waiting for the
+   * interval.
+   */
   @Override
   protected boolean isTargetDue(GroupTurn<?> turn) {
     return hasNewStates ? state.isTargetBehind() : super.isTargetDue(turn);
@@ -208,7 +212,7 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
     return isEmpty() ? "Empty" : "Stable";
   }
 
-  /** An empty group stays until somebody deletes it, since the share coordinator has its state. */
+  /** An empty group stays until it is deleted, since the share coordinator has its state. */
   @Override
   public boolean isVacant() {
     return !isStored();

@@ -15,7 +15,7 @@ import milena.group.modern.ModernEvent.TargetEpochStored;
 import milena.group.sharemembers.TopicsStored.ShareTopic;
 import org.apache.kafka.common.Uuid;
 
-/** What is stored of a share group's members, with the topics that have states. */
+/** Holds the stored state of a share group's members, with the topics that have states. */
 final class ShareGroupState extends GroupState<ShareMember, TopicIdPartition> {
   private Map<Uuid, ShareTopic> topics = Map.of();
 

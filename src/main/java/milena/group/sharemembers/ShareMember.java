@@ -4,7 +4,7 @@ import java.util.List;
 import milena.group.modern.ModernMember;
 
 /**
- * What a member of a share group has said about itself.
+ * Holds the metadata and subscription of a share group member.
  *
  * @param rackId null when unknown
  * @param topics by name
@@ -16,7 +16,7 @@ public record ShareMember(String rackId, String clientId, String clientHost, Lis
     topics = List.copyOf(topics);
   }
 
-  /** Nobody waits for a member of a share group to let go. */
+  /** Share groups never wait for a revocation. */
   @Override
   public int rebalanceTimeoutMs() {
     return 0;

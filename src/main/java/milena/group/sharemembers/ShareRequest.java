@@ -9,11 +9,11 @@ import milena.group.modern.Assignment;
 import milena.group.modern.MemberHeartbeat;
 import org.apache.kafka.common.Uuid;
 
-/** Requests that only share groups know (KIP-932). Others answer GROUP_ID_NOT_FOUND. */
+/** Defines the requests to share groups (KIP-932). Other groups return GROUP_ID_NOT_FOUND. */
 public sealed interface ShareRequest extends GroupRequest {
 
   /**
-   * ShareGroupHeartbeat: a member joins, shows that it lives, or leaves.
+   * ShareGroupHeartbeat: a member joins, renews its session, or leaves.
    *
    * @param rackId null for no change
    * @param topics by name; null for no change
@@ -41,13 +41,13 @@ public sealed interface ShareRequest extends GroupRequest {
       return isJoining() ? GroupType.SHARE : null;
     }
 
-    /** A member has no partition for itself, so it never has to let go of one first. */
+    /** A member owns no partition exclusively, so it never has to revoke one. */
     @Override
     public Set<TopicIdPartition> owned() {
       return Set.of();
     }
 
-    /** A member names its topics anew after an answer was lost, or it shows an old epoch. */
+    /** A member names its topics again after a response was lost, or it shows an old epoch. */
     @Override
     public boolean mayHaveMissed(Assignment<TopicIdPartition> had) {
       return topics != null || epoch != had.epoch();

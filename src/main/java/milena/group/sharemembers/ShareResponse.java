@@ -5,7 +5,7 @@ import milena.common.TopicIdPartition;
 import milena.group.message.GroupResponse;
 import milena.group.modern.Description;
 
-/** Answers to {@link ShareRequest}s. Errors are a {@link GroupResponse.Refused}. */
+/** Defines the responses to {@link ShareRequest}s. Errors are a {@link GroupResponse.Refused}. */
 public sealed interface ShareResponse extends GroupResponse {
 
   /**
@@ -28,7 +28,7 @@ public sealed interface ShareResponse extends GroupResponse {
    * States that the share coordinator must create. The group gets the result as {@link
    * ShareRequest.StatesCreated}.
    *
-   * @param added those of the partitions that their topic got while the group was reading it
+   * @param added the partitions that their topic got while the group was reading it
    */
   record Initialization(
       int stateEpoch, Set<TopicIdPartition> partitions, Set<TopicIdPartition> added)

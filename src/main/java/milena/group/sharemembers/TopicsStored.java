@@ -6,7 +6,7 @@ import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent;
 import org.apache.kafka.common.Uuid;
 
-/** The event that only share groups have: the topics with states at the share coordinator. */
+/** Records the topics for which a share group has state at the share coordinator. */
 public record TopicsStored(Map<Uuid, ShareTopic> value) implements ModernEvent {
 
   public TopicsStored {

@@ -15,7 +15,7 @@ import milena.group.streams.Topology.Subtopology;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
 /**
- * A topology, compared with the topics that exist.
+ * Resolves a topology against the topics that exist.
  *
  * @param metadataHash of all topics that it needs
  * @param topology internal topics have their numbers of partitions if those could be decided

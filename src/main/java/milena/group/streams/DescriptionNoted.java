@@ -4,7 +4,8 @@ import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent;
 
 /**
- * The record of the group epoch is written again, with news of the description and no rebalance.
+ * Rewrites the group epoch record with the new status of the topology description, without a
+ * rebalance.
  */
 public record DescriptionNoted(GroupEpoch value) implements ModernEvent {
   @Override

@@ -5,12 +5,12 @@ import milena.group.message.GroupResponse;
 import milena.group.streams.DescriptionStore.Failure;
 
 /**
- * Requests about the description of a streams group's topology (KIP-1331). Other groups answer
- * GROUP_ID_NOT_FOUND.
+ * Defines the requests about the description of a streams group's topology (KIP-1331). Other groups
+ * answer GROUP_ID_NOT_FOUND.
  */
 public sealed interface DescriptionRequest extends GroupRequest {
 
-  /** StreamsGroupTopologyDescriptionUpdate. The answer is {@link ToStore}. */
+  /** StreamsGroupTopologyDescriptionUpdate. The response is {@link ToStore}. */
   record Update(String memberId, int topologyEpoch) implements DescriptionRequest {}
 
   /**
@@ -21,33 +21,33 @@ public sealed interface DescriptionRequest extends GroupRequest {
    */
   record Stored(Topology topology, Failure failure) implements DescriptionRequest {}
 
-  /** The store has deleted the description, or has lost it. */
+  /** The description store has deleted the description, or has lost it. */
   record Gone() implements DescriptionRequest {}
 
-  /** Asks for the description. The answer is {@link Found}. */
+  /** Asks for the description. The response is {@link Found}. */
   record Find() implements DescriptionRequest {}
 
   /** Asks whether the group would expire but for its description: {@link ToDelete} says so. */
   record Expire() implements DescriptionRequest {}
 
   /**
-   * What the member hears of its update in the end.
+   * The final result of a member's update.
    *
-   * @param failure null if the store has the description now
+   * @param failure null if the description is stored now
    */
   record Kept(Failure failure) implements GroupResponse {}
 
-  /** The store must take the description of this topology, and the group must hear of that. */
+  /** The caller must store the description of this topology, and report the result to the group. */
   record ToStore(Topology topology) implements GroupResponse {}
 
   /**
-   * Before the group can end or become another kind, the plug-in must delete its description. After
-   * {@link Gone}, the request that got this answer can be repeated.
+   * Before the group can end or become another kind, the plugin must delete its description. After
+   * {@link Gone}, the request that got this response can be repeated.
    */
   record ToDelete() implements GroupResponse {}
 
   /**
-   * @param storedEpoch the topology epoch to ask the store for; negative if it has nothing
+   * @param storedEpoch the topology epoch to read; negative if no description is stored
    */
   record Found(int storedEpoch) implements GroupResponse {}
 }

@@ -3,7 +3,7 @@ package milena.group.streams;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stores the descriptions of topologies, in a plug-in or in memory. A description is the structure
+ * Stores the descriptions of topologies, in a plugin or in memory. A description is the structure
  * of that name in Kafka's protocol, as bytes. No method blocks or throws, and all may be called
  * from any thread.
  */

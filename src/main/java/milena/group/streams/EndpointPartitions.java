@@ -14,8 +14,8 @@ import milena.group.streams.Task.Role;
 import milena.group.streams.Topology.Subtopology;
 
 /**
- * The partitions whose state a member has, by topic. With them, every instance can find the state
- * of a key (interactive queries).
+ * Lists the partitions whose state a member has, by topic. With them, every instance can find the
+ * state of a key (interactive queries).
  */
 public record EndpointPartitions(
     Endpoint endpoint,

@@ -2,5 +2,5 @@ package milena.group.streams;
 
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
-/** Something that members must know about their group; the detail is a sentence for people. */
+/** Reports a condition of the group to its members, with a human-readable detail. */
 public record GroupStatus(Status code, String detail) {}

@@ -21,7 +21,7 @@ import milena.group.streams.Topology.Subtopology;
  * Divides an application's tasks among its members, as Apache Kafka's assignor {@code sticky} does.
  * A task stays where it is as long as the members have about equally many. Then its state needs no
  * copying. Otherwise it goes to a member with its standby, or else to one that reports its state on
- * disk. Standby tasks are for other processes than the active one, so that one crash doesn't end
+ * disk. Standby tasks are for other processes than the active one, so that one crash doesn't lose
  * both.
  */
 final class StickyAssignor {

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members of a streams group (KIP-1071). They bring the topology whose tasks they divide, and
- * each answer tells them what keeps the application from running.
+ * Implements the streams group protocol (KIP-1071). Members supply the topology whose tasks they
+ * divide, and each response tells them what keeps the application from running.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -55,7 +55,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   private String endedBy;
 
   /**
-   * @param hasDescriptionPlugin whether a plug-in stores the description of the topology
+   * @param hasDescriptionPlugin whether a plugin stores the description of the topology
    */
   public StreamsGroup(
       int maxSize, Assignors<TaskAssignor> assignors, boolean hasDescriptionPlugin) {
@@ -153,7 +153,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   }
 
   /**
-   * A static member that returns in another process gets its tasks anew, from its target. That
+   * A static member that returns in another process gets its tasks again, from its target. That
    * process may have some of them in another role by now.
    */
   private void releaseIfMoved(Heartbeat request, Draft<StreamsMember, Task> draft) {
@@ -193,7 +193,9 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
       statuses.add(
           new GroupStatus(
               Status.SHUTDOWN_APPLICATION,
-              "Member " + endedBy + " has failed and requested the shutdown of the whole application."));
+              "Member "
+                  + endedBy
+                  + " has failed and requested the shutdown of the whole application."));
     }
     List<String> missing = new ArrayList<>(turn.list(GroupDefaults.STREAMS_TAGS));
     missing.removeAll(member.clientTags().keySet());
@@ -240,7 +242,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     draft.raiseEpoch(true, state.metadataHash(), state.inputs());
   }
 
-  /** Without valid topics, nobody gets a task. */
+  /** Without valid topics, no member gets a task. */
   @Override
   protected Map<String, Set<Task>> assign(GroupTurn<?> turn) {
     ConfiguredTopology topology = configured(turn.topics());
@@ -343,7 +345,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     return reader == null ? null : Task.active(reader, offset.partition());
   }
 
-  /** An empty group stays until the plug-in has deleted the description of its topology. */
+  /** An empty group stays until the plugin has deleted the description of its topology. */
   @Override
   public boolean isVacant() {
     return isEmpty() && !topologyDescription.mayBeInPlugin();

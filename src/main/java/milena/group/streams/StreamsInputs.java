@@ -6,14 +6,15 @@ import java.util.TreeMap;
 import milena.group.modern.ModernEvent.GroupEpoch.Inputs;
 
 /**
- * What the target of a streams group depends on, besides members and topics. The same record also
- * says what became of the topology's description; a change of that begins no group epoch.
+ * Holds the inputs of a streams group's target assignment, besides members and topics. The same
+ * record also has the status of the topology's description; a change of that status doesn't bump
+ * the group epoch.
  *
  * @param validTopology the epoch of the topology if all its topics were as they must be; else -1
- * @param settings those that the assignment follows
- * @param storedDescription the topology epoch whose description the plug-in has; -1 for none, -2 if
+ * @param settings the configs that the assignment follows
+ * @param storedDescription the topology epoch whose description the plugin has; -1 for none, -2 if
  *     that isn't sure
- * @param refusedDescription the one that it has refused for good; -1 for none
+ * @param refusedDescription the one that it has rejected for good; -1 for none
  */
 public record StreamsInputs(
     int validTopology,

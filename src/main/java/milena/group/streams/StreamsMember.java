@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import milena.group.modern.ModernMember;
 
 /**
- * What a member has said about itself.
+ * Holds the metadata of a streams group member.
  *
  * @param instanceId null for a dynamic member
  * @param rackId null when unknown

@@ -8,12 +8,12 @@ import milena.group.modern.Assignment;
 import milena.group.modern.MemberHeartbeat;
 import milena.group.streams.StreamsMember.Endpoint;
 
-/** Requests that only streams groups know. Others answer GROUP_ID_NOT_FOUND. */
+/** Defines the requests to streams groups. Other groups return GROUP_ID_NOT_FOUND. */
 public sealed interface StreamsRequest extends GroupRequest {
 
   /**
-   * StreamsGroupHeartbeat: a member joins, shows that it lives, or leaves. Null and a negative
-   * time-out mean that nothing has changed.
+   * StreamsGroupHeartbeat: a member joins, renews its session, or leaves. Null and a negative
+   * timeout mean that nothing has changed.
    *
    * @param version of the API; members with 0 don't understand all statuses
    * @param instanceId null for a dynamic member

@@ -7,7 +7,7 @@ import milena.group.message.GroupResponse;
 import milena.group.modern.Description;
 import milena.group.streams.Topology.InternalTopic;
 
-/** Answers to {@link StreamsRequest}s. Errors are a {@link GroupResponse.Refused}. */
+/** Defines the responses to {@link StreamsRequest}s. Errors are a {@link GroupResponse.Refused}. */
 public sealed interface StreamsResponse extends GroupResponse {
 
   /**

@@ -14,8 +14,8 @@ import milena.group.modern.ModernEvent.TargetEpochStored;
 import milena.group.streams.Task.Role;
 
 /**
- * What is stored of a streams group's members, with their topology and the offsets that they
- * report.
+ * Holds the stored state of a streams group's members, with their topology and the offsets that
+ * they report.
  */
 final class StreamsState extends GroupState<StreamsMember, Task> {
 
@@ -24,7 +24,9 @@ final class StreamsState extends GroupState<StreamsMember, Task> {
 
   private Topology topology;
 
-  /** By member id. Only these aren't stored: members repeat them to a new coordinator. */
+  /**
+   * The task offsets by member id. They aren't stored: members resend them to a new coordinator.
+   */
   private final Map<String, TaskOffsets> offsets = new HashMap<>();
 
   StreamsState() {

@@ -8,7 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A unit of work: a subtopology, applied to the partitions of its topics that have this number.
+ * Identifies a unit of work: a subtopology, applied to the partitions of its topics that have this
+ * number.
  *
  * @param role whether the member processes records, or only keeps a copy of the state
  */
@@ -18,7 +19,7 @@ public record Task(Role role, String subtopology, int partition) implements Comp
           .thenComparing(Task::subtopology)
           .thenComparingInt(Task::partition);
 
-  /** What a member does with a task. Members may name warm-up tasks, but get none. */
+  /** A member's role for a task. Members may name warm-up tasks, but get none. */
   public enum Role {
     ACTIVE,
     STANDBY,

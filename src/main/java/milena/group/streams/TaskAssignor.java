@@ -32,7 +32,7 @@ public interface TaskAssignor {
   record Member(StreamsMember said, Set<Task> former, TaskOffsets offsets) {}
 
   /**
-   * What a target is computed from. It shares nothing that changes with the group itself.
+   * The input of a target assignment. It shares no mutable state with the group.
    *
    * @param members by member id
    * @param topology is ready

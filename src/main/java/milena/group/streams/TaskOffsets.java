@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far the state on a member's disk has come. The numbers are sums over a task's changelog
- * partitions, and the tasks have the role ACTIVE. They are never stored.
+ * Reports how up to date a member's local state stores are. The numbers are sums over a task's
+ * changelog partitions, and the tasks have the role ACTIVE. They are never stored.
  *
  * @param offsets up to which the member has the state; in a heartbeat, null for no change
  * @param endOffsets where the changelogs end, as far as the member knows; likewise

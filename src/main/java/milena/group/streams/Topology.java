@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What an application reads, and the topics that it needs for itself. The first member's topology
- * is the group's.
+ * Lists the source topics and internal topics of a Kafka Streams application. The first member's
+ * topology is the group's.
  *
  * @param epoch chosen by the application; a member with a lower one is told that it is stale
  */

@@ -23,25 +23,26 @@ import milena.group.streams.DescriptionRequest.Update;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a streams group knows of its topology's description, and when it asks a member for it.
+ * Tracks whether a streams group's topology description is stored, and decides when to request it
+ * from a member.
  *
- * <p>With a plug-in, the group stores which topology epoch the plug-in has. It stores {@link
- * #UNSURE} before each call, so that the next coordinator asks again after a crash, and deletes
- * what may be there. Without a plug-in, the description and this knowledge are only in memory, so
- * the next coordinator asks again in any case.
+ * <p>With a plugin, the group stores which topology epoch the plugin has. It stores {@link #UNSURE}
+ * before each call, so that the next coordinator asks again after a crash, and deletes what may be
+ * there. Without a plugin, the description and this knowledge are only in memory, so the next
+ * coordinator asks again in any case.
  */
 final class TopologyDescription {
   private static final int NONE = -1;
   private static final int UNSURE = -2;
   private static final Backoff BACKOFF_MS = new Backoff(30_000, 3_600_000);
 
-  /** Classic members repeat their joins at once, and each would cause a call of the plug-in. */
+  /** Classic members repeat their joins at once, and each would cause a call of the plugin. */
   private static final long JOIN_PAUSE_MS = 5_000;
 
   private final StreamsState state;
   private final boolean hasPlugin;
 
-  /** Stands in for the stored inputs if there is no plug-in. */
+  /** Stands in for the stored inputs if there is no plugin. */
   private StreamsInputs inMemory = StreamsInputs.NONE;
 
   private long pauseMs = BACKOFF_MS.initial();
@@ -53,19 +54,19 @@ final class TopologyDescription {
     this.hasPlugin = hasPlugin;
   }
 
-  /** Takes over what isn't stored when the members are built anew with the same topology. */
+  /** Takes over the in-memory state when the members are rebuilt with the same topology. */
   void inherit(TopologyDescription former) {
     if (Objects.equals(state.topology(), former.state.topology())) {
       inMemory = former.inMemory;
     }
   }
 
-  /** Whether the plug-in may have a description, which must not outlast the group. */
+  /** Whether the plugin may have a description, which must not outlast the group. */
   boolean mayBeInPlugin() {
     return hasPlugin && storedEpoch() != NONE;
   }
 
-  /** Whether the answer to this heartbeat asks for the description. If so, a pause begins. */
+  /** Whether the response to this heartbeat asks for the description. If so, a pause begins. */
   boolean asks(StreamsRequest.Heartbeat request, GroupTurn<?> turn) {
     int epoch = state.topology().epoch();
     boolean isSettled = epoch == storedEpoch() || epoch == known().refusedDescription();
@@ -95,7 +96,7 @@ final class TopologyDescription {
   void topologyChanged(Draft<?, ?> draft) {
     inMemory = StreamsInputs.NONE;
     endPauses();
-    StreamsInputs stored = state.inputs(); // also those of a plug-in that is off for now
+    StreamsInputs stored = state.inputs(); // also those of a plugin that is off for now
     write(stored.described(stored.storedDescription() == NONE ? NONE : UNSURE, NONE), draft);
   }
 

@@ -3,7 +3,7 @@ package milena.group.streams;
 import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent;
 
-/** The event that only streams groups have: the topology of their application. */
+/** Records the topology of a streams group's application. */
 public record TopologyStored(Topology value) implements ModernEvent {
 
   @Override

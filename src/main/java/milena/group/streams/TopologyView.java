@@ -3,7 +3,7 @@ package milena.group.streams;
 import java.util.List;
 import milena.group.message.GroupTopics;
 
-/** What follows from a group's state and the cluster's topics, until one of them changes. */
+/** Caches values derived from a group's state and the cluster's topics, until either changes. */
 final class TopologyView {
   private final StreamsState state;
   private long version = -1;

@@ -124,7 +124,7 @@ public record BrokerDecisions(ElectionRules rules) {
       boolean wantShutDown,
       List<Uuid> offlineDirectories) {}
 
-  /** The controller's answer to a heartbeat. */
+  /** The controller's response to a heartbeat. */
   public record Standing(Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown) {}
 
   /**

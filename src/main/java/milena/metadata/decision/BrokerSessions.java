@@ -8,7 +8,7 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 
 /**
- * The brokers' sessions, kept in memory only. A new controller gives each broker a full session.
+ * Tracks the brokers' sessions, in memory only. A new controller gives each broker a full session.
  * The previous controller's node gets half a session: it has just been active if it resigned, and
  * has been silent for a while if it failed. All times are monotonic.
  */

@@ -8,9 +8,9 @@ import milena.metadata.HiddenConfig;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides what UnregisterController finds of a controller that doesn't vote. Controllers don't
- * register as in Kafka. The metadata knows those that are no brokers by their announcements, and
- * former voters by a note, which is stored like the {@link FeatureLevels}.
+ * Decides UnregisterController requests for controllers that don't vote. Unlike in Kafka,
+ * controllers don't register. The metadata knows dedicated controllers by their announcements, and
+ * former voters by {@link HiddenConfig#FORMER_VOTERS}.
  */
 public final class ControllerRegistrations {
 
@@ -26,7 +26,7 @@ public final class ControllerRegistrations {
   }
 
   /**
-   * Forgets a controller. Refuses an unknown one with BROKER_ID_NOT_REGISTERED, since older
+   * Forgets a controller. Rejects an unknown one with BROKER_ID_NOT_REGISTERED, since older
    * libraries lack the error for controllers.
    */
   public static Proposal<Outcome> unregister(ClusterImage image, int nodeId) {

@@ -14,9 +14,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * A deleted tiered topic in its grace period. While the metadata has this entry, the topic can be
- * undeleted and its objects stay in remote storage. It is stored as the settings of a resource that
- * no API reaches, so earlier releases can read it.
+ * Describes a deleted tiered topic in its grace period. While the metadata has this entry, the
+ * topic can be undeleted and its objects stay in remote storage. The entry is stored as a {@link
+ * HiddenConfig}.
  *
  * @param deletedMs when the grace period started
  * @param epoch no partition had a higher leader epoch or partition epoch

@@ -138,8 +138,8 @@ final class Election {
 
     /**
      * The last known leader while there is no leader. If the change removes it, a replica with all
-     * committed records takes its place. Otherwise nobody could lead after that replica's crash, or
-     * the removed one could be added again and lead with an empty log.
+     * committed records takes its place. Otherwise no replica could lead after that replica's
+     * crash, or the removed one could be added again and lead with an empty log.
      */
     private int lastResort() {
       int last = old.lastKnownLeader();

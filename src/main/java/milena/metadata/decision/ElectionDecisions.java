@@ -25,7 +25,7 @@ public record ElectionDecisions(ElectionRules rules) {
    *
    * @param type the preferred replica, if that loses no records; or any replica, if there is no
    *     leader (KIP-460)
-   * @param wanted empty for all partitions; the answer then omits those that need no election
+   * @param wanted empty for all partitions; the response then omits those that need no election
    */
   public Proposal<List<Elected>> elect(
       ClusterImage image, ElectionType type, Optional<List<Named>> wanted) {

@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The settings that apply to elections.
+ * Resolves the settings that apply to elections.
  *
  * @param minInSyncDefault {@code min.insync.replicas} where neither a topic nor the cluster sets it
  * @param uncleanDefault {@code unclean.leader.election.enable} where neither sets it

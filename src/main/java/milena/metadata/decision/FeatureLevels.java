@@ -18,20 +18,19 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The levels of features that operators may change: {@code transaction.version} (KIP-890), which
- * tells clients how to use transactions, {@code metadata.version}, and those of the newer group
- * protocols. They are stored as settings of resources that no API reaches, so that earlier releases
- * can read the metadata.
+ * Reads and changes the feature levels: {@code transaction.version} (KIP-890), which tells clients
+ * how to use transactions, {@code metadata.version}, and those of the newer group protocols. They
+ * are stored as {@link HiddenConfig}s, so that earlier releases can read the metadata.
  *
- * <p>A new cluster has the newest levels. Elsewhere an operator raises them, which takes nodes that
- * all know them. The levels of Kafka 4.4 become final ({@link Flag#FINAL_LEVELS}) when they are
- * raised or first used. Until then, a node of an earlier release lowers them, because a new cluster
- * can't tell which releases its nodes will run.
+ * <p>A new cluster has the newest levels. In an upgraded cluster, an operator raises them once all
+ * nodes support them. The levels of Kafka 4.4 become final ({@link Flag#FINAL_LEVELS}) when they
+ * are raised or first used. Until then, a node of an earlier release lowers them, because a new
+ * cluster can't tell which releases its nodes will run.
  */
 public final class FeatureLevels {
   public static final String TRANSACTION_VERSION = "transaction.version";
 
-  /** The level of a cluster in which nobody has changed it. */
+  /** The default level. */
   public static final short NEWEST_TRANSACTION_VERSION = 2;
 
   /** The consumer group protocol (KIP-848). */
@@ -61,7 +60,7 @@ public final class FeatureLevels {
   /** The last level of Kafka 4.3. No cluster has a lower one. */
   public static final short METADATA_OF_4_3 = 30;
 
-  /** The {@link #METADATA_VERSION} from which access rules may name address ranges. */
+  /** The {@link #METADATA_VERSION} from which ACLs may name address ranges. */
   public static final short WITH_ADDRESS_RANGES = 32;
 
   /** The {@link #METADATA_VERSION} from which controllers can be unregistered. */
@@ -124,7 +123,7 @@ public final class FeatureLevels {
     return groupProtocol(image, METADATA_VERSION);
   }
 
-  /** Whether share groups may have dead letters, and store the state that goes with them. */
+  /** Whether share groups may have dead-letter topics, and store the state that goes with them. */
   public static boolean allowsDeadLetters(ClusterImage image) {
     return isOf44(SHARE_VERSION, groupProtocol(image, SHARE_VERSION));
   }
@@ -141,7 +140,7 @@ public final class FeatureLevels {
   }
 
   /**
-   * Changes levels other than {@link #TRANSACTION_VERSION}, which have been checked before. Refuses
+   * Changes levels other than {@link #TRANSACTION_VERSION}, which have been checked before. Rejects
    * to raise one that a node doesn't know.
    */
   public static Proposal<Outcome> changeGroupProtocols(

@@ -11,7 +11,7 @@ import milena.metadata.PartitionImage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides leaders' requests to change the ISR. Refuses former leaders, outdated requests, and
+ * Decides leaders' requests to change the ISR. Rejects former leaders, outdated requests, and
  * replicas that may have lost data or are about to stop (KIP-497, KIP-841, KIP-903).
  */
 public record InSyncDecisions(ElectionRules rules) {
@@ -67,7 +67,8 @@ public record InSyncDecisions(ElectionRules rules) {
       if (!isEligible(image, partition, member)) {
         return Outcome.of(
             Errors.INELIGIBLE_REPLICA,
-            "Broker %d is fenced, is shutting down, or has another broker epoch".formatted(member.brokerId()));
+            "Broker %d is fenced, is shutting down, or has another broker epoch"
+                .formatted(member.brokerId()));
       }
     }
     return Outcome.SUCCESS;

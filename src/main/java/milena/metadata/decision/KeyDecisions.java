@@ -27,7 +27,7 @@ public final class KeyDecisions {
    *
    * @param ids by name, and the other entries of {@link AnnouncedKeys#of}
    * @param begins whether the broker needs a key that no change of a setting has brought into use,
-   *     such as the default in its own file. Only that can be refused
+   *     such as the default in its own file. Only that can be rejected
    */
   public static Proposal<Outcome> announce(
       ClusterImage image, int brokerId, Map<String, String> ids, boolean begins) {

@@ -40,9 +40,9 @@ public final class MembershipDecisions {
    *
    * @param node with {@code joined} when it knows that it is a member
    * @param metadataVersion the latest version of {@link EventCodec} that it reads
-   * @param claim whether this process may have the node's id. If a live process has it, the answer
-   *     is DUPLICATE_BROKER_REGISTRATION and the new process must stop. If that is unknown yet, the
-   *     answer is BROKER_NOT_AVAILABLE and the new process announces itself again.
+   * @param claim whether this process may have the node's id. If a live process has it, the
+   *     response is DUPLICATE_BROKER_REGISTRATION and the new process must stop. If that is unknown
+   *     yet, the response is BROKER_NOT_AVAILABLE and the new process announces itself again.
    */
   public static Proposal<Outcome> announce(
       ClusterImage image, MemberNode node, int metadataVersion, NodeSessions.Claim claim) {

@@ -13,8 +13,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
- * The events of a decision so far, and the image after them. Later items of a request see the
- * effects of earlier ones.
+ * Collects the events of a decision so far, and the image after them. Later items of a request see
+ * the effects of earlier ones.
  */
 final class MetadataDelta {
   private final List<MetadataEvent> events = new ArrayList<>();
@@ -68,7 +68,7 @@ final class MetadataDelta {
   }
 
   /**
-   * Decides each item of a request by itself, in order. An exception of Kafka's refuses only its
+   * Decides each item of a request by itself, in order. An exception of Kafka's rejects only its
    * item.
    */
   <T> Proposal<List<Outcome>> proposeEach(List<T> items, Function<T, Outcome> decision) {

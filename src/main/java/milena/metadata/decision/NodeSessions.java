@@ -10,7 +10,7 @@ import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
 
 /**
- * The nodes' sessions, kept in memory only, and the nodes being probed. All times are monotonic.
+ * Tracks the nodes' sessions, in memory only, and the nodes being probed. All times are monotonic.
  *
  * <p>A node that has been silent for a while is probed. It is dead if its port refuses connections.
  * A node that can't be reached counts as dead only after a long time. That time is shorter if all

@@ -13,7 +13,7 @@ import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 
 /**
- * The operator's policies for creating topics and changing settings.
+ * Applies the operator's policies for creating topics and changing settings.
  *
  * @param creation {@code create.topic.policy.class.name}
  * @param alteration {@code alter.config.policy.class.name}

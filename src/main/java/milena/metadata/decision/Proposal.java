@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import milena.metadata.MetadataEvent;
 
-/** What the controller has decided: events to commit, and the reply to send afterwards. */
+/** Holds a decision of the controller: events to commit, and the reply to send afterwards. */
 public record Proposal<R>(List<MetadataEvent> events, R reply) {
 
   public Proposal {

@@ -3,7 +3,7 @@ package milena.metadata.decision;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.Uuid;
 
-/** Kafka UUIDs from a given random generator. */
+/** Generates Kafka UUIDs from a given random generator. */
 public final class RandomIds {
   private static final long VERSION_MASK = 0xFFFFFFFFFFFF0FFFL;
   private static final long VERSION_4 = 0x4000L;

@@ -12,18 +12,15 @@ import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
-import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Keeps the metadata readable for nodes of earlier releases. Each node announces the latest version
- * of {@link EventCodec} that it reads. Events of a later version are refused until all nodes read
- * it, so a cluster can return to an earlier release until somebody uses what that one doesn't know.
- *
- * <p>The versions are stored as settings of resources that no API reaches, so that earlier releases
- * can read them, as with {@link FeatureLevels}.
+ * Keeps the metadata readable for nodes of earlier releases. Each node announces the latest {@link
+ * FormatVersion} that it reads, which is stored in {@link HiddenConfig#nodeVersion}. Events of a
+ * later version are rejected until all nodes read it, so a cluster can be downgraded until it uses
+ * a feature that the earlier release lacks.
  */
 public final class ReadableMetadata {
 
@@ -50,17 +47,17 @@ public final class ReadableMetadata {
     delta.replaceConfig(HiddenConfig.nodeVersion(nodeId), Map.of());
   }
 
-  /** Refuses settings that a node can't read, so that the rest of their request can succeed. */
+  /** Rejects settings that a node can't read, so that the rest of their request can succeed. */
   static Outcome check(ClusterImage image, ConfigResource resource, Map<String, String> settings) {
     return check(image, List.of(new ClusterEvent.ConfigsReplaced(resource, settings)));
   }
 
-  /** Refuses events that a node can't read. */
+  /** Rejects events that a node can't read. */
   public static Outcome check(ClusterImage image, List<MetadataEvent> events) {
     return check(image, FormatVersion.of(events));
   }
 
-  /** Refuses what a running or registered node doesn't support, unless it is in use already. */
+  /** Rejects what a running or registered node doesn't support, unless it is in use already. */
   public static Outcome check(ClusterImage image, int version) {
     if (version <= FormatVersion.OLDEST) {
       return Outcome.SUCCESS;
@@ -79,7 +76,7 @@ public final class ReadableMetadata {
     return nodes;
   }
 
-  /** Refuses what one of these nodes doesn't support, unless it is in use already. */
+  /** Rejects what one of these nodes doesn't support, unless it is in use already. */
   public static Outcome check(ClusterImage image, Collection<Integer> nodes, int version) {
     String behind =
         nodes.stream()

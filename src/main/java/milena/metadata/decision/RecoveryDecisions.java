@@ -25,7 +25,7 @@ import milena.metadata.decision.ElectionRules.Terms;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides who leads after replicas have lost records, from their {@link LogReport}s.
+ * Decides which replica leads after replicas have lost records, from their {@link LogReport}s.
  *
  * <ul>
  *   <li>An incomplete replica leaves the ISR and the ELR, and is no longer the last known leader.
@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
  *   <li>If a follower claims records that its leader lacks, the partition stops. The follower takes
  *       over if it also has all that this leader may have committed. Otherwise a certain claim
  *       waits for an unclean election, and a claim in doubt is overruled.
- *   <li>If a log shows that the metadata are outdated, leader epochs and producer ids skip past its
+ *   <li>If a log shows that the metadata is outdated, leader epochs and producer ids skip past its
  *       own.
  *   <li>Damaged batches in a replica that is in sync lead to a {@link DamageRepair}.
  * </ul>
@@ -228,7 +228,10 @@ public record RecoveryDecisions(ElectionRules rules) {
     return best.isEmpty() ? terms : new Terms(terms.minInSync(), terms.unclean(), best::contains);
   }
 
-  /** By the last record's epoch, then by the end offset (KIP-966); a complete log wins a tie. */
+  /**
+   * Compares logs by the last record's epoch, then by the end offset (KIP-966); a complete log wins
+   * a tie.
+   */
   private static Optional<Integer> longest(Map<Integer, End> ends, Set<Integer> incomplete) {
     return ends.keySet().stream()
         .reduce(

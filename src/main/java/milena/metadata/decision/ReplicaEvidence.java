@@ -13,8 +13,8 @@ import milena.metadata.RecoveryNote.Brokers;
 import milena.metadata.RecoveryNote.Epoch;
 
 /**
- * A replica's side of {@link RecoveryDecisions}: whether it may lead, whether it may truncate, and
- * what it reports.
+ * Implements a replica's side of {@link RecoveryDecisions}: whether it may lead, whether it may
+ * truncate, and what it reports.
  *
  * @param cluster at least as new as {@code partition}
  * @param unclean the topic's {@code unclean.leader.election.enable}
@@ -43,7 +43,7 @@ public record ReplicaEvidence(
   public record Cut(
       int commonEpoch, long offset, int lastEpoch, long highWatermark, long leadersHighWatermark) {}
 
-  /** What a follower does with a {@link Cut}. */
+  /** A follower's reaction to a {@link Cut}. */
   public enum Verdict {
     /** The records were never committed. */
     DELETE,
@@ -98,7 +98,7 @@ public record ReplicaEvidence(
    * producer id would be acknowledged and dropped as duplicates.
    *
    * @param lastEpoch the leader epoch of the log's last record
-   * @param producerIds those that the log remembers
+   * @param producerIds the ids that the log remembers
    */
   public Optional<LogReport> outdatedMetadata(int lastEpoch, LongStream producerIds) {
     long next = cluster.nextProducerId();
@@ -131,7 +131,7 @@ public record ReplicaEvidence(
     return partition.hasLeader() && !partition.isCandidate(self);
   }
 
-  /** What a replica that doesn't lead reports periodically, if anything. */
+  /** The periodic report of a replica that doesn't lead, if one is needed. */
   public Optional<LogReport> report(
       boolean isIncomplete, int lastEpoch, long intactEnd, long committedEnd) {
     if (!partition.awaitsLogEnds() && !(isIncomplete && partition.isCandidate(self))) {

@@ -34,7 +34,7 @@ final class ReplicaPlacement {
   /** The log directories of each broker that may get new replicas. */
   private final Map<Integer, List<Uuid>> uncordoned = new HashMap<>();
 
-  /** What all topics have, with those placed here. */
+  /** The totals of all topics, including the partitions placed here. */
   private final Load cluster = new Load();
 
   private boolean hasCordoned;

@@ -8,8 +8,8 @@ import milena.metadata.PartitionImage.Reassignment;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The replicas of a partition during a reassignment. The wanted replicas come first, in their
- * order; those to be removed stay behind them until the reassignment ends:
+ * Computes the replicas of a partition during a reassignment. The wanted replicas come first, in
+ * their order; those to be removed stay behind them until the reassignment ends:
  *
  * <pre>
  *   [1, 2] --to(3, 2)--> [3, 2, 1], adding 3, removing 1 --ended--> [3, 2]

@@ -11,7 +11,8 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.PartitionChanged;
 
 /**
- * An election of a replica that was neither in sync nor eligible. Committed records may be lost.
+ * Describes an election of a replica that was neither in sync nor eligible. Committed records may
+ * be lost.
  *
  * @param topic the topic's name
  * @param before the partition before the election

@@ -20,8 +20,8 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * Decides changes of access rules, users, quotas and delegation tokens. Their values have been
- * checked before.
+ * Decides changes of ACLs, users, quotas and delegation tokens. Their values have been checked
+ * before.
  */
 public final class SecurityDecisions {
   /** The most delegation tokens that are removed at once. */
@@ -78,7 +78,8 @@ public final class SecurityDecisions {
         ? Outcome.SUCCESS
         : Outcome.of(
             Errors.INVALID_REQUEST,
-            "The host %s is not a valid address range, such as 10.0.0.0/8 or 2001:db8::/32.".formatted(host));
+            "The host %s is not a valid address range, such as 10.0.0.0/8 or 2001:db8::/32."
+                .formatted(host));
   }
 
   /** Adds rules that don't exist yet. */

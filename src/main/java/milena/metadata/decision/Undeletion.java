@@ -15,8 +15,8 @@ import milena.metadata.RecoveryNote;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A request to create a deleted tiered topic again under its old id. The replicas start empty, and
- * each leader continues after its partition's remote segments.
+ * Handles a request to create a deleted tiered topic again under its old id. The replicas start
+ * empty, and each leader continues after its partition's remote segments.
  */
 record Undeletion(DeletedTopic deleted, NewTopic request) {
 

@@ -12,7 +12,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.format.EventKinds.Kind;
 
 /**
- * The binary format of metadata events, in the replicated log and in snapshots.
+ * Defines the binary format of metadata events, in the replicated log and in snapshots.
  *
  * <pre>
  *   events  = version (1 byte) | count | event ...

@@ -38,7 +38,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
-/** The number and the fields of each kind of event. The number of a kind never changes. */
+/** Lists the number and the fields of each kind of event. The number of a kind never changes. */
 final class EventKinds {
   private static final Layout<List<Integer>> BROKER_IDS = list(VARINT);
 

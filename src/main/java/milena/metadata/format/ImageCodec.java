@@ -22,8 +22,8 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The binary format of an image: the shortest list of events that creates it, and the number of its
- * last event.
+ * Defines the binary format of an image: the shortest list of events that creates it, and the
+ * number of its last event.
  *
  * <pre>
  *   "MLNA" | CRC-32C of all that follows (4 bytes) | last sequence | events, see {@link EventCodec}

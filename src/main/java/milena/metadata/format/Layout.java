@@ -16,9 +16,9 @@ import milena.common.Varints;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The bytes of one type of value. Larger layouts are put together from smaller ones, so a format is
- * said once for writing and reading. Damaged bytes throw {@link IllegalArgumentException}, missing
- * ones {@link java.nio.BufferUnderflowException}.
+ * Encodes and decodes one type of value. Larger layouts are put together from smaller ones, so a
+ * format is defined once for writing and reading. Damaged bytes throw {@link
+ * IllegalArgumentException}, missing ones {@link java.nio.BufferUnderflowException}.
  *
  * <p>{@link milena.common.Codec} does this for Kafka's formats. This format is Milena's own: its
  * numbers and lengths are encoded differently, and its ids refer to earlier ones.
@@ -148,7 +148,7 @@ record Layout<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) {
     T call() throws ReflectiveOperationException;
   }
 
-  /** Lets a record refuse its values as it does in a plain call. */
+  /** Lets a record reject its values as it does in a plain call. */
   private static <T> T reflect(Reflection<T> reflection) {
     try {
       return reflection.call();
@@ -202,8 +202,8 @@ record Layout<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) {
   /**
    * Bytes that are being read.
    *
-   * @param version of the format in which they were written
-   * @param ids those that were read so far
+   * @param version the format version in which they were written
+   * @param ids the ids that were read so far
    */
   record Input(ByteBuffer bytes, byte version, List<Uuid> ids) {
 

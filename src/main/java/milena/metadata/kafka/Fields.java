@@ -12,8 +12,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * The fields of one record, in the flexible encoding of Kafka's protocol (KIP-482). What ends too
- * early throws.
+ * Reads the fields of one record in the flexible encoding of Kafka's protocol (KIP-482), and throws
+ * if the record is truncated. Unlike {@link Codec}, it distinguishes a null list from an empty one,
+ * since null means "unchanged" in a partition change.
  */
 final class Fields extends ByteBufferAccessor {
 

@@ -26,8 +26,9 @@ import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * A cluster of Apache Kafka, as its metadata log tells of it. Read the newest snapshot first and
- * then the log; {@link #founding} gives the events that make a cluster of Milena from it.
+ * Rebuilds the state of an Apache Kafka cluster from its KRaft metadata log. Read the newest
+ * snapshot first and then the log; {@link #founding} gives the events that make a cluster of Milena
+ * from it.
  *
  * <p>The value of each record is
  *
@@ -36,7 +37,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  *   fields, see {@link Fields}
  * </pre>
  *
- * Records of brokers and controllers are passed over: Milena's register when they start.
+ * Records of brokers and controllers are skipped: Milena's nodes register when they start.
  */
 public final class KafkaCluster {
   private static final int FRAME_VERSION = 1;

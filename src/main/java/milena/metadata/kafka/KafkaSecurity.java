@@ -24,7 +24,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
-/** Access rules, users, quotas and delegation tokens, as Kafka's records tell of them. */
+/** Rebuilds ACLs, SCRAM users, quotas and delegation tokens from Kafka's metadata records. */
 final class KafkaSecurity {
   private final Map<Uuid, AclBinding> rules = new LinkedHashMap<>();
   private final Map<User, ScramKeys> users = new LinkedHashMap<>();

@@ -11,7 +11,7 @@ import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.TopicEvent.TopicCreated;
 import org.apache.kafka.common.Uuid;
 
-/** Topics and partitions, as Kafka's records tell of them. */
+/** Rebuilds topics and partitions from Kafka's metadata records. */
 final class KafkaTopics {
   private static final int SAME_LEADER = -2;
 
@@ -142,7 +142,7 @@ final class KafkaTopics {
     return given == null ? otherwise : given;
   }
 
-  /** Kafka names the last leader only while nobody is in sync. */
+  /** Kafka names the last leader only while the ISR is empty. */
   private static int lastLeader(Map<Integer, Fields> tags, int tag, int leader, int otherwise) {
     List<Integer> lastKnown = brokers(tags, tag, List.of());
     if (!lastKnown.isEmpty()) {

@@ -1,5 +1,5 @@
 /**
- * Reads Apache Kafka's metadata log, and turns what it says into the events that found a cluster of
- * Milena.
+ * This package reads Apache Kafka's metadata log, and converts it to the initial events of a Milena
+ * cluster.
  */
 package milena.metadata.kafka;

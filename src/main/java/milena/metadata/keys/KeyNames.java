@@ -10,12 +10,12 @@ import milena.metadata.HiddenConfig;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The key names that the cluster uses, and the key id that each was bound to at its first use. The
- * bindings are settings of a resource that no API reaches, so earlier releases can read them.
+ * Finds the key names that the cluster uses, and the key id that each was bound to at its first
+ * use. The bindings are stored in {@link HiddenConfig#KEY_BINDINGS}.
  */
 public final class KeyNames {
 
-  /** What {@link #inSettings} has for a name that brokers use as their default. */
+  /** The value in {@link #inSettings} for a name that brokers use as their default. */
   public static final String DEFAULT_USER = "the default";
 
   private KeyNames() {}

@@ -11,8 +11,8 @@ import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
 
 /**
- * Every encryption key that the cluster has or needs. Brokers send it to the command line, so the
- * components keep their names.
+ * Lists every encryption key that the cluster has or needs. Brokers send it to the command line, so
+ * the components keep their names.
  *
  * @param gaps as in {@link StoredKeys}
  */

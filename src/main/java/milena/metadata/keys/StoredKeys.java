@@ -14,9 +14,9 @@ import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
 
 /**
- * The key ids that the cluster's stored records need, on disks and in remote storage. Each broker
- * adds what it has found to its {@link AnnouncedKeys announcement}, so the records of a broker that
- * is down still count.
+ * Lists the key ids that the cluster's stored records need, on disks and in remote storage. Each
+ * broker adds what it has found to its {@link AnnouncedKeys announcement}, so the records of a
+ * broker that is down still count.
  *
  * @param topicsById some of the topics that have records with each key id
  * @param gaps one clause for each broker whose records may need further keys

@@ -7,14 +7,14 @@ import milena.common.ProducerIdAndEpoch;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The state of a transactional id, as {@code __transaction_state} stores it.
+ * Holds the state of a transactional id, as {@code __transaction_state} stores it.
  *
- * @param producer the identity in force; in the Prepare states also the markers' identity
+ * @param producer the identity in effect; in the Prepare states also the markers' identity
  * @param lastProducer the identity before, with which the same client may repeat the call that
  *     replaced it; {@link ProducerIdAndEpoch#NONE} when there is none or another client took over
  * @param nextProducerId replaces the producer id, whose epochs are used up, once all markers are
  *     written; -1 otherwise
- * @param timeoutMs how long a transaction may stay open; {@link Integer#MAX_VALUE} for ever
+ * @param timeoutMs how long a transaction may stay open; {@link Integer#MAX_VALUE} forever
  * @param partitions in the transaction; in the Prepare states those still without a marker
  * @param startMs when the transaction began, in milliseconds since 1970; -1 when there was none
  *     since the last InitProducerId
@@ -63,7 +63,7 @@ public record TransactionMetadata(
         transactionVersion);
   }
 
-  /** Whether a transaction has been open for longer than its time-out. */
+  /** Whether a transaction has been open for longer than its timeout. */
   public boolean hasTimedOut(long nowMs) {
     return state == TransactionState.ONGOING
         && timeoutMs != Integer.MAX_VALUE

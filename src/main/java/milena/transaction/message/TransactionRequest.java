@@ -5,8 +5,8 @@ import milena.common.ProducerIdAndEpoch;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A request about one transactional id. The handlers have already checked authorization, settings
- * and whether the id is empty.
+ * Defines the requests about one transactional id. The handlers have already checked authorization,
+ * settings and whether the id is empty.
  *
  * <p>{@code transactionVersion} is the level of the feature {@code transaction.version} that the
  * client follows, as its API version tells.
@@ -20,7 +20,7 @@ public sealed interface TransactionRequest {
 
   /**
    * InitProducerId. Answered with {@link TransactionResponse.Identity}. An open transaction is
-   * aborted first: the answer is then CONCURRENT_TRANSACTIONS, and the client asks again.
+   * aborted first: the response is then CONCURRENT_TRANSACTIONS, and the client asks again.
    *
    * @param producer the client's present identity, {@link ProducerIdAndEpoch#NONE} when it has none
    *     or takes over from another client
@@ -45,7 +45,7 @@ public sealed interface TransactionRequest {
 
   /**
    * A request that waits for the last transaction's markers, if they are being written, instead of
-   * being refused at once.
+   * being rejected at once.
    */
   record AfterMarkers(TransactionRequest request) implements TransactionRequest {}
 
@@ -54,7 +54,7 @@ public sealed interface TransactionRequest {
       implements TransactionRequest {}
 
   /**
-   * Aborts the transaction if it has been open for longer than its time-out. Always answered with
+   * Aborts the transaction if it has been open for longer than its timeout. Always answered with
    * {@link TransactionResponse.Done}.
    */
   record AbortTimedOut() implements TransactionRequest {}
@@ -81,8 +81,8 @@ public sealed interface TransactionRequest {
   record Describe() implements TransactionRequest {}
 
   /**
-   * A request that was answered with {@link TransactionResponse.NeedsProducerId}, together with a
-   * producer id that nobody has used.
+   * A request that was answered with {@link TransactionResponse.NeedsProducerId}, together with an
+   * unused producer id.
    */
   record WithProducerId(TransactionRequest request, long producerId)
       implements TransactionRequest {}

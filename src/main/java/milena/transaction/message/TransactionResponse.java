@@ -6,12 +6,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The answer to a {@link TransactionRequest}. Any request may be answered with {@link Refused} or
- * {@link NeedsProducerId}.
+ * Defines the responses to a {@link TransactionRequest}. Any request may be answered with {@link
+ * Refused} or {@link NeedsProducerId}.
  */
 public sealed interface TransactionResponse {
 
-  /** NONE unless the request was refused. */
+  /** NONE unless the request was rejected. */
   default Errors error() {
     return Errors.NONE;
   }

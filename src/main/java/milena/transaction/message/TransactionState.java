@@ -3,7 +3,7 @@ package milena.transaction.message;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The states of a transactional id, with Kafka's ids and names. */
+/** Lists the states of a transactional id, with Kafka's ids and names. */
 public enum TransactionState {
   /** The producer has its identity and no transaction yet. */
   EMPTY("Empty"),

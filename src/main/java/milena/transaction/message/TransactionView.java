@@ -1,7 +1,7 @@
 package milena.transaction.message;
 
 /**
- * A transactional id as the threads around its coordinator see it.
+ * Exposes the committed state of a transactional id to other threads.
  *
  * @param coordinatorEpoch the leader epoch of the id's partition of {@code __transaction_state}
  */

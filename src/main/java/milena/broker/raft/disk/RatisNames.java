@@ -11,14 +11,14 @@ import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
 
 /**
- * Forces the names of Ratis's files to disk. Ratis forces only their bytes, so a loss of power
- * could take a whole new segment, with entries that were acknowledged. Thread-safe.
+ * Fsyncs Ratis's directories. Ratis fsyncs only file contents, so a power failure could lose a
+ * whole new segment with acknowledged entries. Thread-safe.
  */
 public final class RatisNames {
   /** Changes within this time may leave a directory with the same time of modification. */
   private static final long TICK_MS = 2_000;
 
-  /** A directory as it was forced, and when it was last seen so. */
+  /** A directory's state at its last fsync, and when that state was last seen. */
   private record Forced(FileTime modified, List<String> names, long seenMs) {}
 
   private final List<Path> directories;
@@ -32,8 +32,8 @@ public final class RatisNames {
   }
 
   /**
-   * Forces the directories that have changed. Call it before anybody hears of a write. Where
-   * nothing has changed lately it opens no file, so it works while clients hold all descriptors.
+   * Fsyncs the directories that have changed. Call it before a write is acknowledged. Where nothing
+   * has changed lately it opens no file, so it works while clients hold all descriptors.
    */
   public synchronized void force() throws IOException {
     for (Path directory : directories) {

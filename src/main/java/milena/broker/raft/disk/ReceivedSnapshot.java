@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import milena.log.disk.DurableFiles;
 
 /**
- * A copy of the last snapshot that a leader has sent. Ratis doesn't force such a snapshot, and yet
- * deletes the older ones and the log for it. The next start puts the copy in its place.
+ * Keeps a copy of the last snapshot that a leader has sent. Ratis doesn't fsync such a snapshot,
+ * and yet deletes the older ones and the log for it. The next start puts the copy in its place.
  */
 public final class ReceivedSnapshot {
   private static final String PREFIX = "received.";
@@ -25,7 +25,7 @@ public final class ReceivedSnapshot {
   public static void keep(Path group) throws IOException {
     List<Path> older = find(group, 1, PREFIX + SNAPSHOT);
     for (Path file : find(group.resolve("tmp"), 2, SNAPSHOT)) {
-      // Only a complete one has a digest.
+      // Only a complete snapshot has a digest.
       if (Files.exists(file.resolveSibling(file.getFileName() + ".md5"))) {
         Path copy = group.resolve(PREFIX + file.getFileName());
         DurableFiles.replace(copy, Files.readAllBytes(file), true);

@@ -9,8 +9,9 @@ import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
- * A snapshot and its digest file, which Ratis requires. The log before a snapshot is deleted, so
- * both files are synced. The digest is written first: no crash leaves a snapshot without one.
+ * Writes a snapshot and its digest file, which Ratis requires. The log before a snapshot is
+ * deleted, so both files are fsynced. The digest is written first: no crash leaves a snapshot
+ * without one.
  */
 public final class SnapshotFile {
   private SnapshotFile() {}

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cuts a half-written entry at the end of the open segment, which Ratis would treat as damage. If
- * readable entries follow the bad one, they may be committed: nothing is cut, and the log is
- * damaged.
+ * Truncates a half-written entry at the end of the open segment, which Ratis would treat as damage.
+ * If readable entries follow the bad one, they may be committed: nothing is truncated, and the log
+ * is damaged.
  *
  * <p>The format of Ratis's segments, which end in zeros where space was preallocated:
  *
@@ -50,7 +50,7 @@ public final class TornTail {
     try (DirectoryStream<Path> open = Files.newDirectoryStream(directory, "log_inprogress_*")) {
       for (Path segment : open) {
         cutSegment(segment);
-        // Ratis counts all that it finds as forced, but the last run may have been killed before.
+        // Ratis assumes that existing entries are fsynced, but a crash may have prevented that.
         DurableFiles.forceFile(segment);
       }
     }

@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A second copy of a voter's term and vote. Ratis keeps them in {@code raft-meta}. A full disk can
- * leave that file empty, and then Ratis doesn't start. So a voter sends nothing until the copy is
- * as new as {@code raft-meta}, and the next start repairs {@code raft-meta} before Ratis reads it.
+ * Keeps a second copy of a voter's term and vote. Ratis keeps them in {@code raft-meta}. A full
+ * disk can leave that file empty, and then Ratis doesn't start. So a voter sends nothing until the
+ * copy is as new as {@code raft-meta}, and the next start repairs {@code raft-meta} before Ratis
+ * reads it.
  */
 public final class VoteCopy {
   private static final Logger LOG = LoggerFactory.getLogger(VoteCopy.class);
@@ -109,7 +110,7 @@ public final class VoteCopy {
     }
   }
 
-  /** In Ratis's format. */
+  /** Formats the term and vote as Ratis does. */
   private static byte[] text(RaftStorageMetadata vote) {
     return "term=%d\nvotedFor=%s\n"
         .formatted(vote.getTerm(), vote.getVotedFor())

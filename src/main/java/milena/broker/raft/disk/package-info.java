@@ -1,5 +1,5 @@
 /**
- * Keeps a voter's files usable after a crash, a loss of power or a full disk. These classes force
- * what Ratis doesn't, and repair its directory before it opens it.
+ * This package keeps a voter's files usable after a crash, a power failure or a full disk. Its
+ * classes add the fsyncs that Ratis omits, and repair the directory before Ratis opens it.
  */
 package milena.broker.raft.disk;

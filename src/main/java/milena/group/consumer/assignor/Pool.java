@@ -15,8 +15,8 @@ import milena.common.TopicIdPartition;
 import milena.group.message.GroupTopics.GroupTopic;
 
 /**
- * The partitions of all topics with the same readers. Each of them may go to any reader, so that
- * the topics count as one.
+ * Pools the partitions of all topics that have the same subscribers. Any subscriber may get any of
+ * these partitions, so the topics are balanced as one.
  */
 final class Pool {
 

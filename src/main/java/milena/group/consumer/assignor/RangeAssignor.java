@@ -13,8 +13,8 @@ import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 
 /**
- * Gives each member a range of each topic. So partitions with the same number meet at the same
- * member if the topics have equally many, which joins of streams need.
+ * Gives each member a range of each topic. If the topics have the same partition count, partitions
+ * with the same number go to the same member, as stream joins require.
  */
 public final class RangeAssignor implements Assignor {
 

@@ -1,2 +1,2 @@
-/** The assignors of consumer groups, which say who shall read which partition. */
+/** This package contains the server-side assignors of consumer groups. */
 package milena.group.consumer.assignor;
